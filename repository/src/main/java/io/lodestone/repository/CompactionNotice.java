@@ -21,10 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells other processes that a backup log is being compacted, or is being written as a copy. The
- * notice is an object in the repository. The process that creates it may still need entries that it
- * has already merged. Until this process ends and deletes its notice, no other process may delete
- * merged entries.
+ * Tells other processes that a backup log is being compacted. The notice is an object in the
+ * repository. The process that creates it may still need entries that it has already merged. Until
+ * this process ends and deletes its notice, no other process may delete merged entries.
  *
  * <p>So a process that wants to delete merged entries first lists them, and then looks for notices
  * of other processes. If there are none, nobody needs the listed entries any more. If there is one,

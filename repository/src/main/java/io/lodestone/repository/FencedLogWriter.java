@@ -52,7 +52,8 @@ final class FencedLogWriter {
   private Optional<Sealed> inDoubt = Optional.empty();
   private long checkedNanos = System.nanoTime();
 
-  private record Sealed(EntryHeader header, SealedObject object) {}
+  /** An entry that is ready to be appended. */
+  record Sealed(EntryHeader header, SealedObject object) {}
 
   private FencedLogWriter(EntryLog log, Lineage lineage, EntryHeader claim, ChainLink last) {
     this.log = log;
@@ -73,15 +74,22 @@ final class FencedLogWriter {
       long last = log.lastSeq().orElse(0);
       Optional<OpenedObject<EntryHeader>> before =
           last == 0 ? Optional.empty() : Optional.of(log.read(last));
+      if (before.isPresent() && SpanReservation.isReservation(before.get().header())) {
+        boolean unused = SpanReservation.publish(log, before.get().header());
+        continue;
+      }
       before.ifPresent(entry -> checkOpen(entry.header()));
-      Sealed sealed = claimAfter(lineage, before, claim);
+      Sealed sealed =
+          claimAfter(
+              lineage.toString(),
+              before.map(OpenedObject::header),
+              before.map(ChainLink::of).orElse(ChainLink.START),
+              claim);
       long seq = sealed.header.seq();
       if (!log.append(seq, sealed.object)) {
         checkNotClaimed(log.header(seq), lineage, timeout);
-      } else if (log.hasEntryAfter(seq)) {
+      } else if (log.isSpanned(seq) || log.hasEntryAfter(seq)) {
         checkFree(log, lineage, holder, timeout, clock);
-      } else if (log.isSpanned(seq)) {
-        throw copied(lineage);
       } else {
         return new FencedLogWriter(
             log, lineage, sealed.header, new ChainLink(seq, sealed.object.hash()));
@@ -89,16 +97,6 @@ final class FencedLogWriter {
     }
     throw new IOException(
         "cannot take lineage " + lineage + " over: its holder keeps writing; try again");
-  }
-
-  /**
-   * A copy had created a span for the same entries. It deletes the span, and nothing may refer to
-   * it.
-   */
-  private static LodestoneException copied(Lineage lineage) {
-    return new LodestoneException(
-        "lineage " + lineage + " is being copied into this repository",
-        "let 'lodestone backup copy' end, or stop it; then try again");
   }
 
   /** Fails with a RepositoryHeldException if another writer has sent a heartbeat just now. */
@@ -138,15 +136,14 @@ final class FencedLogWriter {
     }
   }
 
-  private static Sealed claimAfter(
-      Lineage lineage, Optional<OpenedObject<EntryHeader>> before, Claim claim) {
-    Optional<EntryHeader> header = before.map(OpenedObject::header);
+  /** The CLAIM that follows the entry with this header and link; no header for an empty log. */
+  static Sealed claimAfter(
+      String lineage, Optional<EntryHeader> header, ChainLink link, Claim claim) {
     LeaseCheckpointRef trail = header.map(EntryHeader::leases).orElse(LeaseCheckpointRef.NONE);
-    ChainLink link = before.map(ChainLink::of).orElse(ChainLink.START);
     EntryHeader entry =
         new EntryHeader(
             Kind.CLAIM,
-            lineage.toString(),
+            lineage,
             header.map(EntryHeader::epoch).orElse(0L) + 1,
             link.seq() + 1,
             link.hash(),
@@ -250,7 +247,7 @@ final class FencedLogWriter {
     if (holder.isPresent()) {
       return new FencedException(lineage, seq, holder);
     }
-    return log.isOvertaken(seq)
+    return entry.header().span().isPresent() || log.isOvertaken(seq)
         ? overtaken(seq)
         : entry.badHeader(
             "it stands where a CLAIM or an entry of epoch " + epoch + " was expected");

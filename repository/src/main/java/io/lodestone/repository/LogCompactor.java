@@ -22,8 +22,8 @@ import java.util.TreeSet;
 /**
  * Merges entries of a backup log as they age, level by level (see {@link CompactionLevels}). These
  * are not merged: bases (full snapshots), the END entry that closes a lineage, spans that mark
- * entries as expired, and the last entry. Memory holds the headers of one group of entries, never
- * their content. Confined to one thread.
+ * entries as expired, and the last entry with content. Memory holds the headers of one group of
+ * entries, never their content. Confined to one thread.
  */
 final class LogCompactor {
   private final EntryLog log;
@@ -43,12 +43,24 @@ final class LogCompactor {
   CompactionReport compact() throws IOException, InterruptedException {
     sweepLeftovers();
     RecoveryPointIndex recoveryPoints = RecoveryPointIndex.read(log);
+    long kept = lastWithContent(recoveryPoints);
     for (RecoverableRange range : recoveryPoints.recoverable()) {
       Instant end = recoveryPoints.newest().orElseThrow().end().at();
-      long last = Math.min(range.lastSeq(), recoveryPoints.lastSeq() - 1);
+      long last = Math.min(range.lastSeq(), kept - 1);
       compact(range.base().seq() + 1, last, end);
     }
     return new CompactionReport(merged, written, merge.deleted());
+  }
+
+  /**
+   * The last entry that is no CLAIM. A copy may be about to replace it; see {@link SpanEndCopier}.
+   */
+  private long lastWithContent(RecoveryPointIndex recoveryPoints) throws IOException {
+    long seq = recoveryPoints.lastSeq();
+    while (recoveryPoints.newest().isPresent() && log.header(seq).kind() == Kind.CLAIM) {
+      seq--;
+    }
+    return seq;
   }
 
   private void compact(long from, long to, Instant end) throws IOException, InterruptedException {
@@ -172,7 +184,11 @@ final class LogCompactor {
     addCovered(log.names().entries(), covered);
     addCovered(log.names().parts(), covered);
     for (long first : covered) {
-      merge.sweep(log.header(first), notice);
+      EntryHeader span = log.header(first);
+      // Under the span that ends a copy lies its reservation, which still fences other writers.
+      if (log.hasEntryAfter(span.seq())) {
+        merge.sweep(span, notice);
+      }
     }
   }
 

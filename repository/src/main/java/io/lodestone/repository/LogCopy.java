@@ -2,25 +2,24 @@ package io.lodestone.repository;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.FencedLogWriter.Sealed;
 import io.lodestone.repository.RecoveryPointIndex.RecoverableRange;
 import io.lodestone.repository.chain.ChainLink;
 import io.lodestone.repository.chain.EntryLog;
-import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.chain.ObjectPrefetcher;
 import io.lodestone.repository.chain.SpanName;
 import io.lodestone.repository.format.EntryHeader;
+import io.lodestone.repository.format.EntryHeader.Claim;
 import io.lodestone.repository.format.EntryHeader.Kind;
+import io.lodestone.repository.format.LeaseCheckpointRef;
 import io.lodestone.repository.format.LogState;
 import io.lodestone.repository.format.OpenedObject;
-import io.lodestone.repository.format.Span;
 import io.lodestone.repository.objects.MissingObjectException;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 
 /**
  * Copies the backup log of one lineage into another repository, in order. A later run continues
@@ -30,7 +29,7 @@ import java.util.Set;
  *
  * <p>The copy is compacted and expired independently of the original. So the original may have
  * merged entries that the copy has with entries that the copy lacks. Then {@link SpanEndCopier}
- * makes a new span for the missing ones.
+ * makes a new span for the missing ones. Spans are appended by {@link SpanReservation}.
  *
  * <p>Confined to one thread; objects are read ahead, and parts copied, on the threads of {@link
  * ObjectPrefetcher}.
@@ -41,12 +40,16 @@ final class LogCopy {
   private final ObjectCopier objects;
   private final SpanEndCopier slices;
   private final ObjectPrefetcher ahead;
+  private final RepositoryCopySettings settings;
 
   /** A span for expired entries. It is written together with the base after it. */
   private final List<Piece> expired = new ArrayList<>();
 
   /** The last entry that is durable in the copy. */
   private long durable;
+
+  /** The reservation of the span that ends the copy. It fences others until an entry follows. */
+  private OptionalLong reservation = OptionalLong.empty();
 
   /** The next entry to be read, after the copy's end and after entries that expired there. */
   private long next;
@@ -57,12 +60,7 @@ final class LogCopy {
   private long entries;
 
   /** An entry or a span, ready to be created; its bytes are complete. */
-  record Piece(EntryHeader header, ByteString bytes) {
-    SpanName spanName() {
-      return new SpanName(
-          header.firstSeq(), header.seq(), header.span().map(Span::level).orElse(0));
-    }
-  }
+  record Piece(EntryHeader header, ByteString bytes) {}
 
   /**
    * @param ahead reads objects of {@code from} ahead
@@ -72,7 +70,9 @@ final class LogCopy {
       EntryLog to,
       ObjectPrefetcher ahead,
       ObjectCopier objects,
-      SpanEndCopier slices) {
+      SpanEndCopier slices,
+      RepositoryCopySettings settings) {
+    this.settings = settings;
     this.from = from;
     this.to = to;
     this.objects = objects;
@@ -92,6 +92,10 @@ final class LogCopy {
       return;
     }
     OpenedObject<EntryHeader> newest = to.read(end.getAsLong());
+    while (SpanReservation.isReservation(newest.header())) {
+      boolean unused = SpanReservation.publish(to, newest.header());
+      newest = to.read(to.lastSeq().orElseThrow());
+    }
     moveAfter(newest);
     durable = newest.header().seq();
     if (from.lastSeq().orElse(0) < newest.header().seq()) {
@@ -101,9 +105,29 @@ final class LogCopy {
     boolean comparable = same.header().seq() == newest.header().seq();
     if (comparable
         ? !ChainLink.of(same).equals(ChainLink.of(newest))
-        : newest.header().epoch() > same.header().epoch()) {
+        : !mayBeInside(newest.header(), same.header())) {
       throw diverged(newest.header().seq());
     }
+  }
+
+  /**
+   * Whether the copy's last entry fits into a span of the original, which has no hash for it. Of a
+   * merged span, {@link SpanEndCopier} also requires that entry's revision with its exact time.
+   */
+  private static boolean mayBeInside(EntryHeader end, EntryHeader span) {
+    if (end.epoch() > span.epoch() || end.state().revision() > span.state().revision()) {
+      return false;
+    }
+    LeaseCheckpointRef leases = span.leases();
+    boolean sameLeases =
+        leases.checkpointSeq() > end.seq()
+            || (leases.checkpointSeq() == end.leases().checkpointSeq()
+                && leases.changedSeqs().stream()
+                    .filter(seq -> seq <= end.seq())
+                    .toList()
+                    .equals(end.leases().changedSeqs()));
+    return span.kind() == Kind.EXPIRED
+        || (end.state().baseSeq() == span.state().baseSeq() && sameLeases);
   }
 
   private void moveAfter(OpenedObject<EntryHeader> piece) {
@@ -180,8 +204,11 @@ final class LogCopy {
     }
     expired.clear();
     create(made);
+    if (header.epoch() > epoch) {
+      // A heartbeat with a higher epoch would silence that of an agent which has taken over.
+      checkNotFenced();
+    }
     moveAfter(piece);
-    durable = piece.header().seq();
   }
 
   private Piece withParts(OpenedObject<EntryHeader> piece)
@@ -195,38 +222,47 @@ final class LogCopy {
   }
 
   private void create(Piece piece) throws IOException {
-    LineageObjectNames names = to.names();
-    boolean span = piece.header.span().isPresent();
-    if (span && to.hasEntryAfter(durable)) {
-      throw overtaken();
+    long seq = piece.header.seq();
+    OptionalLong replaced = reservation;
+    if (piece.header.span().isPresent()) {
+      reservation = OptionalLong.of(appendSpan(piece));
+    } else if (objects.entry(to.names().entry(seq), piece.bytes)) {
+      reservation = OptionalLong.empty();
+    } else {
+      boolean byCopy = to.isSpanned(seq) || SpanReservation.isReservation(to.header(seq));
+      throw byCopy ? overtaken() : diverged(seq);
     }
-    Set<SpanName> known = span ? new HashSet<>(to.allSpans()) : Set.of();
-    String name = span ? names.span(piece.spanName()) : names.entry(piece.header.seq());
-    if (!objects.entry(name, piece.bytes)) {
-      throw span ? overtaken() : diverged(piece.header.seq());
+    if (replaced.isPresent()) {
+      SpanReservation.delete(to, to.names().entry(replaced.getAsLong()));
     }
-    if (span) {
-      checkAlone(piece, name, known);
-    }
+    durable = seq;
     entries++;
   }
 
-  /**
-   * A span must not hide entries that another process has begun to write; it is then deleted. It is
-   * kept if the copy would have a gap without it, because another process has continued after it.
-   */
-  private void checkAlone(Piece piece, String name, Set<SpanName> known) throws IOException {
-    SpanName own = piece.spanName();
-    boolean spans =
-        to.allSpans().stream()
-            .filter(span -> !known.contains(span) && !span.equals(own))
-            .anyMatch(span -> span.overlaps(own.firstSeq(), own.lastSeq()));
-    if (spans || to.hasEntryAfter(durable)) {
-      if (to.isCompleteWithout(own)) {
-        to.store().delete(name);
-      }
+  /** Reserves the copy's next number, and publishes the span. Returns that number. */
+  private long appendSpan(Piece span) throws IOException {
+    Optional<OpenedObject<EntryHeader>> last =
+        durable == 0 ? Optional.empty() : Optional.of(to.read(durable));
+    if (last.isPresent() && last.get().header().seq() != durable) {
       throw overtaken();
     }
+    ChainLink end =
+        last.map(ChainLink::of)
+            .orElseGet(() -> new ChainLink(span.header.firstSeq() - 1, span.header.previous()));
+    long seq = end.seq() + 1;
+    String nonce = SpanReservation.stage(to, seq, span.bytes);
+    Claim claim = new Claim(settings.holder(), settings.writer().clock().instant(), nonce);
+    Sealed entry =
+        FencedLogWriter.claimAfter(
+            to.names().lineage(), last.map(OpenedObject::header), end, claim);
+    boolean published =
+        to.append(seq, entry.object()) && SpanReservation.publish(to, entry.header());
+    SpanReservation.delete(to, to.names().stagedSpan(seq, nonce));
+    if (!published) {
+      throw overtaken();
+    }
+    objects.count(span.bytes.size());
+    return seq;
   }
 
   /** Copies the marks of all revisions that the copy has. */

@@ -127,7 +127,7 @@ final class ObjectCopier {
     return content.size();
   }
 
-  /** Creates an entry or a span; false if the copy has another object of that name. */
+  /** Creates an entry; false if the copy has another object of that name. */
   boolean entry(String name, ByteString content) throws IOException {
     boolean created = IdempotentCreate.create(to.store(), name, content);
     if (created) {
@@ -136,7 +136,8 @@ final class ObjectCopier {
     return created;
   }
 
-  private void count(long size) {
+  /** Counts an object that was stored in the copy. */
+  void count(long size) {
     objects++;
     bytes += size;
     progress.accept(bytes);

@@ -3,7 +3,6 @@ package io.lodestone.repository;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.ObjectPrefetcher;
 import java.io.IOException;
-import java.util.OptionalLong;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 
@@ -18,8 +17,7 @@ final class RepositoryCopyRun {
   static RepositoryCopyReport copy(
       EntryLog from, EntryLog to, Lineage lineage, RepositoryCopySettings settings)
       throws IOException, InterruptedException {
-    OptionalLong target = from.lastSeq();
-    if (target.isEmpty()) {
+    if (from.lastSeq().isEmpty()) {
       return new RepositoryCopyReport(0, 0, 0, 0, 0, 0);
     }
     WriterSettings writer = settings.writer();
@@ -31,10 +29,12 @@ final class RepositoryCopyRun {
         ObjectPrefetcher ahead = new ObjectPrefetcher(from, settings.parallel())) {
       ObjectCopier copies = new ObjectCopier(from, to, ahead, settings.progress());
       SpanEndCopier slices = new SpanEndCopier(from, to, writer, uploader);
-      LogCopy copy = new LogCopy(from, to, ahead, copies, slices);
+      LogCopy copy = new LogCopy(from, to, ahead, copies, slices, settings);
       copy.begin();
-      if (copy.lastSeq() < target.getAsLong()) {
-        copy(copy, target.getAsLong(), beats, settings);
+      // Asked only now, so that a span across the copy's end is copied, which compares the two.
+      long target = lastToCopy(from);
+      if (copy.lastSeq() < target) {
+        copy(copy, target, beats, settings);
       }
       copy.copyMarks();
       copy.copySourceHashes();
@@ -50,6 +50,12 @@ final class RepositoryCopyRun {
     }
   }
 
+  /** The end of the original; 0 if empty. If it is a copy itself, a reservation is left out. */
+  private static long lastToCopy(EntryLog from) throws IOException {
+    long last = from.lastSeq().orElse(0);
+    return last > 0 && SpanReservation.isReservation(from.header(last)) ? last - 1 : last;
+  }
+
   private static void copy(
       LogCopy copy, long target, ScheduledExecutorService beats, RepositoryCopySettings settings)
       throws IOException, InterruptedException {
@@ -57,13 +63,10 @@ final class RepositoryCopyRun {
     Heartbeat heartbeat = new Heartbeat(settings.holder(), writer.clock(), copy.place());
     heartbeat.beat();
     heartbeat.start(beats, writer.heartbeatEvery());
-    // A span may have to be undone: until then, nobody may delete the entries that it replaces.
     try {
-      CompactionNotice notice = CompactionNotice.post(copy.place().log(), writer.clock().instant());
-      try (notice) {
-        copy.copyTo(target, heartbeat);
-        copy.checkNotFenced();
-      }
+      copy.copyTo(target, heartbeat);
+      copy.checkNotFenced();
+      SpanReservation.deleteStaged(copy.place().log(), copy.lastSeq());
     } finally {
       beats.shutdownNow();
       heartbeat.release();

@@ -183,7 +183,7 @@ final class CopyTest {
     checkIs(used, ITEMS);
   }
 
-  private static RepositoryWriter forced(ObjectStore store) throws Exception {
+  private static RepositoryWriter forced(ObjectStore store) throws IOException {
     return Repository.open(store)
         .openWriter(
             Histories.CLUSTER, Histories.HOLDER, TakeoverTimeout.FORCED, Histories.SMALL_PARTS);
@@ -319,9 +319,9 @@ final class CopyTest {
     compact(from, LEVELS);
     FaultyStore whole = new FaultyStore(new MemoryObjectStore());
     copy(from, whole, 1);
-    // The last two changes say that the copy is done.
+    // The last change says that the copy is done.
     assertThat(whole.changes()).isGreaterThan(20);
-    for (int change = 4; change < whole.changes() - 1; change++) {
+    for (int change = 4; change < whole.changes(); change++) {
       ObjectStore to = new MemoryObjectStore();
       FaultyStore between = new FaultyStore(to);
       List<ResumePosition> taken = new ArrayList<>();
@@ -345,6 +345,33 @@ final class CopyTest {
           .isInstanceOf(LodestoneException.class);
       assertThat(taken).hasSize(1);
       checkIs(to, ITEMS);
+    }
+  }
+
+  @Test
+  void aCopyThatWakesUpForOneRequestAndDiesHidesNothingOfAnAgent() throws Exception {
+    ObjectStore from = written(ITEMS);
+    compact(from, LEVELS);
+    FaultyStore whole = new FaultyStore(new MemoryObjectStore());
+    copy(from, whole, 1);
+    for (int change = 4; change < whole.changes(); change++) {
+      ObjectStore to = new MemoryObjectStore();
+      FaultyStore paused =
+          new FaultyStore(to)
+              .runBefore(change, Histories.repeatable(() -> takeOverAndFinish(to)))
+              .dieBefore(change + 1);
+
+      assertThatThrownBy(() -> copy(from, paused, 1))
+          .isInstanceOfAny(Died.class, LodestoneException.class);
+
+      checkIs(to, ITEMS);
+    }
+  }
+
+  private static void takeOverAndFinish(ObjectStore store)
+      throws IOException, InterruptedException {
+    try (RepositoryWriter writer = forced(store)) {
+      Histories.feed(writer, Histories.behind(writer.resumeFrom(), ITEMS), 4);
     }
   }
 

@@ -49,20 +49,37 @@ final class PausedWriterTest {
 
   @Test
   void whatAnyWriterReportsAsDurableIsInTheLog() throws Exception {
-    live(false);
+    live(Writers.AGENTS);
   }
 
   /** A copy that one run after the other goes on with, beside its own compaction. */
   @Test
   void whatAnyCopyReportsAsCopiedIsThere() throws Exception {
-    live(true);
+    live(Writers.COPIES);
   }
 
-  private static void live(boolean copied) throws Exception {
+  @Test
+  void aCopyNeverHidesWhatAnAgentHasWrittenAfterTakingItOver() throws Exception {
+    live(Writers.COPIES_AND_AGENTS);
+  }
+
+  /** In this life, a copy wakes up when the original has merged entries across an agent's end. */
+  @Test
+  void aCopyDoesNotTakeTheEntriesOfAnAgentForItsOwn() throws Exception {
+    new Life(182, Writers.COPIES_AND_AGENTS).live();
+  }
+
+  private enum Writers {
+    AGENTS,
+    COPIES,
+    COPIES_AND_AGENTS
+  }
+
+  private static void live(Writers writers) throws Exception {
     int reports = 0;
     int fenced = 0;
     for (long seed = FIRST_SEED; seed < FIRST_SEED + LIVES; seed++) {
-      Life one = new Life(seed, copied);
+      Life one = new Life(seed, writers);
       try {
         one.live();
       } catch (AssertionError e) {
@@ -72,7 +89,7 @@ final class PausedWriterTest {
       fenced += one.fenced;
     }
     assertThat(reports).isGreaterThan(LIVES);
-    assertThat(fenced).isGreaterThanOrEqualTo(copied ? 0 : LIVES);
+    assertThat(fenced).isGreaterThanOrEqualTo(writers == Writers.AGENTS ? LIVES : 0);
   }
 
   /** One repository and all who use it. */
@@ -82,21 +99,24 @@ final class PausedWriterTest {
     /** Another repository, in peace, of which {@link #store} may be a copy. */
     private final ObjectStore source = new MemoryObjectStore();
 
-    private final boolean copied;
+    private final Writers writers;
     private final Random random;
     private long newest;
     private int reports;
     private int fenced;
 
-    Life(long seed, boolean copied) {
-      this.copied = copied;
+    Life(long seed, Writers writers) {
+      this.writers = writers;
       this.random = new Random(seed);
     }
 
     void live() throws Exception {
+      int takeover = writers == Writers.COPIES_AND_AGENTS ? random.nextInt(TURNS / 2) : TURNS;
       try (Turns turns = new Turns(random)) {
         for (int turn = 0; turn < TURNS; turn++) {
           if (turns.running() < 5) {
+            boolean copied =
+                writers != Writers.AGENTS && (turn < takeover || random.nextInt(4) == 0);
             turns.begin(store, copied ? nextOfCopy(turn) : next(turn));
           }
           turns.next();
@@ -176,7 +196,8 @@ final class PausedWriterTest {
      */
     private static void capture(RepositoryWriter writer, long revision, String agent)
         throws IOException, InterruptedException {
-      Instant at = START.plusSeconds(10 * revision);
+      // Agents of two repositories never capture a revision in the very same instant.
+      Instant at = START.plusSeconds(10 * revision).plusMillis(agent.equals(SOURCE) ? 1 : 0);
       if (revision % BASE_EVERY == 1) {
         writer.accept(
             new BaseStart(new StreamOrigin(Histories.CLUSTER, 1, ""), at, Reason.REQUESTED));

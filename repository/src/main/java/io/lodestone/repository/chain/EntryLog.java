@@ -24,7 +24,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.TreeSet;
 
 /**
  * Reads and appends the entries of one lineage's backup log, and reads the parts with their
@@ -98,28 +97,6 @@ public final class EntryLog {
   /** Whether anything follows {@code seq} in a copy, which can end with a span. */
   public boolean continuesAfter(long seq) throws IOException {
     return hasEntryAfter(seq) || isSpanned(seq + 1);
-  }
-
-  /** Whether the log would have no gap from the begin of a span on if that span did not exist. */
-  public boolean isCompleteWithout(SpanName span) throws IOException {
-    List<SpanName> others = allSpans().stream().filter(other -> !other.equals(span)).toList();
-    TreeSet<Long> entries = new TreeSet<>();
-    seqsAfter(names.entry(span.firstSeq() - 1)).forEachRemaining(entries::add);
-    long end = entries.isEmpty() ? 0 : entries.last();
-    end = others.stream().mapToLong(SpanName::lastSeq).reduce(end, Math::max);
-    long next = span.firstSeq();
-    while (next <= end) {
-      long seq = next;
-      next =
-          others.stream()
-              .filter(other -> other.covers(seq))
-              .mapToLong(other -> other.lastSeq() + 1)
-              .reduce(entries.contains(seq) ? seq + 1 : seq, Math::max);
-      if (next == seq) {
-        return false;
-      }
-    }
-    return true;
   }
 
   /** The first entry after {@code seq}; empty if there is none. */

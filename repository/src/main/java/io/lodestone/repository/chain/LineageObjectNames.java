@@ -68,6 +68,15 @@ public record LineageObjectNames(String lineage) {
     return seq.matches() ? OptionalLong.of(Long.parseLong(seq.group())) : OptionalLong.empty();
   }
 
+  /** The prefix of the spans that a copy is about to append. */
+  public String stagedSpans() {
+    return root() + "staged/";
+  }
+
+  public String stagedSpan(long seq, String nonce) {
+    return stagedSpans() + digits(seq) + "-" + nonce;
+  }
+
   public String marks() {
     return root() + "marks/";
   }
@@ -113,6 +122,13 @@ public record LineageObjectNames(String lineage) {
   /** The prefix of the names of all key indexes of a set. */
   public String keyIndexes(String set) {
     return parts() + set + "/keys-";
+  }
+
+  /**
+   * True for a result of {@link #keyIndexes}. A set has all its indexes before an entry names it.
+   */
+  public static boolean isKeyIndexPrefix(String prefix) {
+    return prefix.endsWith("/keys-");
   }
 
   /** The name of the key index of the parts [firstPart, lastPart] of a set. */
