@@ -2,15 +2,8 @@ package io.lodestone.repository;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
-import io.lodestone.api.KeyText;
-import io.lodestone.api.LodestoneException;
 import io.lodestone.api.mvccpb.KeyValue;
-import io.lodestone.repository.LiveRows.Cursor;
-import io.lodestone.repository.LiveRows.TombstoneAtCompact;
-import io.lodestone.repository.RecoveryPointIndex.RecoverableRange;
-import io.lodestone.repository.SelectedRows.Query;
 import io.lodestone.repository.chain.EntryLog;
-import io.lodestone.repository.format.BaseHeaderFields;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.spill.EntryCursor;
 import io.lodestone.revisions.spill.SpillingMap;
@@ -29,7 +22,7 @@ import java.util.function.UnaryOperator;
  */
 public final class BackupContents {
   /** The memory for keys that are sorted. */
-  private static final long SORTED_BYTES = 8 << 20;
+  static final long SORTED_BYTES = 8 << 20;
 
   private final EntryLog log;
   private final Path spoolDirectory;
@@ -57,6 +50,12 @@ public final class BackupContents {
     void version(KeyVersion version) throws IOException;
   }
 
+  /** Takes versions of a key with their values. The row of a deletion has only the key. */
+  @FunctionalInterface
+  public interface VersionValueVisitor {
+    void version(KeyVersion version, KeyValue row) throws IOException;
+  }
+
   /** Takes changes of keys, one after another. */
   @FunctionalInterface
   public interface ChangeVisitor {
@@ -65,29 +64,28 @@ public final class BackupContents {
 
   /** The newest complete revision. */
   public long newestRevision() throws IOException {
+    return RecoveryPointIndex.read(log).newestRevision();
+  }
+
+  /** The state at a revision. Fails with a hint if the backup does not have it. */
+  public BackupState at(long revision) throws IOException {
+    return new BackupState(log, spoolDirectory, RecoveryPointIndex.read(log), revision);
+  }
+
+  /** The state at the newest complete revision. */
+  public BackupState newest() throws IOException {
     RecoveryPointIndex recoveryPoints = RecoveryPointIndex.read(log);
-    return recoveryPoints.newest().orElseThrow(recoveryPoints::empty).end().revision();
+    return new BackupState(log, spoolDirectory, recoveryPoints, recoveryPoints.newestRevision());
   }
 
   /** The key as it was at a revision; empty if it did not exist. */
   public Optional<RevisionRecord> get(ByteString key, long revision) throws IOException {
-    RecoveryPointIndex recoveryPoints = RecoveryPointIndex.read(log);
-    RecoverableRange range = recoveryPoints.covering(revision);
-    requireKept(KeyRange.single(key), range);
-    return new KeyLookup(log, key, revision)
-        .find(range.base().seq(), recoveryPoints.lastNeeded(range, revision))
-        .filter(row -> !row.tombstone());
+    return at(revision).get(key);
   }
 
   /** All keys of a range as they were at a revision, in the order of their last change. */
   public void rows(KeyRange keys, long revision, RowVisitor visitor) throws IOException {
-    try (Cursor rows = stateAt(keys, revision).open()) {
-      Optional<RevisionRecord> row = rows.next();
-      while (row.isPresent()) {
-        visitor.row(row.get());
-        row = rows.next();
-      }
-    }
+    at(revision).rows(keys, visitor);
   }
 
   /** All keys of a range with their values as they were at a revision, in etcd's order. */
@@ -117,44 +115,17 @@ public final class BackupContents {
     }
   }
 
-  private LiveRows stateAt(KeyRange keys, long revision) throws IOException {
-    RecoveryPointIndex recoveryPoints = RecoveryPointIndex.read(log);
-    RecoverableRange range = recoveryPoints.covering(revision);
-    requireKept(keys, range);
-    long last = recoveryPoints.lastNeeded(range, revision);
-    Query query = new Query(Optional.of(keys), range.base().seq(), last, 0, revision);
-    return LiveRows.find(log, query, revision, TombstoneAtCompact.GOES, spoolDirectory);
-  }
-
   /** Every version of a key that the backup still has, oldest first. */
   public void history(ByteString key, VersionVisitor visitor) throws IOException {
-    RecoveryPointIndex recoveryPoints = RecoveryPointIndex.read(log);
-    if (recoveryPoints.newest().isPresent()) {
-      requireKept(KeyRange.single(key), recoveryPoints.newest().get());
-    }
-    new KeyHistory(log, KeyRange.single(key)).visit(recoveryPoints, visitor);
+    history(key, 0, Long.MAX_VALUE, (version, row) -> visitor.version(version));
   }
 
-  /**
-   * Fails if the backup does not cover all these keys: that a key is missing would then mean
-   * nothing.
-   */
-  private void requireKept(KeyRange keys, RecoverableRange range) {
-    range
-        .base()
-        .base()
-        .flatMap(BaseHeaderFields::prefix)
-        .filter(prefix -> !KeyRange.prefix(prefix).contains(keys))
-        .ifPresent(
-            prefix -> {
-              throw new LodestoneException(
-                  "lineage "
-                      + log.names().lineage()
-                      + " holds the keys that begin with '"
-                      + KeyText.of(prefix)
-                      + "' only, and not all that is asked for",
-                  "ask for keys below that prefix");
-            });
+  /** The versions of a key with revisions in {@code (after, last]}, with values, oldest first. */
+  public void history(ByteString key, long after, long last, VersionValueVisitor visitor)
+      throws IOException {
+    RecoveryPointIndex recoveryPoints = RecoveryPointIndex.read(log);
+    recoveryPoints.newest().ifPresent(range -> range.requireKept(KeyRange.single(key)));
+    new KeyHistory(log, KeyRange.single(key), last).visit(recoveryPoints, after, visitor);
   }
 
   /**
@@ -162,6 +133,6 @@ public final class BackupContents {
    * StateDiff#MOST_AT_ONCE} keys come in portions, each in order.
    */
   public void diff(KeyRange keys, long from, long to, ChangeVisitor visitor) throws IOException {
-    new StateDiff(stateAt(keys, from), stateAt(keys, to)).visit(visitor);
+    new StateDiff(at(from).liveRows(keys), at(to).liveRows(keys)).visit(visitor);
   }
 }

@@ -1,7 +1,7 @@
 package io.lodestone.repository;
 
 import io.lodestone.api.KeyRange;
-import io.lodestone.repository.BackupContents.VersionVisitor;
+import io.lodestone.repository.BackupContents.VersionValueVisitor;
 import io.lodestone.repository.RecoveryPointIndex.RecoverableRange;
 import io.lodestone.repository.SelectedRows.Query;
 import io.lodestone.repository.chain.EntryLog;
@@ -21,30 +21,40 @@ import java.util.Optional;
 final class KeyHistory {
   private final EntryLog log;
   private final KeyRange keys;
+  private final long lastRevision;
 
-  KeyHistory(EntryLog log, KeyRange keys) {
+  KeyHistory(EntryLog log, KeyRange keys, long lastRevision) {
     this.log = log;
     this.keys = keys;
+    this.lastRevision = lastRevision;
   }
 
-  void visit(RecoveryPointIndex recoveryPoints, VersionVisitor visitor) throws IOException {
-    long shown = 0;
+  void visit(RecoveryPointIndex recoveryPoints, long after, VersionValueVisitor visitor)
+      throws IOException {
+    long shown = after;
     for (RecoverableRange range : recoveryPoints.recoverable()) {
+      if (range.end().revision() <= shown || shown >= lastRevision) {
+        continue;
+      }
       long base = range.base().seq();
       if (range.base().state().revision() > shown) {
         visit(query(base, base, shown), visitor);
         shown = range.base().state().revision();
       }
-      visit(query(base + 1, range.lastSeq(), shown), visitor);
+      long first =
+          shown > range.base().state().revision()
+              ? recoveryPoints.firstAbove(range, shown).orElseThrow()
+              : base + 1;
+      visit(query(first, range.lastSeq(), shown), visitor);
       shown = Math.max(shown, range.end().revision());
     }
   }
 
   private Query query(long fromSeq, long toSeq, long after) {
-    return new Query(Optional.of(keys), fromSeq, toSeq, after, Long.MAX_VALUE);
+    return new Query(Optional.of(keys), fromSeq, toSeq, after, lastRevision);
   }
 
-  private void visit(Query query, VersionVisitor visitor) throws IOException {
+  private void visit(Query query, VersionValueVisitor visitor) throws IOException {
     List<RevisionRecord> waiting = new ArrayList<>();
     try (SelectedRows rows = new SelectedRows(log, query)) {
       for (Optional<StreamItem> i = rows.next(); i.isPresent(); i = rows.next()) {
@@ -63,10 +73,10 @@ final class KeyHistory {
   }
 
   private static void show(
-      List<RevisionRecord> waiting, Optional<Instant> at, VersionVisitor visitor)
+      List<RevisionRecord> waiting, Optional<Instant> at, VersionValueVisitor visitor)
       throws IOException {
     for (RevisionRecord row : waiting) {
-      visitor.version(KeyVersion.of(row, at));
+      visitor.version(KeyVersion.of(row, at), row.keyValue());
     }
     waiting.clear();
   }

@@ -1,8 +1,12 @@
 package io.lodestone.repository;
 
+import com.google.protobuf.ByteString;
+import io.lodestone.api.KeyRange;
+import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.chain.EntryContentStream;
 import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.format.BaseHeaderFields;
 import io.lodestone.repository.format.CorruptionErrors;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.EntryHeader.First;
@@ -53,6 +57,27 @@ final class RecoveryPointIndex {
     /** The first revision that can be restored from this range. */
     long firstRevision() {
       return Math.max(base.state().compactScheduled(), 1);
+    }
+
+    /** The prefix to which the backup is limited; empty if it has all keys. */
+    ByteString prefix() {
+      return base.base().flatMap(BaseHeaderFields::prefix).orElse(ByteString.EMPTY);
+    }
+
+    /**
+     * Fails if the backup does not cover all these keys: that a key is missing would then mean
+     * nothing.
+     */
+    void requireKept(KeyRange keys) {
+      if (!prefix().isEmpty() && !KeyRange.prefix(prefix()).contains(keys)) {
+        throw new LodestoneException(
+            "lineage "
+                + base.lineage()
+                + " holds the keys that begin with '"
+                + KeyText.of(prefix())
+                + "' only, and not all that is asked for",
+            "ask for keys below that prefix");
+      }
     }
 
     boolean covers(long revision) {
@@ -110,6 +135,10 @@ final class RecoveryPointIndex {
     return recoverable.isEmpty()
         ? Optional.empty()
         : Optional.of(recoverable.get(recoverable.size() - 1));
+  }
+
+  long newestRevision() {
+    return newest().orElseThrow(this::empty).end().revision();
   }
 
   /** Whether nothing after {@code range} has expired, up to the end of the log. */

@@ -14,6 +14,7 @@ import io.lodestone.repository.format.HeaderJson;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.MissingObjectException;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.objects.ReadCachingStore;
 import io.lodestone.repository.objects.StoredObject;
 import java.io.IOException;
 import java.io.InputStream;
@@ -124,6 +125,15 @@ public final class Repository implements AutoCloseable {
               + NEWEST_VERSION,
           "use the program that wrote it, or a newer one");
     }
+  }
+
+  /**
+   * A view for one short query, which repeats no request for a header or a small object. Nothing
+   * may be written through it. It shares this repository's store, and need not be closed.
+   */
+  public Repository withReadCache() {
+    return new Repository(
+        new ReadCachingStore(store, LineageObjectNames::isKeyIndexPrefix), cipher);
   }
 
   /** All lineages, by cluster and timeline. Costs one request for each. */

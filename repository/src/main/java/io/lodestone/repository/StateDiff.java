@@ -1,14 +1,21 @@
 package io.lodestone.repository;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.KeyRange;
+import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.repository.BackupContents.ChangeVisitor;
+import io.lodestone.repository.BackupState.ValueChangeVisitor;
 import io.lodestone.repository.LiveRows.Cursor;
 import io.lodestone.revisions.RevisionRecord;
+import io.lodestone.revisions.spill.EntryCursor;
+import io.lodestone.revisions.spill.SpillingMap;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Finds the keys that differ between two revisions in a backup. Reads the states at both revisions
@@ -23,6 +30,9 @@ final class StateDiff {
 
   private static final Comparator<ByteString> ORDER =
       ByteString.unsignedLexicographicalComparator();
+
+  private static final ByteString BEFORE = ByteString.fromHex("0000");
+  private static final ByteString AFTER = ByteString.fromHex("0001");
 
   private final LiveRows before;
   private final LiveRows after;
@@ -40,7 +50,7 @@ final class StateDiff {
 
   /** Takes the rows that only one of the states has. */
   private interface Differences {
-    void only(RevisionRecord row, boolean inAfter);
+    void only(RevisionRecord row, boolean inAfter) throws IOException;
   }
 
   void visit(ChangeVisitor visitor) throws IOException {
@@ -50,6 +60,46 @@ final class StateDiff {
     for (long share = 0; share < shares; share++) {
       visitShare(share, shares, visitor);
     }
+  }
+
+  /**
+   * Visits the differing keys with their values, in one pass. Sorting puts the two rows of a key
+   * next to each other.
+   */
+  void visitValues(Predicate<ByteString> wanted, SpillingMap sorter, ValueChangeVisitor visitor)
+      throws IOException {
+    compare(
+        (row, inAfter) -> {
+          if (wanted.test(row.key())) {
+            sorter.put(
+                sortKey(row.key()).concat(inAfter ? AFTER : BEFORE), row.keyValue().toByteString());
+          }
+        });
+    EntryCursor rows = sorter.entries(KeyRange.all());
+    Optional<KeyValue> unmatched = Optional.empty();
+    while (rows.next()) {
+      KeyValue row = KeyValue.parseFrom(rows.value());
+      if (unmatched.isPresent() && !unmatched.get().getKey().equals(row.getKey())) {
+        visitor.change(unmatched, Optional.empty());
+        unmatched = Optional.empty();
+      }
+      if (rows.key().endsWith(AFTER)) {
+        visitor.change(unmatched, Optional.of(row));
+        unmatched = Optional.empty();
+      } else {
+        unmatched = Optional.of(row);
+      }
+    }
+    if (unmatched.isPresent()) {
+      visitor.change(unmatched, Optional.empty());
+    }
+  }
+
+  /** A copy of the key in which every zero byte sorts after {@link #AFTER}. */
+  private static ByteString sortKey(ByteString key) {
+    return ByteString.copyFrom(
+        key.toString(StandardCharsets.ISO_8859_1).replace("\0", "\0\2"),
+        StandardCharsets.ISO_8859_1);
   }
 
   private void visitShare(long share, long shares, ChangeVisitor visitor) throws IOException {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.objects.FileObjectStore;
 import io.lodestone.repository.objects.MemoryObjectStore;
@@ -34,6 +35,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is seen inside a backup is what the history was, at every revision, whatever its shape. */
 @ExtendWith(SharedS3Server.class)
@@ -91,16 +94,17 @@ final class BackupContentsTest {
   }
 
   /** Whatever a reader has seen of the log when its entries are merged, or merged anew. */
-  @Test
-  void theAnswersAreTheSameWhileEntriesAreMerged() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theAnswersAreTheSameWhileEntriesAreMerged(boolean cached) throws Exception {
     ObjectStore start = new MemoryObjectStore();
     Histories.write(start, ITEMS, 1);
     CompactionLevels low = new CompactionLevels(List.of(Duration.ofMillis(20)), 1L << 30);
     Repository.open(start).compact(Histories.LINEAGE, low, Histories.SMALL_PARTS);
     for (Question question : QUESTIONS) {
       FaultyStore alone = new FaultyStore(start);
-      List<Object> expected = question.ask(contents(alone));
-      assertThat(expected).isNotEmpty();
+      List<Object> expected = question.ask(cached ? cachedContents(alone) : contents(alone));
+      assertThat(expected).isNotEmpty().isEqualTo(question.ask(contents(start)));
       for (int look = 1; look <= alone.looks(); look += 1 + alone.looks() / LOOKS) {
         ObjectStore store = Histories.copyOf(start);
         FaultyStore read = new FaultyStore(store);
@@ -110,10 +114,34 @@ final class BackupContentsTest {
                 () ->
                     Repository.open(store)
                         .compact(Histories.LINEAGE, LEVELS, Histories.SMALL_PARTS)));
-        assertThat(question.ask(contents(read)))
+        assertThat(question.ask(cached ? cachedContents(read) : contents(read)))
             .as("merged before look %d", look)
             .isEqualTo(expected);
       }
+    }
+  }
+
+  private BackupContents cachedContents(ObjectStore store) throws Exception {
+    return Repository.open(store).withReadCache().contents(Histories.LINEAGE, folder);
+  }
+
+  @Test
+  void aPartOfAHistoryHasTheValuesBetweenItsEnds() throws Exception {
+    ObjectStore store = new MemoryObjectStore();
+    Histories.write(store, ITEMS, 3);
+    for (int i = 0; i < 40; i++) {
+      ByteString key = bytes("key-" + i);
+      long after = 20L + i;
+      List<KeyValue> versions = new ArrayList<>();
+      contents(store).history(key, after, after + 15, (version, row) -> versions.add(row));
+      assertThat(versions)
+          .isEqualTo(
+              rows()
+                  .filter(
+                      row ->
+                          row.key().equals(key) && row.main() > after && row.main() <= after + 15)
+                  .map(RevisionRecord::keyValue)
+                  .toList());
     }
   }
 
@@ -205,6 +233,25 @@ final class BackupContentsTest {
       differing.removeIf(key -> Objects.equals(before.get(key), after.get(key)));
       assertThat(changes.stream().map(KeyChange::key).toList())
           .containsExactlyElementsOf(differing);
+      List<Optional<KeyValue>> values = new ArrayList<>();
+      contents(store)
+          .at(points[1])
+          .changesSince(
+              contents(store).at(points[0]),
+              KeyRange.all(),
+              key -> true,
+              (old, now) -> values.addAll(List.of(old, now)));
+      assertThat(values)
+          .isEqualTo(
+              differing.stream()
+                  .flatMap(
+                      key ->
+                          Stream.of(before, after)
+                              .map(
+                                  state ->
+                                      Optional.ofNullable(state.get(key))
+                                          .map(RevisionRecord::keyValue)))
+                  .toList());
       for (KeyChange change : changes) {
         assertThat(change.before().map(KeyVersion::revision))
             .isEqualTo(Optional.ofNullable(before.get(change.key())).map(RevisionRecord::main));
