@@ -3,12 +3,20 @@ package io.lodestone.settings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.NodeTuple;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
+import org.snakeyaml.engine.v2.nodes.SequenceNode;
+import org.snakeyaml.engine.v2.nodes.Tag;
 
 /**
  * Reads a settings file in YAML (or JSON, which is YAML) of at most 1 MiB. If the file cannot be
@@ -16,6 +24,7 @@ import org.snakeyaml.engine.v2.nodes.Node;
  */
 public final class YamlFile {
   private static final int LARGEST = 1 << 20;
+  private static final int DEEPEST = 100;
 
   /** This character is often copied from web pages, and YAML does not accept it as a blank. */
   private static final char NO_BREAK_SPACE = '\u00a0';
@@ -24,6 +33,35 @@ public final class YamlFile {
 
   public YamlFile(Path path) {
     this.path = path;
+  }
+
+  /**
+   * The document as maps, lists and strings, for files whose settings another program defines.
+   * Fields without a value are left out.
+   */
+  public Object values() {
+    return nodes().map(root -> values(root, 0, new AtomicInteger())).orElse(Map.of());
+  }
+
+  private Object values(Node node, int depth, AtomicInteger count) {
+    if (depth > DEEPEST || count.incrementAndGet() > LARGEST / 8) {
+      throw new InvalidConfigException(
+          "config file " + path + " nests or repeats too many values", "is it the right file?");
+    }
+    if (node instanceof SequenceNode list) {
+      return list.getValue().stream().map(item -> values(item, depth + 1, count)).toList();
+    }
+    if (node instanceof MappingNode mapping) {
+      Map<String, Object> map = new LinkedHashMap<>();
+      for (NodeTuple field : mapping.getValue()) {
+        if (field.getKeyNode() instanceof ScalarNode name
+            && !Tag.NULL.equals(field.getValueNode().getTag())) {
+          map.put(name.getValue(), values(field.getValueNode(), depth + 1, count));
+        }
+      }
+      return map;
+    }
+    return ((ScalarNode) node).getValue();
   }
 
   /** The document with the places of all its parts; empty if it has none. */

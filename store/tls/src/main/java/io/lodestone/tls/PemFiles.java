@@ -44,14 +44,28 @@ public final class PemFiles {
 
   private PemFiles() {}
 
+  private interface PemSource<T> {
+    T read() throws IOException;
+  }
+
   /**
    * The certificates in a file, at least one. Other blocks of the file, such as a private key, are
    * skipped.
    */
   public static List<X509Certificate> certificates(Path file) {
+    return certificates(() -> contents(file, CERTIFICATE), "certificate file " + file);
+  }
+
+  /** The same for PEM text that is part of another file, which {@code origin} names. */
+  public static List<X509Certificate> certificates(String text, String origin) {
+    return certificates(() -> blocks(text, CERTIFICATE), origin);
+  }
+
+  private static List<X509Certificate> certificates(
+      PemSource<List<ByteArrayInputStream>> source, String origin) {
     try {
       List<X509Certificate> found = new ArrayList<>();
-      for (ByteArrayInputStream encoded : contents(file, CERTIFICATE)) {
+      for (ByteArrayInputStream encoded : source.read()) {
         factory().generateCertificates(encoded).stream()
             .map(X509Certificate.class::cast)
             .forEach(found::add);
@@ -62,7 +76,7 @@ public final class PemFiles {
       return found;
     } catch (IOException | CertificateException | IllegalArgumentException e) {
       throw new LodestoneException(
-          "certificate file " + file + " cannot be read: " + reason(e),
+          origin + " cannot be read: " + reason(e),
           "give a readable PEM file with at least one certificate",
           e);
     }
@@ -77,6 +91,10 @@ public final class PemFiles {
     if (!text.contains("-----BEGIN ")) {
       return List.of(new ByteArrayInputStream(Files.readAllBytes(file)));
     }
+    return blocks(text, kind);
+  }
+
+  private static List<ByteArrayInputStream> blocks(String text, String kind) {
     return BLOCK
         .matcher(text)
         .results()
@@ -88,8 +106,17 @@ public final class PemFiles {
 
   /** The first private key of the file; everything before it is skipped. */
   public static PrivateKey privateKey(Path file) {
+    return privateKey(() -> TextFile.readAscii(file), "key file " + file);
+  }
+
+  /** The same for PEM text that is part of another file, which {@code origin} names. */
+  public static PrivateKey privateKey(String text, String origin) {
+    return privateKey(() -> text, origin);
+  }
+
+  private static PrivateKey privateKey(PemSource<String> text, String origin) {
     try {
-      for (MatchResult block : BLOCK.matcher(TextFile.readAscii(file)).results().toList()) {
+      for (MatchResult block : BLOCK.matcher(text.read()).results().toList()) {
         if (block.group(1).endsWith("PRIVATE KEY")) {
           Optional<PrivateKey> key = privateKey(block.group());
           if (key.isPresent()) {
@@ -99,10 +126,9 @@ public final class PemFiles {
       }
     } catch (IOException | IllegalArgumentException | IllegalStateException e) {
       // Bouncy Castle throws the last of these if the content is not Base64.
-      throw new LodestoneException(
-          "key file " + file + " cannot be read: " + reason(e), KEY_HINT, e);
+      throw new LodestoneException(origin + " cannot be read: " + reason(e), KEY_HINT, e);
     }
-    throw new LodestoneException("key file " + file + " holds no plain private key", KEY_HINT);
+    throw new LodestoneException(origin + " holds no plain private key", KEY_HINT);
   }
 
   /** Reads one private key. Empty if it is encrypted. */

@@ -9,6 +9,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
@@ -22,22 +23,40 @@ import javax.net.ssl.X509ExtendedTrustManager;
  */
 public final class ReloadingTrustManager extends X509ExtendedTrustManager {
   private final Supplier<X509ExtendedTrustManager> authorities;
+  private final Optional<String> serverName;
 
   /** Reads the PEM file; fails with a hint if it is unusable. */
   public ReloadingTrustManager(Path file) {
-    this(new ReloadedFiles<>(List.of(file), () -> trusting(file))::lastUsable);
+    this(
+        new ReloadedFiles<>(List.of(file), () -> trusting(PemFiles.certificates(file)))::lastUsable,
+        Optional.empty());
   }
 
-  private ReloadingTrustManager(Supplier<X509ExtendedTrustManager> authorities) {
+  private ReloadingTrustManager(
+      Supplier<X509ExtendedTrustManager> authorities, Optional<String> serverName) {
     this.authorities = authorities;
+    this.serverName = serverName;
   }
 
-  private static X509ExtendedTrustManager trusting(Path file) {
+  /** Trusts the certificates that these authorities have signed. */
+  public static ReloadingTrustManager of(List<X509Certificate> authorities) {
+    X509ExtendedTrustManager fixed = trusting(authorities);
+    return new ReloadingTrustManager(() -> fixed, Optional.empty());
+  }
+
+  /**
+   * For an {@link SSLEngine}, expects this name in a server's certificate, whatever its host is.
+   */
+  public ReloadingTrustManager withServerName(String name) {
+    return new ReloadingTrustManager(authorities, Optional.of(name));
+  }
+
+  private static X509ExtendedTrustManager trusting(List<X509Certificate> authorities) {
     try {
       KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
       store.load(null, null);
       int count = 0;
-      for (X509Certificate authority : PemFiles.certificates(file)) {
+      for (X509Certificate authority : authorities) {
         store.setCertificateEntry("ca-" + count++, authority);
       }
       return trusting(store);
@@ -47,10 +66,10 @@ public final class ReloadingTrustManager extends X509ExtendedTrustManager {
   }
 
   /** Trusts the certificates that the platform's own authorities have signed. */
-  public static X509ExtendedTrustManager ofPlatform() {
+  public static ReloadingTrustManager ofPlatform() {
     try {
       X509ExtendedTrustManager platform = trusting((KeyStore) null);
-      return new ReloadingTrustManager(() -> platform);
+      return new ReloadingTrustManager(() -> platform, Optional.empty());
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("cannot make a trust manager", e);
     }
@@ -89,9 +108,9 @@ public final class ReloadingTrustManager extends X509ExtendedTrustManager {
   public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
       throws CertificateException {
     X509ExtendedTrustManager trusted = authorities.get();
-    if (isRefusedByJdk(engine.getPeerHost(), engine.getSSLParameters())) {
+    if (serverName.isPresent() || isRefusedByJdk(engine.getPeerHost(), engine.getSSLParameters())) {
       trusted.checkServerTrusted(chain, type);
-      requireName(chain[0], engine.getPeerHost());
+      requireName(chain[0], serverName.orElse(engine.getPeerHost()));
     } else {
       trusted.checkServerTrusted(chain, type, engine);
     }

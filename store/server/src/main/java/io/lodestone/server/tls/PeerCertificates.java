@@ -1,12 +1,10 @@
 package io.lodestone.server.tls;
 
 import io.lodestone.server.config.TlsConfig;
+import io.lodestone.tls.InsecureTrustManager;
 import java.io.IOException;
-import java.net.Socket;
 import java.nio.file.Path;
-import java.security.cert.X509Certificate;
 import java.util.List;
-import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
@@ -28,34 +26,5 @@ public record PeerCertificates(X509ExtendedKeyManager keys, X509ExtendedTrustMan
         config.automatic() && config.certificate().isEmpty()
             ? new InsecureTrustManager()
             : ServerTls.trust(config));
-  }
-
-  /**
-   * Accepts every certificate, as {@code --peer-auto-tls} requires: encrypts, but does not
-   * authenticate. Immutable.
-   */
-  private static final class InsecureTrustManager extends X509ExtendedTrustManager {
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) {}
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) {}
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type) {}
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) {}
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) {}
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type) {}
-
-    @Override
-    public X509Certificate[] getAcceptedIssuers() {
-      return new X509Certificate[0];
-    }
   }
 }
