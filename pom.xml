@@ -28,6 +28,7 @@
     <module>store/server</module>
     <module>store/junit5</module>
     <module>repository</module>
+    <module>kubernetes</module>
     <module>store/conformance</module>
     <module>restore</module>
     <module>backup-agent</module>

@@ -2,6 +2,7 @@ package io.lodestone.peers;
 
 import io.lodestone.peers.CertificateAuthority.Identity;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -12,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.bouncycastle.operator.OperatorCreationException;
 
 /**
@@ -47,6 +49,16 @@ public final class Kubernetes implements AutoCloseable {
         .findFirst();
   }
 
+  /** The programs kube-apiserver: the one of {@link #start}, then those of older releases. */
+  public static List<Path> apiServers() {
+    return Stream.concat(
+            bin().stream(), ProgramFolders.of("old-kubernetes", "bin").stream().sorted())
+        .map(bin -> bin.resolve("kube-apiserver"))
+        .filter(Files::isExecutable)
+        .distinct()
+        .toList();
+  }
+
   /**
    * Starts an API server and waits until it is ready.
    *
@@ -54,6 +66,15 @@ public final class Kubernetes implements AutoCloseable {
    * @param etcd {@code host:port} of the store for its objects, to which it also reconnects
    */
   public static Kubernetes start(Path folder, String etcd)
+      throws IOException,
+          InterruptedException,
+          GeneralSecurityException,
+          OperatorCreationException {
+    return start(folder, etcd, apiServers().get(0), List.of());
+  }
+
+  /** The same with one of {@link #apiServers}, and with more flags. */
+  public static Kubernetes start(Path folder, String etcd, Path apiServer, List<String> moreFlags)
       throws IOException,
           InterruptedException,
           GeneralSecurityException,
@@ -92,7 +113,11 @@ public final class Kubernetes implements AutoCloseable {
             "--service-cluster-ip-range=10.0.0.0/24",
             "--disable-admission-plugins=ServiceAccount",
             "--endpoint-reconciler-type=none");
-    Kubernetes started = new Kubernetes(folder, identity, program(folder, "kube-apiserver", flags));
+    Kubernetes started =
+        new Kubernetes(
+            folder,
+            identity,
+            program(folder, apiServer, Stream.concat(flags.stream(), moreFlags.stream()).toList()));
     try {
       started.awaitReady();
     } catch (IOException | InterruptedException e) {
@@ -102,11 +127,11 @@ public final class Kubernetes implements AutoCloseable {
     return started;
   }
 
-  private static ChildProcess program(Path folder, String name, List<String> flags)
+  private static ChildProcess program(Path folder, Path program, List<String> flags)
       throws IOException {
-    List<String> command = new ArrayList<>(List.of(bin().orElseThrow().resolve(name).toString()));
+    List<String> command = new ArrayList<>(List.of(program.toString()));
     command.addAll(flags);
-    return ChildProcess.start(command, Map.of(), folder.resolve(name + ".log"));
+    return ChildProcess.start(command, Map.of(), folder.resolve(program.getFileName() + ".log"));
   }
 
   private void awaitReady() throws IOException, InterruptedException {
@@ -127,18 +152,38 @@ public final class Kubernetes implements AutoCloseable {
     }
   }
 
-  /** Runs kubectl as an administrator and returns what it printed; fails if kubectl fails. */
-  public String kubectl(String... arguments) throws IOException, InterruptedException {
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                bin().orElseThrow().resolve("kubectl").toString(),
-                "--kubeconfig=" + folder.resolve("kubeconfig")));
-    command.addAll(List.of(arguments));
-    return ProgramRunner.run(command);
+  /** The configuration with which kubectl reaches the API server as an administrator. */
+  public Path kubeconfig() {
+    return folder.resolve("kubeconfig");
   }
 
-  public void startControllers() throws IOException {
+  /** Runs kubectl as an administrator and returns its standard output; fails if kubectl fails. */
+  public String kubectl(String... arguments) throws IOException, InterruptedException {
+    return kubectl(kubeconfig(), List.of(arguments));
+  }
+
+  /** The same with any configuration, beside which kubectl keeps its cache and its warnings. */
+  public static String kubectl(Path kubeconfig, List<String> arguments)
+      throws IOException, InterruptedException {
+    Path errors = kubeconfig.resolveSibling("kubectl.log");
+    ProcessBuilder kubectl =
+        new ProcessBuilder(
+            bin().orElseThrow().resolve("kubectl").toString(),
+            "--kubeconfig=" + kubeconfig,
+            "--cache-dir=" + kubeconfig.resolveSibling("cache"));
+    kubectl.command().addAll(arguments);
+    Process process = kubectl.redirectError(errors.toFile()).start();
+    process.getOutputStream().close();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    if (process.waitFor() != 0) {
+      throw new IOException(
+          "kubectl " + String.join(" ", arguments) + " failed:\n" + Files.readString(errors));
+    }
+    return output;
+  }
+
+  /** Starts the usual controllers, and those that are named. */
+  public void startControllers(String... more) throws IOException {
     stopControllers();
     List<String> flags =
         List.of(
@@ -148,8 +193,11 @@ public final class Kubernetes implements AutoCloseable {
             "--tls-cert-file=" + identity.certificate(),
             "--tls-private-key-file=" + identity.key(),
             "--leader-elect=false",
-            "--controllers=" + CONTROLLERS);
-    controllers = Optional.of(program(folder, "kube-controller-manager", flags));
+            "--kube-api-qps=500",
+            "--kube-api-burst=500",
+            "--controllers=" + Stream.of(more).reduce(CONTROLLERS, (all, one) -> all + "," + one));
+    controllers =
+        Optional.of(program(folder, bin().orElseThrow().resolve("kube-controller-manager"), flags));
   }
 
   public void stopControllers() {

@@ -1,0 +1,13 @@
+package io.lodestone.kubernetes.apply;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.lodestone.kubernetes.backup.KubernetesObject;
+import java.util.Optional;
+
+/**
+ * One object of an {@link ApplyPlan}.
+ *
+ * @param manifest what to create; empty if the object is unreadable, or is left out on purpose
+ * @param note why it is left out, or what the user must know about it; may be empty
+ */
+public record ApplyStep(KubernetesObject source, Optional<ObjectNode> manifest, String note) {}

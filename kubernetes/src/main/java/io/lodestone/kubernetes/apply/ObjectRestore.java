@@ -1,0 +1,141 @@
+package io.lodestone.kubernetes.apply;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.lodestone.api.KeyText;
+import io.lodestone.kubernetes.apply.ObjectOutcome.RestoreAction;
+import io.lodestone.kubernetes.backup.KubernetesObject;
+import io.lodestone.kubernetes.client.ApiPath;
+import io.lodestone.kubernetes.client.ApiResponse;
+import io.lodestone.kubernetes.client.ApiServerClient;
+import io.lodestone.kubernetes.codec.JsonTrees;
+import io.lodestone.kubernetes.diff.FieldChange;
+import io.lodestone.kubernetes.diff.FieldDiff;
+import io.lodestone.kubernetes.diff.Noise;
+import io.lodestone.kubernetes.resource.ObjectRef;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Carries out an {@link ApplyPlan} at an API server. Creates the objects that are missing, and
+ * deletes none. If the server refuses one object, the others still follow. A second run finishes
+ * what an interrupted one has left. Confined to one thread.
+ */
+public final class ObjectRestore {
+  private static final int FIELDS_NAMED = 3;
+
+  private final ApiServerClient server;
+  private final DryRun dryRun;
+  private final boolean overwrite;
+  private final ObjectCreator creator;
+  private final OwnerLinks owners;
+
+  /**
+   * @param overwrite whether an object that differs in the cluster is changed back
+   */
+  public ObjectRestore(ApiServerClient server, DryRun dryRun, boolean overwrite) {
+    this.server = dryRun == DryRun.NONE ? server : server.dryRun();
+    this.dryRun = dryRun;
+    this.overwrite = overwrite;
+    this.creator = new ObjectCreator(this.server, dryRun);
+    this.owners = new OwnerLinks(this.server);
+  }
+
+  /** Reports each object when it is done. Returns the named objects that the backup lacks. */
+  public List<ObjectRef> run(ApplyPlan plan, Consumer<ObjectOutcome> outcomes) throws IOException {
+    List<ObjectRef> missing = plan.visit(step -> outcomes.accept(restore(step)));
+    if (dryRun == DryRun.NONE) {
+      owners.link(outcomes);
+    }
+    return missing;
+  }
+
+  private ObjectOutcome restore(ApplyStep step) {
+    KubernetesObject source = step.source();
+    ObjectOutcome outcome =
+        step.manifest().isPresent()
+            ? restore(source, step.manifest().get())
+            : new ObjectOutcome(
+                source.ref(),
+                source.value().readable() ? RestoreAction.SKIPPED : RestoreAction.FAILED,
+                "");
+    return outcome
+        .withNote(step.note())
+        .withNote(
+            source
+                .value()
+                .problem()
+                .map(
+                    problem ->
+                        KeyText.of(source.key()) + ": " + problem.cause() + "; " + problem.hint())
+                .orElse(""));
+  }
+
+  private ObjectOutcome restore(KubernetesObject source, ObjectNode manifest) {
+    ObjectRef ref = source.ref();
+    ApiPath path = ApiPath.of(ref, manifest);
+    ApiResponse live = server.get(path.object());
+    Optional<ObjectOutcome> created = Optional.empty();
+    if (live.isNotFound()) {
+      created = creator.create(ref, manifest);
+      if (created.isEmpty()) {
+        live = server.get(path.object());
+      }
+    }
+    ObjectOutcome outcome = created.isPresent() ? created.get() : reconcile(ref, manifest, live);
+    if (outcome.action() != RestoreAction.FAILED && outcome.action() != RestoreAction.KEPT) {
+      owners.remember(source, live.body());
+    }
+    return outcome;
+  }
+
+  /** Deals with an object that the cluster has. */
+  private ObjectOutcome reconcile(ObjectRef ref, ObjectNode manifest, ApiResponse live) {
+    if (!live.isSuccess()) {
+      return new ObjectOutcome(ref, RestoreAction.FAILED, live.message());
+    }
+    if (live.body().path("metadata").has("deletionTimestamp")) {
+      return new ObjectOutcome(
+          ref, RestoreAction.FAILED, "it is still being deleted: run this again when it is gone");
+    }
+    ObjectNode present = Manifests.of(ref.type(), live.body());
+    List<FieldChange> changes = FieldDiff.between(present, manifest, Noise::isField);
+    if (changes.isEmpty()) {
+      return new ObjectOutcome(ref, RestoreAction.SAME, "");
+    }
+    String fields = FieldChange.summary(changes, FIELDS_NAMED);
+    // In a namespace that this run has created, controllers may have been quicker with a default.
+    if (!overwrite && !creator.hasCreatedNamespaceOf(ref)) {
+      return new ObjectOutcome(
+          ref, RestoreAction.KEPT, "differs in " + fields + "; --overwrite changes it back");
+    }
+    ApiResponse patched =
+        dryRun == DryRun.CLIENT
+            ? live
+            : server.patch(ApiPath.of(ref, manifest).object(), mergePatch(present, manifest));
+    return patched.isSuccess()
+        ? new ObjectOutcome(ref, RestoreAction.OVERWRITTEN, fields)
+        : new ObjectOutcome(ref, RestoreAction.FAILED, patched.message());
+  }
+
+  /** The JSON merge patch (RFC 7386) from one manifest to another. It spares what neither has. */
+  private static ObjectNode mergePatch(JsonNode from, JsonNode to) {
+    ObjectNode patch = JsonTrees.object();
+    from.forEachEntry(
+        (name, value) -> {
+          if (!to.has(name)) {
+            patch.putNull(name);
+          }
+        });
+    to.forEachEntry(
+        (name, value) -> {
+          JsonNode old = from.path(name);
+          if (!old.equals(value)) {
+            patch.set(name, old.isObject() && value.isObject() ? mergePatch(old, value) : value);
+          }
+        });
+    return patch;
+  }
+}

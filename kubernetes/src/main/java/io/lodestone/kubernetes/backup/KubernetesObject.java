@@ -1,0 +1,29 @@
+package io.lodestone.kubernetes.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
+import io.lodestone.kubernetes.codec.DecodedValue;
+import io.lodestone.kubernetes.resource.ObjectRef;
+import java.util.Optional;
+
+/**
+ * One version of an object in a backup.
+ *
+ * @param revision the revision of its last change, which is its resourceVersion
+ */
+public record KubernetesObject(ObjectRef ref, ByteString key, long revision, DecodedValue value) {
+  /** The object; only its type and metadata if the value is unreadable. */
+  public ObjectNode json() {
+    return value.object();
+  }
+
+  /** The ownerReference of the object that manages this one. */
+  public Optional<JsonNode> controller() {
+    return json()
+        .at("/metadata/ownerReferences")
+        .valueStream()
+        .filter(owner -> owner.path("controller").asBoolean())
+        .findFirst();
+  }
+}
