@@ -23,6 +23,11 @@
     </dependency>
     <dependency>
       <groupId>io.lodestone</groupId>
+      <artifactId>lodestone-kubernetes</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.lodestone</groupId>
       <artifactId>lodestone-settings</artifactId>
       <version>${project.version}</version>
     </dependency>

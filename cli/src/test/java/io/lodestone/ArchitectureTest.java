@@ -41,6 +41,8 @@ final class ArchitectureTest {
         .definedBy("io.lodestone.client..")
         .layer("repository")
         .definedBy("io.lodestone.repository..")
+        .layer("kubernetes")
+        .definedBy("io.lodestone.kubernetes..")
         .layer("peers")
         .definedBy("io.lodestone.peers..")
         .layer("workload")
@@ -77,6 +79,8 @@ final class ArchitectureTest {
         .mayOnlyBeAccessedByLayers("cli")
         .whereLayer("inspect")
         .mayOnlyBeAccessedByLayers("cli")
+        .whereLayer("kubernetes")
+        .mayOnlyBeAccessedByLayers("inspect", "cli")
         .whereLayer("migrate")
         .mayOnlyBeAccessedByLayers("inspect", "cli")
         .whereLayer("backup")
@@ -89,9 +93,17 @@ final class ArchitectureTest {
         .mayOnlyBeAccessedByLayers("server", "cli")
         .whereLayer("settings")
         .mayOnlyBeAccessedByLayers(
-            "tls", "auth", "client", "repository", "server", "backup", "replica", "cli")
+            "tls",
+            "auth",
+            "client",
+            "repository",
+            "kubernetes",
+            "server",
+            "backup",
+            "replica",
+            "cli")
         .whereLayer("tls")
-        .mayOnlyBeAccessedByLayers("client", "repository", "server")
+        .mayOnlyBeAccessedByLayers("client", "repository", "kubernetes", "server")
         .whereLayer("mvcc")
         .mayOnlyBeAccessedByLayers("server", "restore", "replica", "cli")
         .whereLayer("etcdfile")
@@ -99,7 +111,7 @@ final class ArchitectureTest {
         .whereLayer("client")
         .mayOnlyBeAccessedByLayers("restore", "backup", "replica", "migrate", "inspect", "cli")
         .whereLayer("repository")
-        .mayOnlyBeAccessedByLayers("restore", "backup", "inspect", "cli")
+        .mayOnlyBeAccessedByLayers("kubernetes", "restore", "backup", "inspect", "cli")
         .check(HOUSE);
   }
 

@@ -2,11 +2,11 @@ package io.lodestone.cli;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
+import io.lodestone.kubernetes.backup.ClusterObjects;
 import io.lodestone.repository.BackupContents;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Writes all keys as they were at a point, one JSON object a line, in the order of their last change.",
       "Text is in 'key' and 'value', other bytes in Base64 in 'keyBase64' and 'valueBase64';",
-      "kind and metadata of Kubernetes' protobuf objects under 'object', unless --raw is given."
+      "Kubernetes' objects under 'object', unless --raw is given. With -o yaml, each is a document as kubectl shows it."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -38,8 +38,9 @@ final class BackupExportCommand implements Callable<Integer> {
   @Option(names = "--prefix", paramLabel = "P", description = "only keys that begin with this")
   private ByteString prefix = ByteString.EMPTY;
 
-  @Option(names = "--raw", description = "values as they are stored, Kubernetes' objects too")
-  private boolean raw;
+  @Mixin private final KeyValueFormatOptions values = new KeyValueFormatOptions();
+  @Mixin private final KubernetesStorageOptions storage = new KubernetesStorageOptions();
+  @Mixin private final OutputOption output = new OutputOption(OutputOption.Form.JSON);
 
   @Override
   public Integer call() throws IOException {
@@ -48,13 +49,13 @@ final class BackupExportCommand implements Callable<Integer> {
 
   private int export(Repository repository, Lineage lineage, BackupContents contents)
       throws IOException {
-    PrintWriter out = command.commandLine().getOut();
-    KeyValueFormatOptions values = new KeyValueFormatOptions(raw);
-    contents.rows(
-        KeyRange.prefix(prefix),
-        point.revision(repository, lineage, contents),
-        row -> out.println(KeyValueFormatOptions.line(values.json(row.keyValue()))));
-    out.flush();
-    return ExitCodes.DONE;
+    try (ClusterObjects cluster =
+        storage.backup(contents).at(point.state(repository, lineage, contents))) {
+      KeyPrinter printer =
+          new KeyPrinter(
+              cluster, values, output, new ObjectProblems(command.commandLine().getErr()));
+      cluster.state().rows(KeyRange.prefix(prefix), row -> printer.printItem(row.keyValue()));
+      return printer.exitCode();
+    }
   }
 }

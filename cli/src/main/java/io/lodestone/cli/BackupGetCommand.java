@@ -1,16 +1,19 @@
 package io.lodestone.cli;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
+import io.lodestone.api.KeyText;
 import io.lodestone.api.mvccpb.KeyValue;
+import io.lodestone.kubernetes.backup.ClusterObjects;
+import io.lodestone.kubernetes.resource.ObjectQuery;
+import io.lodestone.kubernetes.resource.ObjectRef;
+import io.lodestone.kubernetes.resource.ObjectSelection;
 import io.lodestone.repository.BackupContents;
 import io.lodestone.repository.BackupContents.KeyVisitor;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.Repository;
 import io.lodestone.revisions.RevisionRecord;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -22,24 +25,26 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * Implements {@code backup get}, which shows keys as they were at one revision or time, without a
- * restore.
+ * Implements {@code backup get}, which shows keys or Kubernetes objects as they were at one
+ * revision or time, without a restore.
  */
 @Command(
     name = "get",
     mixinStandardHelpOptions = true,
     description = {
-      "Shows a key, or all keys with a prefix, as they were, straight from the repository.",
-      "Of Kubernetes' protobuf objects it shows kind and metadata; --raw shows what is stored.",
+      "Shows keys or Kubernetes objects as they were, straight from the repository.",
+      "Objects are named as for kubectl, and -o yaml or -o json shows them as kubectl does.",
       "Keys with a prefix come in the order of their names, as etcdctl lists them.",
-      "Ends with 1 where there is no such key."
+      "Ends with 1 where there is no such key or object."
     },
     footerHeading = "%nExamples:%n",
     footer = {
-      "  lodestone backup get /registry/pods/default/web --repository file:/backups/prod",
       "  lodestone backup get /config/limits --at 2026-11-01T12:00:00Z --repository file:/backups/prod",
-      "  lodestone backup get --prefix /registry/secrets/ --at 48213 --output json --repository file:/backups/prod",
-      "  lodestone backup get --prefix /registry/ --keys-only --repository file:/backups/prod"
+      "  lodestone backup get --prefix /registry/ --keys-only --repository file:/backups/prod",
+      "  lodestone backup get deployment/web -n shop --at '10 minutes ago' -o yaml --repository file:/backups/prod",
+      "  lodestone backup get deploy,cm -A -l app=web --at 48213 --repository file:/backups/prod",
+      "  lodestone backup get ns/shop --all --at 'yesterday 14:00' -o yaml --for-apply \\",
+      "      --repository file:/backups/prod | kubectl apply -f -"
     })
 final class BackupGetCommand implements Callable<Integer> {
   @Spec private CommandSpec command;
@@ -49,10 +54,10 @@ final class BackupGetCommand implements Callable<Integer> {
   @Mixin private final OutputOption output = new OutputOption();
 
   @Parameters(
-      paramLabel = "KEY",
-      arity = "0..1",
-      description = "the key; \\xHH stands for a byte, \\\\ for a backslash")
-  private Optional<ByteString> key = Optional.empty();
+      paramLabel = "KEY|TYPE[/NAME]",
+      description =
+          "a key, in which \\xHH stands for a byte and \\\\ for a backslash; or objects: deployment/web, deploy web, cm,secrets")
+  private List<String> arguments = List.of();
 
   @Option(names = "--prefix", paramLabel = "P", description = "all keys that begin with this")
   private Optional<ByteString> prefix = Optional.empty();
@@ -60,88 +65,149 @@ final class BackupGetCommand implements Callable<Integer> {
   @Option(names = "--keys-only", description = "no values; for people, one key a line")
   private boolean keysOnly;
 
+  @Mixin private final ObjectQueryOptions objects = new ObjectQueryOptions();
+
+  @Option(
+      names = "--for-apply",
+      description =
+          "manifests for 'kubectl apply -f -', in an order that works; without what the server fills in, and WITH THE DATA OF SECRETS")
+  private boolean forApply;
+
+  @Mixin private final KubernetesStorageOptions storage = new KubernetesStorageOptions();
+
   @Override
   public Integer call() throws IOException {
-    if (key.isPresent() == prefix.isPresent()) {
-      throw new ParameterException(
-          command.commandLine(), "name either a key or a prefix with --prefix");
+    Optional<String> misuse = misuse();
+    if (misuse.isPresent()) {
+      throw new ParameterException(command.commandLine(), misuse.get());
     }
-    return query.ask(this::show);
+    Optional<ByteString> key =
+        asksForObjects()
+            ? Optional.empty()
+            : arguments.stream()
+                .findFirst()
+                .map(typed -> UsageErrors.in("KEY", () -> KeyText.parse(typed)));
+    return query.ask(
+        (repository, lineage, contents) -> {
+          try (ClusterObjects cluster =
+              storage.backup(contents).at(point.state(repository, lineage, contents))) {
+            if (prefix.isPresent()) {
+              return showPrefix(contents, cluster, prefix.get());
+            }
+            return key.isPresent() && meansKey(key.get(), cluster)
+                ? showKey(cluster, key.get())
+                : showObjects(cluster);
+          }
+        });
   }
 
-  private int show(Repository repository, Lineage lineage, BackupContents contents)
-      throws IOException {
-    long revision = point.revision(repository, lineage, contents);
-    return prefix.isPresent()
-        ? showAll(contents, KeyRange.prefix(prefix.get()), revision)
-        : showOne(contents, key.orElseThrow(), revision);
+  private boolean asksForObjects() {
+    return objects.isGiven() || forApply || arguments.size() > 1;
   }
 
-  private int showOne(BackupContents contents, ByteString key, long revision) throws IOException {
-    Optional<RevisionRecord> row = contents.get(key, revision);
+  private Optional<String> misuse() {
+    if (!asksForObjects()) {
+      return arguments.isEmpty() == prefix.isEmpty()
+          ? Optional.of("name either a key or a prefix with --prefix, or objects as for kubectl")
+          : Optional.empty();
+    }
+    if (prefix.isPresent()
+        || values.showsBytes()
+        || arguments.stream().anyMatch(typed -> typed.startsWith("/"))) {
+      return Optional.of(
+          "name one key or a prefix, or else objects: -n, -A, -l, --all and --for-apply are for objects, --raw and --hex for keys");
+    }
+    return forApply && keysOnly
+        ? Optional.of("--for-apply and --keys-only exclude each other")
+        : Optional.empty();
+  }
+
+  /**
+   * Decides what an argument such as {@code services/web} means: a key of that name wins. For YAML,
+   * a built-in object wins, which spares the search of the whole log for a missing key.
+   */
+  private boolean meansKey(ByteString key, ClusterObjects cluster) throws IOException {
+    String typed = arguments.get(0);
+    if (output.isYaml()
+        && !values.showsBytes()
+        && typed.matches("[\\w.]+/[^/]+")
+        && ObjectQuery.namesBuiltInType(typed)) {
+      ObjectRef object = objects.query(arguments).resolve(cluster.customTypes()).named().get(0);
+      if (cluster.state().has(cluster.layout().key(object))) {
+        return false;
+      }
+    }
+    return values.showsBytes()
+        || cluster.state().has(key)
+        || !ObjectQueryOptions.looksLikeObjects(typed, cluster);
+  }
+
+  private int showObjects(ClusterObjects cluster) throws IOException {
+    ObjectSelection selection = objects.explicitQuery(arguments).resolve(cluster.customTypes());
+    ObjectProblems problems = new ObjectProblems(err());
+    ObjectPrinter printer =
+        new ObjectPrinter(cluster, selection, output, command.commandLine().getOut(), problems);
+    if (forApply) {
+      printer.printManifests();
+    } else if (keysOnly) {
+      printer.printKeys();
+    } else {
+      printer.printObjects(values.secrets());
+    }
+    return problems.exitCode();
+  }
+
+  private int showKey(ClusterObjects cluster, ByteString key) throws IOException {
+    long revision = cluster.state().revision();
+    Optional<KeyValue> row = cluster.state().get(key).map(RevisionRecord::keyValue);
     if (row.isEmpty()) {
-      command
-          .commandLine()
-          .getErr()
-          .println("error: there is no key " + values.shown(key) + " at revision " + revision);
+      err().println("error: there is no key " + values.shown(key) + " at revision " + revision);
       return ExitCodes.FAILED;
     }
-    KeyValue value = row.get().keyValue();
-    if (output.isJson()) {
-      ObjectNode document = json(value);
-      output.print(document.put("atRevision", revision));
-      return ExitCodes.DONE;
+    KeyPrinter printer = new KeyPrinter(cluster, values, output, new ObjectProblems(err()));
+    if (!keysOnly) {
+      printer.printAlone(row.get());
+    } else if (output.isTable()) {
+      output.println(values.shown(key));
+    } else {
+      output.print(values.jsonOfKey(row.get()).put("atRevision", revision));
     }
-    if (keysOnly) {
-      command.commandLine().getOut().println(values.shown(value.getKey()));
-      return ExitCodes.DONE;
-    }
-    output.print(
-        new Report()
-            .fact("key", values.shown(value.getKey()))
-            .fact("atRevision", revision)
-            .fact("modRevision", value.getModRevision())
-            .fact("createRevision", value.getCreateRevision())
-            .fact("version", value.getVersion())
-            .fact("lease", Long.toHexString(value.getLease()))
-            .fact("size", new Report.Size(value.getValue().size()))
-            .fact("value", values.shownValue(value.getValue())));
-    return ExitCodes.DONE;
-  }
-
-  private ObjectNode json(KeyValue row) {
-    return keysOnly ? values.jsonOfKey(row) : values.json(row);
+    return printer.exitCode();
   }
 
   /** Prints one key after another, so that memory use does not grow with their number. */
-  private int showAll(BackupContents contents, KeyRange range, long revision) throws IOException {
-    PrintWriter out = command.commandLine().getOut();
+  private int showPrefix(BackupContents contents, ClusterObjects cluster, ByteString begin)
+      throws IOException {
+    long revision = cluster.state().revision();
+    KeyPrinter printer = new KeyPrinter(cluster, values, output, new ObjectProblems(err()));
     long[] count = {0};
     KeyVisitor show =
         row -> {
           count[0]++;
-          out.println(
-              output.isJson() ? KeyValueFormatOptions.line(json(row)) : values.shown(row.getKey()));
-          if (!output.isJson() && !keysOnly) {
-            out.println(values.shownValue(row.getValue()));
+          if (keysOnly) {
+            output.printItem(values.jsonOfKey(row), values.shown(row.getKey()));
+          } else {
+            printer.printItem(row);
           }
         };
     if (keysOnly) {
-      contents.sortedKeys(range, revision, show);
+      contents.sortedKeys(KeyRange.prefix(begin), revision, show);
     } else {
-      contents.sorted(range, revision, show);
+      contents.sorted(KeyRange.prefix(begin), revision, show);
     }
-    out.flush();
     if (count[0] == 0) {
-      String begin = prefix.filter(typed -> !typed.isEmpty()).map(values::shown).orElse("");
-      command
-          .commandLine()
-          .getErr()
+      err()
           .println(
-              (begin.isEmpty() ? "error: there is no key" : "error: no key begins with " + begin)
+              (begin.isEmpty()
+                      ? "error: there is no key"
+                      : "error: no key begins with " + values.shown(begin))
                   + " at revision "
                   + revision);
     }
-    return count[0] == 0 ? ExitCodes.FAILED : ExitCodes.DONE;
+    return count[0] == 0 ? ExitCodes.FAILED : printer.exitCode();
+  }
+
+  private PrintWriter err() {
+    return command.commandLine().getErr();
   }
 }

@@ -1,19 +1,27 @@
 package io.lodestone.cli;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
+import io.lodestone.api.KeyRange;
 import io.lodestone.api.KeyText;
-import io.lodestone.repository.BackupContents;
+import io.lodestone.api.mvccpb.KeyValue;
+import io.lodestone.kubernetes.backup.ClusterObjects;
+import io.lodestone.kubernetes.backup.KubernetesBackup;
+import io.lodestone.kubernetes.resource.LabelSelector;
+import io.lodestone.kubernetes.resource.ObjectQuery;
+import io.lodestone.kubernetes.resource.ObjectSelection;
 import io.lodestone.repository.KeyVersion;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.Repository;
+import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -22,52 +30,126 @@ import picocli.CommandLine.Spec;
     name = "history",
     mixinStandardHelpOptions = true,
     description = {
-      "Shows every version of a key that the repository has, oldest first.",
-      "Versions that only a base has have no time. JSON comes as one object a line.",
+      "Shows every version of a key or Kubernetes object that the repository has, oldest first.",
+      "Versions that only a base has have no time. JSON comes as one object a line; JSON and YAML have the values.",
       "Ends with 1 where there is none."
     },
-    footerHeading = "%nExample:%n",
-    footer =
-        "  lodestone backup history /registry/deployments/default/web --repository file:/backups/prod")
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  lodestone backup history /config/limits --repository file:/backups/prod",
+      "  lodestone backup history deployment/web -n shop -o yaml --repository file:/backups/prod"
+    })
 final class BackupHistoryCommand implements Callable<Integer> {
   @Spec private CommandSpec command;
   @Mixin private final RepositoryQueryOptions query = new RepositoryQueryOptions();
   @Mixin private final OutputOption output = new OutputOption();
 
   @Parameters(
-      paramLabel = "KEY",
-      description = "the key; \\xHH stands for a byte, \\\\ for a backslash")
-  private ByteString key = ByteString.EMPTY;
+      paramLabel = "KEY|TYPE/NAME",
+      arity = "1..2",
+      description =
+          "a key, in which \\xHH stands for a byte and \\\\ for a backslash; or an object: deployment/web")
+  private List<String> arguments = List.of();
+
+  @Option(
+      names = {"-n", "--namespace"},
+      paramLabel = "NS",
+      description = ObjectQueryOptions.NAMESPACE_HELP)
+  private Optional<String> namespace = Optional.empty();
+
+  @Mixin private final KeyValueFormatOptions values = new KeyValueFormatOptions();
+  @Mixin private final KubernetesStorageOptions storage = new KubernetesStorageOptions();
+
+  private long printed;
 
   @Override
   public Integer call() throws IOException {
-    return query.ask(this::show);
+    ByteString key = UsageErrors.in("KEY", () -> KeyText.parse(arguments.get(0)));
+    return query.ask(
+        (repository, lineage, contents) -> {
+          KubernetesBackup backup = storage.backup(contents);
+          try (ClusterObjects present = backup.at(contents.newest())) {
+            return show(backup, present, key);
+          }
+        });
   }
 
-  /** Prints each version as it is found, so that memory use does not grow with their number. */
-  private int show(Repository repository, Lineage lineage, BackupContents contents)
+  /** An argument such as {@code services/web} means an object only if no key has had that name. */
+  private int show(KubernetesBackup backup, ClusterObjects present, ByteString typedKey)
       throws IOException {
-    PrintWriter out = command.commandLine().getOut();
-    long[] count = {0};
-    contents.history(
-        key,
-        version -> {
-          if (count[0]++ == 0 && !output.isJson()) {
-            out.println(row("REVISION", "TIME", "CHANGE", "VERSION", "CREATED AT", "SIZE"));
-          }
-          out.println(
-              output.isJson()
-                  ? KeyValueFormatOptions.line(KeyValueFormatOptions.json(version))
-                  : row(version));
-        });
-    out.flush();
-    if (count[0] == 0) {
+    ObjectProblems problems = new ObjectProblems(command.commandLine().getErr());
+    ByteString key = typedKey;
+    boolean object = namespace.isPresent() || arguments.size() > 1;
+    if (!object && (present.state().covers(KeyRange.single(key)) || !looksLikeObject(present))) {
+      printVersions(backup, present, key, Optional.empty(), problems);
+    }
+    if (printed == 0 && (object || looksLikeObject(present))) {
+      ObjectSelection selection =
+          new ObjectQuery(arguments, namespace, false, false, LabelSelector.EVERYTHING)
+              .resolve(present.customTypes());
+      if (selection.named().size() != 1) {
+        throw new InvalidConfigException(
+            "a history is of one object", "name it as in deployment/web");
+      }
+      key = backup.layout().key(selection.named().get(0));
+      printVersions(backup, present, key, selection.patterns().get(0).version(), problems);
+    }
+    if (printed == 0) {
       command
           .commandLine()
           .getErr()
           .println("error: no version of " + KeyText.of(key) + " is there");
+      return ExitCodes.FAILED;
     }
-    return count[0] == 0 ? ExitCodes.FAILED : ExitCodes.DONE;
+    return output.isYaml() ? problems.exitCode() : ExitCodes.DONE;
+  }
+
+  private boolean looksLikeObject(ClusterObjects present) {
+    return arguments.get(0).contains("/")
+        && ObjectQueryOptions.looksLikeObjects(arguments.get(0), present);
+  }
+
+  /** Prints each version as it is found, so that memory use does not grow with their number. */
+  private void printVersions(
+      KubernetesBackup backup,
+      ClusterObjects present,
+      ByteString key,
+      Optional<String> apiVersion,
+      ObjectProblems problems)
+      throws IOException {
+    if (output.isTable() || values.showsBytes()) {
+      backup
+          .contents()
+          .history(key, 0, Long.MAX_VALUE, (version, row) -> print(version, row, Optional.empty()));
+      return;
+    }
+    backup.history(
+        key,
+        present,
+        apiVersion,
+        (version, row, object) -> {
+          object.ifPresent(value -> problems.check(key, value));
+          print(version, row, object.map(values.secrets()::shown));
+        });
+  }
+
+  private void print(KeyVersion version, KeyValue row, Optional<ObjectNode> object) {
+    if (printed++ == 0 && output.isTable()) {
+      output.println(row("REVISION", "TIME", "CHANGE", "VERSION", "CREATED AT", "SIZE"));
+    }
+    if (output.isYaml() && object.isPresent()) {
+      output.printYaml(
+          object.get(),
+          "revision " + version.revision() + version.at().map(time -> " at " + time).orElse(""));
+      return;
+    }
+    ObjectNode json = KeyValueFormatOptions.json(version);
+    if (object.isPresent()) {
+      json.set("object", object.get());
+    } else if (!version.deleted()) {
+      KeyValueFormatOptions.putBytes(json, "value", row.getValue());
+    }
+    output.printItem(json, row(version));
   }
 
   private static String row(KeyVersion version) {

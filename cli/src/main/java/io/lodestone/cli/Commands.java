@@ -50,7 +50,11 @@ final class Commands {
               BackupMarkCommand.class,
               BackupUnmarkCommand.class),
           RestoreCommand.class,
-          List.of(RestoreKeysCommand.class, RestorePlanCommand.class, RestoreDrillCommand.class),
+          List.of(
+              RestoreKeysCommand.class,
+              RestoreObjectsCommand.class,
+              RestorePlanCommand.class,
+              RestoreDrillCommand.class),
           ReplicaCommand.class,
           List.of(
               ReplicaStatusCommand.class,

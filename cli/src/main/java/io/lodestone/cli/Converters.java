@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.Endpoint;
+import io.lodestone.kubernetes.resource.LabelSelector;
 import io.lodestone.repository.RetentionPolicy;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.restore.keys.KeySelection.Rename;
@@ -53,6 +54,7 @@ final class Converters {
     line.registerConverter(InetSocketAddress.class, by(ListenAddress::parse));
     line.registerConverter(URI.class, by(text -> URI.create(Endpoint.parse(text).toString())));
     line.registerConverter(ByteString.class, by(KeyText::parse));
+    line.registerConverter(LabelSelector.class, by(LabelSelector::parse));
     line.registerConverter(Rename.class, by(Converters::rename));
     line.registerConverter(RetentionPolicy.class, by(RetentionPolicy::parse));
     line.registerConverter(Instant.class, by(text -> time(text, err)));

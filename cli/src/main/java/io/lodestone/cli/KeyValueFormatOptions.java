@@ -3,14 +3,17 @@ package io.lodestone.cli;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.mvccpb.KeyValue;
-import io.lodestone.inspect.KubernetesObject;
+import io.lodestone.kubernetes.codec.DecodedValue;
+import io.lodestone.kubernetes.codec.StorageCodec;
 import io.lodestone.repository.KeyVersion;
 import java.util.Base64;
 import java.util.Optional;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options for how keys and values are shown, as stored or as hex bytes. Also formats them. */
@@ -19,18 +22,21 @@ final class KeyValueFormatOptions {
 
   @Option(
       names = "--raw",
-      description = "values as they are stored; without it, a summary of Kubernetes' objects")
+      description = "values as they are stored; without it, Kubernetes' objects are decoded")
   private boolean raw;
 
   @Option(names = "--hex", description = "keys and values as hex bytes, for people")
   private boolean hex;
 
-  KeyValueFormatOptions() {
-    this(false);
+  @Mixin private final ShowSecretsOption secrets = new ShowSecretsOption();
+
+  ShowSecretsOption secrets() {
+    return secrets;
   }
 
-  KeyValueFormatOptions(boolean raw) {
-    this.raw = raw;
+  /** Whether values are wanted as they are stored. */
+  boolean showsBytes() {
+    return raw || hex;
   }
 
   /** A key as one line of text, which can be typed back. */
@@ -39,23 +45,23 @@ final class KeyValueFormatOptions {
   }
 
   /** A value for people: an object of Kubernetes as JSON, anything else as its bytes. */
-  String shownValue(ByteString value) {
-    Optional<ObjectNode> object = decoded(value);
-    if (object.isPresent()) {
-      return line(object.get());
+  String shownValue(ByteString value, Optional<DecodedValue> object) {
+    if (object.isPresent()
+        && (StorageCodec.hasMagic(value) || secrets.masks(object.get().object()))) {
+      return line(secrets.shown(object.get()));
     }
     return hex ? KeyText.hex(value) : KeyText.ofValue(value);
   }
 
-  private Optional<ObjectNode> decoded(ByteString value) {
-    return raw || hex ? Optional.empty() : KubernetesObject.read(value);
-  }
-
   /** A live key with all its numbers and its value. */
-  ObjectNode json(KeyValue row) {
+  ObjectNode json(KeyValue row, Optional<DecodedValue> object) {
     ObjectNode line = jsonOfKey(row);
     line.put("size", row.getValue().size());
-    putValue(line, row.getValue());
+    // An object replaces protobuf. JSON stays beside it, and so do bytes that could not be read.
+    if (!StorageCodec.hasMagic(row.getValue()) || object.filter(DecodedValue::readable).isEmpty()) {
+      putBytes(line, "value", row.getValue());
+    }
+    object.ifPresent(value -> line.set("object", secrets.shown(value)));
     return line;
   }
 
@@ -68,15 +74,6 @@ final class KeyValueFormatOptions {
     line.put("version", row.getVersion());
     line.put("lease", Long.toHexString(row.getLease()));
     return line;
-  }
-
-  private void putValue(ObjectNode line, ByteString value) {
-    Optional<ObjectNode> object = decoded(value);
-    if (object.isPresent()) {
-      line.set("object", object.get());
-    } else {
-      putBytes(line, "value", value);
-    }
   }
 
   /**
@@ -106,8 +103,16 @@ final class KeyValueFormatOptions {
 
   /** A document on one line. */
   static String line(JsonNode document) {
+    return write(JSON.writer(), document);
+  }
+
+  static String indented(JsonNode document) {
+    return write(JSON.writerWithDefaultPrettyPrinter(), document);
+  }
+
+  private static String write(ObjectWriter writer, JsonNode document) {
     try {
-      return JSON.writeValueAsString(document);
+      return writer.writeValueAsString(document);
     } catch (JsonProcessingException e) {
       throw new IllegalStateException("strings and numbers have become no JSON", e);
     }

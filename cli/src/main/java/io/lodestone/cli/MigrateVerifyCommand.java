@@ -2,7 +2,8 @@ package io.lodestone.cli;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.inspect.KubernetesObject;
+import io.lodestone.kubernetes.codec.EncryptionConfiguration;
+import io.lodestone.kubernetes.codec.StorageCodec;
 import io.lodestone.migrate.compare.ClusterComparison;
 import io.lodestone.migrate.compare.ComparisonResult;
 import io.lodestone.migrate.compare.KubernetesObjectComparison;
@@ -95,7 +96,10 @@ final class MigrateVerifyCommand implements Callable<Integer> {
       Optional<ValueComparison.Result> read = values.compare(new ValueComparison(theirs, ours), at);
       List<Line> objects =
           kubernetes
-              ? new KubernetesObjectComparison(theirs, ours, KubernetesObject::typeAndNamespace)
+              ? new KubernetesObjectComparison(
+                      theirs,
+                      ours,
+                      new StorageCodec(EncryptionConfiguration.NONE)::typeAndNamespace)
                   .at(at)
               : List.of();
       boolean equal =

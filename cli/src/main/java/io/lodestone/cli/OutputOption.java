@@ -1,18 +1,29 @@
 package io.lodestone.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.lodestone.kubernetes.print.KubectlYaml;
+import java.io.PrintWriter;
+import java.util.Locale;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * The option {@code --output}, which selects a table or JSON. Also prints results in the selected
- * form.
+ * The option {@code --output}, which selects a table, JSON or YAML. Also prints results in the
+ * selected form.
  */
 final class OutputOption {
   enum Form {
     TABLE,
-    JSON
+    JSON,
+    YAML;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
   }
 
   @Spec(Spec.Target.MIXEE)
@@ -20,22 +31,85 @@ final class OutputOption {
 
   @Option(
       names = {"-o", "--output"},
-      defaultValue = "table",
-      description = "table (for people) or json; default: table")
-  private Form form = Form.TABLE;
+      description = "table (for people), json or yaml; default: ${DEFAULT-VALUE}")
+  private Form form;
+
+  private boolean hasYamlDocument;
+
+  OutputOption() {
+    this(Form.TABLE);
+  }
+
+  OutputOption(Form byDefault) {
+    form = byDefault;
+  }
+
+  boolean isTable() {
+    return form == Form.TABLE;
+  }
 
   boolean isJson() {
     return form == Form.JSON;
   }
 
-  /** Prints a document that is JSON in any case. */
+  boolean isYaml() {
+    return form == Form.YAML;
+  }
+
+  /** Prints a document that has no table: as YAML if that is selected, and else as JSON. */
   void print(ObjectNode document) {
-    command.commandLine().getOut().println(document.toPrettyString());
-    command.commandLine().getOut().flush();
+    if (isYaml()) {
+      printYaml(document);
+    } else {
+      println(KeyValueFormatOptions.indented(document));
+    }
+    out().flush();
   }
 
   void print(Report report) {
-    command.commandLine().getOut().print(form == Form.JSON ? report.json() : report.text());
-    command.commandLine().getOut().flush();
+    if (isYaml()) {
+      printYaml(report.tree());
+    } else {
+      out().print(isJson() ? report.json() : report.text());
+    }
+    out().flush();
+  }
+
+  /**
+   * Prints one of many results: as a YAML document if that is selected, and else as a line of JSON.
+   */
+  void printItem(ObjectNode item) {
+    if (isYaml()) {
+      printYaml(item);
+    } else {
+      println(KeyValueFormatOptions.line(item));
+    }
+  }
+
+  /** Prints one of many results, which is {@code text} for people. */
+  void printItem(ObjectNode item, String text) {
+    if (isTable()) {
+      println(text);
+    } else {
+      printItem(item);
+    }
+  }
+
+  /** Prints the next document of a YAML stream, below its comments. */
+  void printYaml(JsonNode document, String... comments) {
+    if (hasYamlDocument) {
+      println("---");
+    }
+    hasYamlDocument = true;
+    Stream.of(comments).forEach(comment -> println("# " + comment));
+    out().print(KubectlYaml.of(document));
+  }
+
+  void println(String line) {
+    out().println(line);
+  }
+
+  private PrintWriter out() {
+    return command.commandLine().getOut();
   }
 }

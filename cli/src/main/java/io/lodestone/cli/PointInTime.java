@@ -1,5 +1,7 @@
 package io.lodestone.cli;
 
+import io.lodestone.repository.BackupContents;
+import io.lodestone.repository.BackupState;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
@@ -37,6 +39,15 @@ record PointInTime(long revision, Optional<Instant> time) {
     return time.isPresent()
         ? cut(repository.source(lineage), time.get()).until().orElseThrow()
         : revision;
+  }
+
+  /** The state at a point, or else the newest one. */
+  static BackupState state(
+      Optional<PointInTime> point, Repository repository, Lineage lineage, BackupContents contents)
+      throws IOException {
+    return point.isPresent()
+        ? contents.at(point.get().revision(repository, lineage))
+        : contents.newest();
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.lodestone.cli;
 
 import io.lodestone.repository.BackupContents;
+import io.lodestone.repository.BackupState;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import java.io.IOException;
@@ -15,10 +16,8 @@ final class PointOption {
       description = "the state at this revision or time; default: the newest")
   private Optional<PointInTime> point = Optional.empty();
 
-  long revision(Repository repository, Lineage lineage, BackupContents contents)
+  BackupState state(Repository repository, Lineage lineage, BackupContents contents)
       throws IOException {
-    return point.isPresent()
-        ? point.get().revision(repository, lineage)
-        : contents.newestRevision();
+    return PointInTime.state(point, repository, lineage, contents);
   }
 }

@@ -1,6 +1,7 @@
 package io.lodestone.cli;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.google.protobuf.ByteString;
@@ -69,11 +70,19 @@ final class Report {
     return Boolean.TRUE.equals(facts.get(name));
   }
 
+  JsonNode tree() {
+    return JSON.valueToTree(fields());
+  }
+
+  private Map<String, Object> fields() {
+    Map<String, Object> all = plain(facts);
+    lists.forEach((name, rows) -> all.put(name, rows.stream().map(Report::plain).toList()));
+    return all;
+  }
+
   String json() {
-    Map<String, Object> whole = plain(facts);
-    lists.forEach((name, rows) -> whole.put(name, rows.stream().map(Report::plain).toList()));
     try {
-      return JSON.writeValueAsString(whole) + "\n";
+      return JSON.writeValueAsString(fields()) + "\n";
     } catch (JsonProcessingException e) {
       throw new IllegalStateException("a report has only plain values", e);
     }

@@ -30,7 +30,8 @@ final class RepositoryQueryOptions {
     try (Repository opened = repository.open()) {
       Lineage chosen = lineage.choose(opened);
       Path spool = spoolDirectory.orElse(Path.of(System.getProperty("java.io.tmpdir")));
-      return question.answer(opened, chosen, opened.contents(chosen, spool));
+      Repository cached = opened.withReadCache();
+      return question.answer(cached, chosen, cached.contents(chosen, spool));
     }
   }
 }

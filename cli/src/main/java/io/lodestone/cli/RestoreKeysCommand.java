@@ -38,13 +38,13 @@ import picocli.CommandLine.Spec;
     description = {
       "Puts selected keys, as they were, back into a running cluster.",
       "Without further words only keys that are missing are created. Each write holds only if the key is still",
-      "as it was when it was compared. If it breaks off, run it again."
+      "as it was when it was compared. If it breaks off, run it again. For Kubernetes, use 'restore objects'."
     },
     footerHeading = "%nExamples:%n",
     footer = {
-      "  # what would be done to bring back a namespace that was deleted at noon",
+      "  # what would be done to bring back keys that were deleted at noon",
       "  lodestone restore keys --repository s3://backups/prod --to-time 2026-11-01T12:00:00Z \\",
-      "      --prefix /registry/configmaps/shop/ --endpoints 10.0.0.1:2379 --dry-run",
+      "      --prefix /config/ --endpoints 10.0.0.1:2379 --dry-run",
       "  # next to the present keys, to compare",
       "  lodestone restore keys --repository file:/backups/prod --to-revision 12345 --prefix /app/ \\",
       "      --rename /app/=/app-of-noon/ --endpoints 10.0.0.1:2379",

@@ -1,5 +1,7 @@
 package io.lodestone.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lodestone.peers.ChildProcess;
@@ -12,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Runs the program in this process, and as a process of its own where it must be killed. */
 final class Cli {
@@ -20,9 +23,24 @@ final class Cli {
     JsonNode json() throws IOException {
       return new ObjectMapper().readTree(out);
     }
+
+    List<JsonNode> jsonLines() throws IOException {
+      return new ObjectMapper().readerFor(JsonNode.class).<JsonNode>readValues(out).readAll();
+    }
+
+    /** Fails unless the exit code is 0. */
+    Outcome succeeded() {
+      assertThat(exitCode).as("%s%s", err, out).isZero();
+      return this;
+    }
   }
 
   private Cli() {}
+
+  /** The words of a line, followed by arguments that may have blanks. */
+  static String[] words(String line, String... more) {
+    return Stream.concat(Stream.of(line.split(" ")), Stream.of(more)).toArray(String[]::new);
+  }
 
   static Outcome run(String... arguments) {
     StringWriter out = new StringWriter();

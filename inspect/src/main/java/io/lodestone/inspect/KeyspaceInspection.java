@@ -4,10 +4,15 @@ import io.lodestone.api.KeyRange;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.inspect.SizeCounter.Line;
+import io.lodestone.kubernetes.codec.EncryptionConfiguration;
+import io.lodestone.kubernetes.codec.EncryptionKeyId;
+import io.lodestone.kubernetes.codec.StorageCodec;
+import io.lodestone.kubernetes.resource.KeyLayout;
 import io.lodestone.repository.BackupContents;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Reports which prefixes hold the most bytes in the newest state of a backup. A prefix is a key up
@@ -20,6 +25,7 @@ public final class KeyspaceInspection implements Inspection {
   private static final long MANY_BYTES = 256 << 20;
 
   private final BackupContents contents;
+  private final StorageCodec codec = new StorageCodec(EncryptionConfiguration.NONE);
 
   /**
    * @param contents read once, up to the newest revision
@@ -46,8 +52,7 @@ public final class KeyspaceInspection implements Inspection {
           long bytes = keyValue.getKey().size() + (long) keyValue.getValue().size();
           all.add("", bytes);
           prefixes.add(SizeCounter.prefix(KeyText.of(keyValue.getKey())), bytes);
-          KubernetesObject.typeAndNamespace(keyValue.getValue())
-              .ifPresent(type -> objects.add(type, bytes));
+          typeAndNamespace(keyValue).ifPresent(type -> objects.add(type, bytes));
         });
     List<InspectionFinding> seen = new ArrayList<>();
     Line total = all.isEmpty() ? new Line("", 0, 0) : all.top(1, Line::count).get(0);
@@ -57,6 +62,17 @@ public final class KeyspaceInspection implements Inspection {
         .top(SHOWN, Line::bytes)
         .forEach(line -> seen.add(InspectionFinding.fine("objects " + line.name(), format(line))));
     return seen;
+  }
+
+  /** Of an object that is encrypted at rest, only its key tells type and namespace. */
+  private Optional<String> typeAndNamespace(KeyValue row) {
+    Optional<EncryptionKeyId> encryption = EncryptionKeyId.of(row.getValue());
+    if (encryption.isEmpty()) {
+      return codec.typeAndNamespace(row.getValue());
+    }
+    String place =
+        KeyLayout.DEFAULT.parse(row.getKey()).map(ref -> ref.typeAndNamespace() + ", ").orElse("");
+    return Optional.of(place + encryption.get().describe());
   }
 
   private static InspectionFinding prefix(Line line, Line total) {

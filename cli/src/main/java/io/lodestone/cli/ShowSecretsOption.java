@@ -1,0 +1,36 @@
+package io.lodestone.cli;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.lodestone.kubernetes.codec.DecodedValue;
+import io.lodestone.kubernetes.print.SecretMask;
+import picocli.CommandLine.Option;
+
+/** The option {@code --show-secrets}, without which the data of Kubernetes' Secrets are masked. */
+final class ShowSecretsOption {
+  @Option(
+      names = "--show-secrets",
+      description = "show the data of Kubernetes' Secrets, which are masked otherwise")
+  private boolean show;
+
+  boolean masks(ObjectNode object) {
+    return !show && SecretMask.isSecret(object);
+  }
+
+  /** The object to print. An unreadable one says why, in a field that no API server accepts. */
+  ObjectNode shown(DecodedValue value) {
+    if (value.readable()) {
+      return masks(value.object()) ? SecretMask.apply(value.object()) : value.object();
+    }
+    ObjectNode header = SecretMask.apply(value.object()).deepCopy();
+    value
+        .encryptedBy()
+        .ifPresentOrElse(
+            key ->
+                header
+                    .putObject("encrypted")
+                    .put("provider", key.provider())
+                    .put("keyName", key.name()),
+            () -> header.put("unreadable", value.problem().orElseThrow().cause()));
+    return header;
+  }
+}
