@@ -69,12 +69,15 @@ public final class BackupContents {
 
   /** The state at a revision. Fails with a hint if the backup does not have it. */
   public BackupState at(long revision) throws IOException {
-    return new BackupState(log, spoolDirectory, RecoveryPointIndex.read(log), revision);
+    RecoveryPointIndex recoveryPoints =
+        RecoveryPointIndex.read(
+            log, range -> range.covers(revision) && range.base().state().revision() <= revision);
+    return new BackupState(log, spoolDirectory, recoveryPoints, revision);
   }
 
   /** The state at the newest complete revision. */
   public BackupState newest() throws IOException {
-    RecoveryPointIndex recoveryPoints = RecoveryPointIndex.read(log);
+    RecoveryPointIndex recoveryPoints = RecoveryPointIndex.read(log, newest -> true);
     return new BackupState(log, spoolDirectory, recoveryPoints, recoveryPoints.newestRevision());
   }
 

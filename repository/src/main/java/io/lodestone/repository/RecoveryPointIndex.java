@@ -31,6 +31,8 @@ import java.util.function.Predicate;
  * that of the base, and that of the last entry before the next base. Immutable.
  */
 final class RecoveryPointIndex {
+  private static final int INTERPOLATIONS = 2;
+
   private final EntryLog log;
   private final List<RecoverableRange> recoverable;
   private final long lastSeq;
@@ -86,6 +88,15 @@ final class RecoveryPointIndex {
   }
 
   static RecoveryPointIndex read(EntryLog log) throws IOException {
+    return read(log, range -> false);
+  }
+
+  /**
+   * Reads the ranges from the newest backwards, and leaves out those before the first that is
+   * enough.
+   */
+  static RecoveryPointIndex read(EntryLog log, Predicate<RecoverableRange> isEnough)
+      throws IOException {
     OptionalLong last = log.lastSeq();
     if (last.isEmpty()) {
       return new RecoveryPointIndex(log, List.of(), 0);
@@ -102,9 +113,10 @@ final class RecoveryPointIndex {
         seq = end.firstSeq() - 1;
       } else if (end.state().baseSeq() >= firstSeq) {
         EntryHeader base = base(log, end);
-        stretches.add(new RecoverableRange(base, seq, end.state(), silentFrom));
+        RecoverableRange range = new RecoverableRange(base, seq, end.state(), silentFrom);
+        stretches.add(range);
         silentFrom = Optional.empty();
-        seq = base.seq() - 1;
+        seq = isEnough.test(range) ? 0 : base.seq() - 1;
       } else {
         seq = 0;
       }
@@ -232,11 +244,33 @@ final class RecoveryPointIndex {
     return allLater ? entry.firstSeq() - 1 : entry.seq();
   }
 
-  /** The last entry that is needed to restore {@code revision}, which the range covers. */
+  /**
+   * The last entry that is needed to restore {@code revision}, which the range covers. Each header
+   * costs a request, so the first guesses assume a steady rate of writes. Bisection does the rest.
+   */
   long lastNeeded(RecoverableRange range, long revision) throws IOException {
-    long seq =
-        firstEntry(range.base().seq(), range.lastSeq(), h -> h.state().revision() >= revision);
-    return log.header(seq).seq();
+    long below = range.base().seq();
+    long belowRevision = range.base().state().revision();
+    long above = revision <= belowRevision ? below : range.lastSeq();
+    long aboveRevision = range.end().revision();
+    for (int guesses = 0; above - below > 1; guesses++) {
+      double share =
+          guesses < INTERPOLATIONS
+              ? (double) (revision - belowRevision) / (aboveRevision - belowRevision)
+              : 0.5;
+      EntryHeader guess =
+          log.header(Math.min(below + (long) Math.ceil(share * (above - below)), above - 1));
+      if (guess.state().revision() < revision) {
+        below = guess.seq();
+        belowRevision = guess.state().revision();
+      } else if (guess.first().filter(first -> first.revision() < revision).isPresent()) {
+        return guess.seq();
+      } else {
+        above = guess.firstSeq();
+        aboveRevision = guess.state().revision();
+      }
+    }
+    return log.header(above).seq();
   }
 
   static boolean isGap(RecoverableRange before, RecoverableRange after) {

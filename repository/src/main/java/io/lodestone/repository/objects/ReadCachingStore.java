@@ -28,17 +28,17 @@ public final class ReadCachingStore extends ForwardingStore {
   private static final int LISTINGS = 100;
 
   private final Predicate<String> isStable;
-  private final Cache<String, Beginning> beginnings =
+  private final Cache<String, ObjectHead> heads =
       CacheBuilder.newBuilder()
           .concurrencyLevel(1)
           .maximumWeight(TOTAL_BYTES)
-          .weigher((String name, Beginning known) -> name.length() + known.bytes.size())
+          .weigher((String name, ObjectHead known) -> name.length() + known.bytes.size())
           .build();
   private final Cache<List<String>, List<StoredObject>> listings =
       CacheBuilder.newBuilder().maximumSize(LISTINGS).build();
 
   /** The first bytes of an object, and whether they are all. */
-  private record Beginning(ByteString bytes, boolean complete) {}
+  private record ObjectHead(ByteString bytes, boolean complete) {}
 
   /**
    * @param isStable whether the listing of a prefix may be remembered
@@ -50,7 +50,7 @@ public final class ReadCachingStore extends ForwardingStore {
 
   @Override
   public InputStream read(String name, long offset, long length) throws IOException {
-    Beginning known = beginnings.getIfPresent(name);
+    ObjectHead known = heads.getIfPresent(name);
     if (known != null
         && offset < known.bytes.size()
         && (known.complete || length <= known.bytes.size() - offset)) {
@@ -60,7 +60,7 @@ public final class ReadCachingStore extends ForwardingStore {
       InputStream in = super.read(name, offset, length);
       return offset == 0 ? remember(name, in, length) : in;
     } catch (MissingObjectException e) {
-      beginnings.invalidateAll();
+      heads.invalidateAll();
       listings.invalidateAll();
       throw e;
     }
@@ -69,7 +69,7 @@ public final class ReadCachingStore extends ForwardingStore {
   private InputStream remember(String name, InputStream in, long length) throws IOException {
     try {
       ByteString bytes = ByteString.copyFrom(in.readNBytes(LARGEST_BYTES));
-      beginnings.put(name, new Beginning(bytes, bytes.size() < Math.min(length, LARGEST_BYTES)));
+      heads.put(name, new ObjectHead(bytes, bytes.size() < Math.min(length, LARGEST_BYTES)));
       return new SequenceInputStream(bytes.newInput(), in);
     } catch (IOException | RuntimeException e) {
       in.close();
