@@ -3,6 +3,7 @@ package io.lodestone.cli;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.kubernetes.backup.ClusterObjects;
 import io.lodestone.kubernetes.codec.DecodedValue;
+import io.lodestone.kubernetes.codec.StorageCodec;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -67,8 +68,22 @@ final class KeyPrinter {
     return output.isYaml() ? problems.exitCode() : ExitCodes.DONE;
   }
 
+  /**
+   * A table shows a custom resource as the JSON that it is, which spares reading its definition.
+   */
+  private boolean staysAsStored(KeyValue row) {
+    return format.showsBytes()
+        || (output.isTable()
+            && !StorageCodec.hasMagic(row.getValue())
+            && cluster
+                .layout()
+                .parse(row.getKey())
+                .filter(ref -> ref.type().isCustom())
+                .isPresent());
+  }
+
   private Optional<DecodedValue> decode(KeyValue row) throws IOException {
-    Optional<DecodedValue> object = format.showsBytes() ? Optional.empty() : cluster.decode(row);
+    Optional<DecodedValue> object = staysAsStored(row) ? Optional.empty() : cluster.decode(row);
     object.ifPresent(value -> problems.check(row.getKey(), value));
     return object;
   }

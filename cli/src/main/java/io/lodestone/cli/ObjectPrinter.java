@@ -98,10 +98,10 @@ final class ObjectPrinter {
     KubernetesObject source = step.source();
     if (step.manifest().isEmpty()) {
       skipped++;
-      if (source.value().readable()) {
-        problems.note(source.ref() + " is left out: " + step.note());
-      } else {
+      if (step.isFailure()) {
         problems.fail(source.key(), source.value());
+      } else {
+        problems.note(source.ref() + " is left out: " + step.note());
       }
       return;
     }

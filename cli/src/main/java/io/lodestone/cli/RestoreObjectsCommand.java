@@ -19,10 +19,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Stack;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IParameterPreprocessor;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -87,6 +90,7 @@ final class RestoreObjectsCommand implements Callable<Integer> {
       names = "--dry-run",
       arity = "0..1",
       fallbackValue = "server",
+      preprocessor = BareDryRun.class,
       paramLabel = "server|client",
       description =
           "change nothing; with server (the default) the API server checks each object, with client it is only read")
@@ -182,6 +186,21 @@ final class RestoreObjectsCommand implements Callable<Integer> {
   private void printRow(Object... cells) {
     output.println(KeyText.visible(String.format(Locale.ROOT, "%-11s  %-20s  %s", cells)));
     command.commandLine().getOut().flush();
+  }
+
+  /** Keeps {@code --dry-run ns/shop} from taking the object for the option's value. */
+  static final class BareDryRun implements IParameterPreprocessor {
+    @Override
+    @SuppressWarnings("JdkObsolete") // picocli's interface has the Stack
+    public boolean preprocess(
+        Stack<String> rest, CommandSpec command, ArgSpec option, Map<String, Object> info) {
+      if (" ".equals(info.get("separator"))
+          && !rest.isEmpty()
+          && !rest.peek().matches("server|client|none")) {
+        rest.push("server");
+      }
+      return false;
+    }
   }
 
   private static String name(RestoreAction action) {

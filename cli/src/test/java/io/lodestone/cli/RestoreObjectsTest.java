@@ -74,7 +74,7 @@ final class RestoreObjectsTest {
     cluster.kubectl("apply", manifests);
 
     assertThat(manifests)
-        .doesNotContain("uid", "resourceVersion", "\nstatus:", "kind: Pod\n")
+        .doesNotContain("uid", "resourceVersion", "\nstatus:", "kind: Pod\n", "name: default")
         .containsSubsequence(
             "\nkind: Namespace",
             "\nkind: CustomResourceDefinition",
@@ -145,7 +145,15 @@ final class RestoreObjectsTest {
         .contains("image  by pipeline at ", "- \"web:1\"\n      + \"web:2\"");
     assertThat(restore("deploy/edited --at " + then).succeeded().json().get("kept").asInt())
         .isOne();
-    restore("deploy/edited --overwrite --dry-run=server --at " + then).succeeded();
+    for (String dryRun : List.of("--dry-run", "--dry-run=server", "--dry-run client")) {
+      assertThat(
+              restore(dryRun + " deploy/edited --overwrite --at " + then)
+                  .succeeded()
+                  .json()
+                  .get("overwritten")
+                  .asInt())
+          .isOne();
+    }
     assertThat(cluster.kubectl("get deploy/edited -o yaml")).contains("web:2");
     restore("deploy/edited --overwrite --at " + then).succeeded();
     now();

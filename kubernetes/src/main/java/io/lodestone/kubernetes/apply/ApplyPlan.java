@@ -1,8 +1,10 @@
 package io.lodestone.kubernetes.apply;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lodestone.kubernetes.backup.ClusterObjects;
 import io.lodestone.kubernetes.backup.KubernetesObject;
+import io.lodestone.kubernetes.codec.JsonTrees;
 import io.lodestone.kubernetes.diff.Noise;
 import io.lodestone.kubernetes.resource.ObjectRef;
 import io.lodestone.kubernetes.resource.ObjectSelection;
@@ -63,17 +65,14 @@ public final class ApplyPlan {
 
   private ApplyStep step(KubernetesObject object) {
     ObjectRef ref = object.ref();
-    if (!object.value().readable()) {
-      return new ApplyStep(object, Optional.empty(), "");
-    }
     if (ref.type().qualifiedName().equals("services")
         && !object.json().at("/spec/selector").isEmpty()) {
       servicesWithSelector.add(List.of(ref.namespace(), ref.name()));
     }
     Optional<String> reason =
         selection.named().contains(ref) ? Optional.empty() : reasonToSkip(object);
-    if (reason.isPresent()) {
-      return new ApplyStep(object, Optional.empty(), reason.get());
+    if (reason.isPresent() || !object.value().readable()) {
+      return new ApplyStep(object, Optional.empty(), reason.orElse(""));
     }
     boolean terminating = object.json().path("metadata").has("deletionTimestamp");
     return new ApplyStep(
@@ -102,6 +101,7 @@ public final class ApplyPlan {
       return Optional.of("it is managed by Service " + ref.name());
     }
     if (REGISTER_THEMSELVES.contains(type)
+        || isUnchangedDefaultAccount(object)
         || ref.typeAndName().equals("configmaps/kube-root-ca.crt")
         || object.json().at("/metadata/labels").has("kube-aggregator.kubernetes.io/automanaged")) {
       return Optional.of("the cluster creates it by itself");
@@ -109,6 +109,18 @@ public final class ApplyPlan {
     return hasFinished(type, object.json().path("status"))
         ? Optional.of("it had finished, and would run again")
         : Optional.empty();
+  }
+
+  /** {@code kubectl apply} fails if a controller creates the account at the same moment. */
+  private static boolean isUnchangedDefaultAccount(KubernetesObject object) {
+    if (!object.ref().typeAndName().equals("serviceaccounts/default")
+        || !object.value().readable()) {
+      return false;
+    }
+    ObjectNode rest =
+        Manifests.of(object.ref().type(), object.json()).without(List.of("apiVersion", "kind"));
+    JsonTrees.removeEntries(rest, "metadata", List.of("name", "namespace"));
+    return rest.isEmpty();
   }
 
   private static boolean hasFinished(String type, JsonNode status) {

@@ -10,4 +10,9 @@ import java.util.Optional;
  * @param manifest what to create; empty if the object is unreadable, or is left out on purpose
  * @param note why it is left out, or what the user must know about it; may be empty
  */
-public record ApplyStep(KubernetesObject source, Optional<ObjectNode> manifest, String note) {}
+public record ApplyStep(KubernetesObject source, Optional<ObjectNode> manifest, String note) {
+  /** Whether the object is needed, but cannot be read. */
+  public boolean isFailure() {
+    return manifest.isEmpty() && note.isEmpty();
+  }
+}

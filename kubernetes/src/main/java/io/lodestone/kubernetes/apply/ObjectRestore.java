@@ -58,9 +58,7 @@ public final class ObjectRestore {
         step.manifest().isPresent()
             ? restore(source, step.manifest().get())
             : new ObjectOutcome(
-                source.ref(),
-                source.value().readable() ? RestoreAction.SKIPPED : RestoreAction.FAILED,
-                "");
+                source.ref(), step.isFailure() ? RestoreAction.FAILED : RestoreAction.SKIPPED, "");
     return outcome
         .withNote(step.note())
         .withNote(

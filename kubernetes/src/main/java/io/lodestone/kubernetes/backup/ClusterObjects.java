@@ -90,8 +90,8 @@ public final class ClusterObjects implements AutoCloseable {
    * not exist.
    */
   public List<ObjectRef> list(ObjectSelection selection, ObjectVisitor visitor) throws IOException {
-    try (Listing listing =
-        new Listing(
+    try (SortedSelection listing =
+        new SortedSelection(
             selection,
             ref -> selection.patterns().indexOf(selection.patternOf(ref).orElseThrow()))) {
       listing.collect();
@@ -106,7 +106,7 @@ public final class ClusterObjects implements AutoCloseable {
   public List<ObjectRef> listForRestore(
       ObjectSelection selection, ToIntFunction<ObjectRef> rank, ObjectVisitor visitor)
       throws IOException {
-    try (Listing listing = new Listing(selection, rank)) {
+    try (SortedSelection listing = new SortedSelection(selection, rank)) {
       listing.collect();
       listing.addDefinitions();
       return listing.visit(visitor);
@@ -119,7 +119,7 @@ public final class ClusterObjects implements AutoCloseable {
   }
 
   /** The selected rows, sorted by rank and key. */
-  private final class Listing implements AutoCloseable {
+  private final class SortedSelection implements AutoCloseable {
     private final ObjectSelection selection;
     private final ToIntFunction<ObjectRef> rank;
     private final SpillingMap sorted = state.newSorter();
@@ -127,7 +127,7 @@ public final class ClusterObjects implements AutoCloseable {
     private final Set<ResourceType> unnamedCustomTypes = new HashSet<>();
     private ObjectReader.DefinitionLookup conversions = definitions::of;
 
-    Listing(ObjectSelection selection, ToIntFunction<ObjectRef> rank) {
+    SortedSelection(ObjectSelection selection, ToIntFunction<ObjectRef> rank) {
       this.selection = selection;
       this.rank = rank;
     }

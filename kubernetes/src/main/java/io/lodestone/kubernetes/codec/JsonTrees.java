@@ -1,6 +1,9 @@
 package io.lodestone.kubernetes.codec;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -14,8 +17,15 @@ import java.util.List;
 
 /** Parses and edits the JSON trees of objects. Decimal numbers keep all their digits. */
 public final class JsonTrees {
+  /** Trees are walked by recursion. This depth fits the smallest stack that the program has. */
+  private static final int DEEPEST = 200;
+
   private static final ObjectMapper JSON =
-      new ObjectMapper()
+      new ObjectMapper(
+              JsonFactory.builder()
+                  .streamReadConstraints(
+                      StreamReadConstraints.builder().maxNestingDepth(DEEPEST).build())
+                  .build())
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
@@ -25,6 +35,9 @@ public final class JsonTrees {
   public static JsonNode parse(ByteString json) throws IOException {
     try {
       return JSON.readTree(json.newInput());
+    } catch (StreamConstraintsException e) {
+      throw new IOException(
+          "JSON with more than " + DEEPEST + " levels, or an overlong name or number");
     } catch (JsonProcessingException e) {
       throw new IOException(
           "invalid JSON"

@@ -82,6 +82,18 @@ final class StorageCodecTest {
   }
 
   @Test
+  void aTreeThatWouldOverflowTheStackIsRefused() {
+    String deep =
+        "{\"kind\":\"Widget\",\"apiVersion\":\"v1\",\"spec\":"
+            + "[".repeat(998)
+            + "]".repeat(998)
+            + "}";
+
+    assertThat(decode(codec, ByteString.copyFromUtf8(deep)).problem().orElseThrow().cause())
+        .contains("more than 200 levels");
+  }
+
+  @Test
   void anyDamageGivesAnObjectOrACause() throws Exception {
     Random random = new Random(40);
     ByteString pod = codec.encode(json(POD));
