@@ -47,6 +47,7 @@
     <test.timeout>6 m</test.timeout>
     <!-- The same for all tests of a module, in seconds, should its process itself get stuck. -->
     <surefire.timeout>2400</surefire.timeout>
+    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <lint>all,-processing,-serial,-classfile,-options</lint>
 
     <aws.version>2.54.13</aws.version>
@@ -312,7 +313,7 @@
             <trimStackTrace>false</trimStackTrace>
             <!-- Most tests are over before far-reaching compilation pays off, and it shares the cores with the servers they start. What javac
                  has just made needs no verification; and one copy of RocksDB's library does for all processes of a module. -->
-            <argLine>-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+EnableDynamicAgentLoading -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Dlodestone.native=${project.build.directory}/native</argLine>
+            <argLine>-Xmx512m -XX:+UseSerialGC ${test.jit} -XX:+EnableDynamicAgentLoading -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Dlodestone.native=${project.build.directory}/native</argLine>
             <properties>
               <configurationParameters>
                 junit.jupiter.execution.timeout.default = ${test.timeout}

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -59,6 +60,7 @@ final class PausedWriterTest {
   }
 
   @Test
+  @Tag("once")
   void aCopyNeverHidesWhatAnAgentHasWrittenAfterTakingItOver() throws Exception {
     live(Writers.COPIES_AND_AGENTS);
   }
