@@ -696,8 +696,20 @@ final class ClusterMember implements RunningMember {
   public synchronized void close() {
     if (!closed) {
       closed = true;
+      boolean answering = !stopped && consensus.leader() != 0;
       handOver();
+      if (answering) {
+        drain();
+      }
       closeables.close();
+    }
+  }
+
+  private void drain() {
+    try {
+      serving.drainPorts();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 

@@ -31,6 +31,7 @@ import io.lodestone.server.transport.RequestMemory;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -38,17 +39,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
  * Opens and closes all ports of a server: for clients, for HTTP, and for metrics. The ports for
  * clients serve gRPC. They also serve HTTP, unless HTTP has a port of its own. Confined to one
- * thread.
+ * thread, except for {@link #drain}.
  */
 final class Listeners implements AutoCloseable {
   /** Requests of clients may take the JVM's maximum memory divided by this. */
   private static final int REQUESTS_PART = 3;
+
+  /** A call that a client has begun before it was sent away arrives within this time. */
+  private static final Duration SHORTEST_DRAIN = Duration.ofMillis(500);
+
+  private static final Duration LONGEST_DRAIN = Duration.ofSeconds(3);
+  private static final long POLL_MILLIS = 10;
 
   private final StoreConfig config;
   private final ServerMetrics metrics;
@@ -57,7 +66,7 @@ final class Listeners implements AutoCloseable {
   private final Optional<Supplier<SslContext>> tls;
   private final RequestMemory memory = new RequestMemory(MemoryLimiter.ofMemory(REQUESTS_PART));
   private final CloseStack closeables = new CloseStack();
-  private final List<ClientListener> clients = new ArrayList<>();
+  private final List<ClientListener> clients = new CopyOnWriteArrayList<>();
 
   /**
    * Reads certificates; listens on nothing yet. The last of {@code interceptors} sees a call first.
@@ -193,6 +202,21 @@ final class Listeners implements AutoCloseable {
   /** The URLs for clients, with the actual ports. */
   List<ListenUrl> clientUrls() {
     return clients.stream().map(ClientListener::url).toList();
+  }
+
+  /**
+   * Sends the clients away, and waits until their reads and writes are answered. A client cannot
+   * repeat a write that is cut off, since it may have been applied. Watches and other streams are
+   * not waited for.
+   */
+  void drain() throws InterruptedException {
+    clients.forEach(ClientListener::goAway);
+    long began = System.nanoTime();
+    while (!clients.stream().allMatch(ClientListener::isDrained)
+        && System.nanoTime() - began
+            < (metrics.grpc().hasBriefCalls() ? LONGEST_DRAIN : SHORTEST_DRAIN).toNanos()) {
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+    }
   }
 
   @Override

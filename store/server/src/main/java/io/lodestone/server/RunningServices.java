@@ -198,6 +198,11 @@ final class RunningServices implements AutoCloseable {
     ports.close();
   }
 
+  /** Sends the clients to other members, and answers the calls that they have begun. */
+  void drainPorts() throws InterruptedException {
+    ports.drain();
+  }
+
   /** The metrics that exist longer than this object. */
   MemberMetrics memberMetrics() {
     return memberMetrics;

@@ -37,6 +37,7 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory implements Ser
   private final Counter clients;
   private final Optional<Histogram> times;
   private final Map<String, MethodMetrics> methods = new ConcurrentHashMap<>();
+  private final LongAdder briefCalls = new LongAdder();
   private final LongAdder bytesIn = new LongAdder();
   private final LongAdder bytesOut = new LongAdder();
   private final ServerStreamTracer tracer = new BytesTracer();
@@ -80,6 +81,11 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory implements Ser
     for (ServerServiceDefinition service : services) {
       service.getMethods().forEach(method -> of(method.getMethodDescriptor()));
     }
+  }
+
+  /** Whether calls are under way that end by themselves: no streams, locks or elections. */
+  public boolean hasBriefCalls() {
+    return briefCalls.sum() > 0;
   }
 
   private MethodMetrics of(MethodDescriptor<?, ?> method) {
@@ -153,6 +159,7 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory implements Ser
     private final CounterDataPoint succeeded;
     private final Optional<DistributionDataPoint> time;
     private final String clientType;
+    private final boolean brief;
 
     private MethodMetrics(MethodDescriptor<?, ?> method) {
       labels = new String[] {type(method), method.getServiceName(), method.getBareMethodName()};
@@ -162,13 +169,20 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory implements Ser
       succeeded = handled.labelValues(labels[0], labels[1], labels[2], "OK");
       time = times.map(histogram -> histogram.labelValues(labels));
       clientType = method.getType() == MethodDescriptor.MethodType.UNARY ? "unary" : "stream";
+      brief = clientType.equals("unary") && method.getFullMethodName().startsWith("etcdserverpb.");
     }
 
     private CallEnd end() {
+      if (brief) {
+        briefCalls.increment();
+      }
       return new CallEnd(this, System.nanoTime());
     }
 
     private void ended(Status status, long nanos) {
+      if (brief) {
+        briefCalls.decrement();
+      }
       time.ifPresent(histogram -> histogram.observe(nanos / NANOS));
       if (status.isOk()) {
         succeeded.inc();

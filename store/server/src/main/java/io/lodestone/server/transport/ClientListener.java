@@ -47,6 +47,7 @@ public final class ClientListener implements AutoCloseable {
   private static final int WINDOW_BYTES = 1 << 20;
 
   private final ListenUrl url;
+  private final ProtocolMultiplexer connections;
   private final Server server;
 
   /**
@@ -63,11 +64,10 @@ public final class ClientListener implements AutoCloseable {
       RequestMemory memory,
       Http1Connections http) {
     this.url = url;
+    this.connections =
+        new ProtocolMultiplexer(url.tls() ? tls : Optional.empty(), http, longestSilence(limits));
     NettyServerBuilder builder =
-        NettyServerBuilder.forAddress(
-                url.address(),
-                ProtocolMultiplexer.credentials(
-                    url.tls() ? tls : Optional.empty(), http, longestSilence(limits)))
+        NettyServerBuilder.forAddress(url.address(), connections.credentials())
             .bossEventLoopGroup(loops.acceptors())
             .workerEventLoopGroup(loops.workers())
             .channelType(url.channelType())
@@ -140,9 +140,25 @@ public final class ClientListener implements AutoCloseable {
     return url.on(server.getListenSockets().get(0));
   }
 
+  /**
+   * Stops listening, and asks clients to make their next calls elsewhere (GOAWAY). Returns at once.
+   */
+  public void goAway() {
+    connections.drain();
+    server.shutdown();
+  }
+
+  /** Whether all clients have left since {@link #goAway}. */
+  public boolean isDrained() {
+    return server.isTerminated();
+  }
+
   /** Stops listening, and cuts off calls and connections. */
   @Override
   public void close() {
+    if (server.isShutdown()) {
+      connections.cutConnections();
+    }
     server.shutdownNow();
     try {
       if (!server.awaitTermination(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {

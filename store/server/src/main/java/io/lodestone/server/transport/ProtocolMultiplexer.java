@@ -54,7 +54,13 @@ final class ProtocolMultiplexer implements InternalProtocolNegotiator.ProtocolNe
   /** The connections whose calls gRPC would cancel when it ends. */
   private final ChannelGroup ofGrpc = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
 
-  private ProtocolMultiplexer(
+  private volatile boolean draining;
+
+  /**
+   * @param longestSilence how long a gRPC client may send nothing, not even responses to pings,
+   *     before its connection is closed
+   */
+  ProtocolMultiplexer(
       Optional<Supplier<SslContext>> tls,
       Http1Connections http,
       Optional<Duration> longestSilence) {
@@ -63,16 +69,8 @@ final class ProtocolMultiplexer implements InternalProtocolNegotiator.ProtocolNe
     this.longestSilence = longestSilence;
   }
 
-  /**
-   * @param longestSilence how long a gRPC client may send nothing, not even responses to pings,
-   *     before its connection is closed
-   */
-  static ServerCredentials credentials(
-      Optional<Supplier<SslContext>> tls,
-      Http1Connections http,
-      Optional<Duration> longestSilence) {
-    return InternalNettyServerCredentials.create(
-        new ProtocolMultiplexer(tls, http, longestSilence));
+  ServerCredentials credentials() {
+    return InternalNettyServerCredentials.create(this);
   }
 
   @Override
@@ -85,20 +83,32 @@ final class ProtocolMultiplexer implements InternalProtocolNegotiator.ProtocolNe
     return new FirstBytes(grpc);
   }
 
-  /**
-   * Called when the port is closed, before gRPC ends the calls that are left. It would cancel them,
-   * and clients in Go do not resume a cancelled watch, only one whose connection broke. So the
-   * connections are closed first, without HTTP/2's shutdown, which would wait for the calls.
-   */
+  /** Lets gRPC's connections outlast the port, until {@link #cutConnections}. */
+  void drain() {
+    draining = true;
+  }
+
+  /** Called when the port is closed. */
   @Override
   public void close() {
+    if (!draining) {
+      cutConnections();
+    }
+    var unused = others.close();
+  }
+
+  /**
+   * Must come before gRPC ends the calls that are left. It would cancel them, and clients in Go do
+   * not resume a cancelled watch, only one whose connection broke. So the connections are closed
+   * first, without HTTP/2's shutdown, which would wait for the calls.
+   */
+  void cutConnections() {
     for (Channel connection : ofGrpc) {
       ChannelHandlerContext first = connection.pipeline().firstContext();
       if (first != null) { // else the client has just closed it
         var unused = first.close();
       }
     }
-    var unused = others.close();
   }
 
   /**
