@@ -3,6 +3,7 @@ package io.lodestone.backup;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.client.DivergenceProbe;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.UserGrants;
 import io.lodestone.repository.Lineage;
@@ -15,10 +16,12 @@ import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.UnreachableStoreException;
+import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.BaseStart;
+import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.revisions.StreamItem.LeaseState;
 import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.revisions.StreamItem.SideState;
@@ -320,12 +323,38 @@ public final class BackupAgent {
     if (end.isEmpty()) {
       return cluster.openAtBase(Reason.INITIAL);
     }
+    if (prefix.isEmpty() && hasDiverged(lineage, end.get().revision())) {
+      return cluster.openAtBase(Reason.DIVERGED);
+    }
     if (stopCondition == StopCondition.BASE) {
       return cluster.openAtBase(Reason.REQUESTED);
     }
     return prefix.isEmpty() && UserGrants.haveChanged(connection, sideStateOfBase(lineage))
         ? cluster.openAtBase(Reason.AUTH_CHANGED)
         : cluster.openAfter(end.get().revision());
+  }
+
+  /** Whether the cluster has not made the log's last change. False if the log ends with a base. */
+  private boolean hasDiverged(Lineage lineage, long revision) throws InterruptedException {
+    Optional<RevisionRecord> last = Optional.empty();
+    try (RevisionStream log = repository.source(lineage).openAfter(revision - 1)) {
+      for (StreamItem item = log.next(); !ends(item, revision); item = log.next()) {
+        last = item instanceof RevisionRecord change ? Optional.of(change) : last;
+      }
+    } catch (IOException | LodestoneException e) {
+      // A damaged log must not keep the agent from taking the base that heals it.
+      LOG.atWarn()
+          .addKeyValue("reason", e.getMessage())
+          .log("cannot compare the log's last change with the cluster");
+      return false;
+    }
+    return last.filter(new DivergenceProbe(connection)::contradicts).isPresent();
+  }
+
+  private static boolean ends(StreamItem item, long revision) {
+    return item instanceof Complete mark
+        ? mark.revision() >= revision
+        : item instanceof BaseStart || item instanceof StreamItem.End;
   }
 
   /**

@@ -3,6 +3,7 @@ package io.lodestone.cli;
 import static org.awaitility.Awaitility.await;
 
 import io.lodestone.peers.ChildProcess;
+import io.lodestone.peers.ProgramRunner;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,6 +58,10 @@ final class RunningAgent implements AutoCloseable {
   /** Waits until the agent ends by itself; returns its exit code. */
   int awaitEnd(long seconds) throws Exception {
     return process.waitFor(seconds);
+  }
+
+  void signal(String name) throws IOException, InterruptedException {
+    ProgramRunner.run(List.of("kill", "-" + name, Long.toString(process.pid())));
   }
 
   /** What the agent has said so far. */

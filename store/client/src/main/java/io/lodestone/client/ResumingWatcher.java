@@ -178,7 +178,11 @@ final class ResumingWatcher implements Runnable {
       return beginBase(baseDue.get());
     }
     long ahead = connection.revision() - assembler.complete();
-    if (ahead < 0) {
+    if (ahead < 0
+        || assembler
+            .lastChange()
+            .filter(new DivergenceProbe(connection)::contradicts)
+            .isPresent()) {
       throw new BaseNeeded(Reason.DIVERGED);
     }
     if (ahead > options.maxRevisionsBehind()) {

@@ -8,6 +8,7 @@ import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem.Complete;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Optional;
 
 /**
  * Groups watch events into complete revisions. Events arrive in the order of (main, sub). So the
@@ -31,6 +32,8 @@ final class RevisionAssembler {
   /** The last revision in the response that is being processed. */
   private long newest;
 
+  private Optional<RevisionRecord> lastOfOpen = Optional.empty();
+  private Optional<RevisionRecord> lastChange = Optional.empty();
   private Instant lastMark = Instant.MIN;
 
   RevisionAssembler(Spool spool) {
@@ -58,6 +61,11 @@ final class RevisionAssembler {
     return lastMark;
   }
 
+  /** The last change of that revision, if it came by a watch. */
+  Optional<RevisionRecord> lastChange() {
+    return lastChange;
+  }
+
   boolean atBoundary() {
     return open == NONE;
   }
@@ -66,6 +74,7 @@ final class RevisionAssembler {
   void restartAfter(long revision) throws IOException {
     discardOpen();
     complete = revision;
+    lastChange = Optional.empty();
   }
 
   /** Discards the incomplete revision, which another watch will read again. */
@@ -97,10 +106,12 @@ final class RevisionAssembler {
       begin(main, at);
     }
     Revision revision = new Revision(main, nextSub++);
-    spool.append(
+    RevisionRecord change =
         event.getType() == Event.EventType.DELETE
             ? RevisionRecord.delete(revision, event.getKv().getKey())
-            : RevisionRecord.put(revision, event.getKv()));
+            : RevisionRecord.put(revision, event.getKv());
+    spool.append(change);
+    lastOfOpen = Optional.of(change);
   }
 
   private void begin(long main, Instant at) throws IOException {
@@ -115,6 +126,7 @@ final class RevisionAssembler {
   private void finishOpen(Instant at) throws IOException {
     if (open != NONE) {
       complete = open;
+      lastChange = lastOfOpen;
       open = NONE;
       publish(own(lastMark, at, newest - complete));
     }
