@@ -94,6 +94,19 @@ public final class ColdMigration {
     }
   }
 
+  /**
+   * Lets the next {@link #run} continue the work of a run whose directory is lost.
+   *
+   * @param destinationId the cluster that the earlier run found empty, and may have written to
+   */
+  public void adopt(String name, long destinationId) throws IOException {
+    try (Lock lock = directory.lock();
+        Journal journal = lock.journal()) {
+      begin(journal, name);
+      journal.record(Event.FORGING, Map.of("destination", Long.toHexString(destinationId)));
+    }
+  }
+
   private void begin(Journal journal, String name) throws IOException {
     if (journal.state().outcome().isPresent()) {
       throw new LodestoneException(
@@ -161,6 +174,7 @@ public final class ColdMigration {
       int newer = HashKv.of(database.rows(), compacted, revision).hash();
       int older = HashKv.asBefore3516(database.rows(), compacted, revision).hash();
       for (Endpoint member : destination.endpoints()) {
+        long unused = destination.revision(member); // returns once this member has caught up
         HashKVResponse found = destination.hashKv(member, compacted == revision ? 0 : revision);
         if (found.getHash() != newer && found.getHash() != older) {
           throw new LodestoneException(

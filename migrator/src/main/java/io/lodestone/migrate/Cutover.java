@@ -5,38 +5,42 @@ import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.journal.Phase;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs the user's command that switches the clients to the destination. Once the cutover has begun,
- * the source refuses writes whatever happens, since some clients may have moved. If a run dies, the
- * next one can repeat the cutover.
+ * Switches the clients to the destination. Once the cutover has begun, the source refuses writes
+ * whatever happens, since some clients may have moved. If a run dies, the next one can repeat the
+ * cutover.
  */
 final class Cutover {
   private static final long TICK_MILLIS = 100;
 
   private final RevisionReplaySink sink;
-  private final HookRunner hooks;
+  private final ClientSwitch clients;
   private final MigrationOptions options;
   private final MigrationStateTracker tracker;
 
   Cutover(
       RevisionReplaySink sink,
-      HookRunner hooks,
+      ClientSwitch clients,
       MigrationOptions options,
       MigrationStateTracker tracker) {
     this.sink = sink;
-    this.hooks = hooks;
+    this.clients = clients;
     this.options = options;
     this.tracker = tracker;
   }
 
   void run() throws IOException, InterruptedException {
+    if (tracker.journal().state().phase().equals(Optional.of(Phase.REVERSE_SYNC))) {
+      return; // an earlier run has done all of it
+    }
     tracker.enter(Phase.CUTOVER);
-    boolean hookWasRun =
+    boolean switched =
         tracker.journal().entries().stream().anyMatch(entry -> entry.event() == Event.OPENED);
-    if (!hookWasRun) {
-      hooks.run("cutover", options.hooks().cutover());
+    if (!switched) {
+      clients.toDestination();
       tracker.journal().record(Event.OPENED, Map.of());
     }
     await(System.nanoTime() + options.leaseGrace().toNanos());

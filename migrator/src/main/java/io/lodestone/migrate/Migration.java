@@ -39,11 +39,18 @@ public final class Migration {
 
   private final MigrationOptions options;
   private final MigrationListener listener;
+  private final ClientSwitch clients;
   private final MigrationDirectory directory;
   private volatile Optional<MigrationStateTracker> running = Optional.empty();
   private volatile boolean stopped;
 
+  /** A migration that moves the clients by the commands in its options. */
   public Migration(MigrationOptions options, MigrationListener listener) {
+    this(options, listener, new HookClientSwitch(hooks(options), options.hooks()));
+  }
+
+  public Migration(MigrationOptions options, MigrationListener listener, ClientSwitch clients) {
+    this.clients = clients;
     this.options = options;
     this.listener = listener;
     this.directory = new MigrationDirectory(options.directory());
@@ -167,7 +174,7 @@ public final class Migration {
   /** Lets the process that keeps the way back open roll back. False if there is no such process. */
   private boolean hasReverseReplication() throws IOException, InterruptedException {
     if (askAndWait(MigrationRequest.ROLLBACK) && isRolledBack()) {
-      hooks().run("rollback", options.hooks().rollback());
+      clients.toSource();
       return true;
     }
     return false;
@@ -187,7 +194,7 @@ public final class Migration {
           new MigrationRollback(source, destination, fence(source), journal, directory);
       Optional<MergeReport> merged =
           merging ? rollback.merge(last, options.timeout()) : rollback.takeUnchanged(last);
-      hooks().run("rollback", options.hooks().rollback());
+      clients.toSource();
       journal.record(Event.ENDED, Map.of("outcome", MigrationOutcome.ROLLED_BACK.name()));
       return merged;
     }
@@ -276,7 +283,8 @@ public final class Migration {
                 source,
                 destination,
                 fence(source),
-                hooks(),
+                hooks(options),
+                clients,
                 cutoverAtOnce,
                 tracker)
             .advance();
@@ -382,8 +390,8 @@ public final class Migration {
     return switch (options.fence()) {
       case ALARM -> new AlarmFence(source);
       case AUTH -> authFence(source);
-      case HOOK -> new HookFence(source, hooks(), hooks.fence(), hooks.unfence());
-      case NONE -> new HookFence(source, hooks(), Optional.empty(), Optional.empty());
+      case HOOK -> new HookFence(source, hooks(options), hooks.fence(), hooks.unfence());
+      case NONE -> new HookFence(source, hooks(options), Optional.empty(), Optional.empty());
     };
   }
 
@@ -408,7 +416,22 @@ public final class Migration {
     return new AuthFence(source, user, directory.revokedRoles());
   }
 
-  private HookRunner hooks() {
-    return new HookRunner(directory.hooksLog(), Map.of(), options.timeout());
+  private static HookRunner hooks(MigrationOptions options) {
+    return new HookRunner(
+        new MigrationDirectory(options.directory()).hooksLog(), Map.of(), options.timeout());
+  }
+
+  /** Runs the user's cutover and rollback commands. */
+  private record HookClientSwitch(HookRunner runner, MigrationOptions.Hooks commands)
+      implements ClientSwitch {
+    @Override
+    public void toDestination() throws IOException, InterruptedException {
+      runner.run("cutover", commands.cutover());
+    }
+
+    @Override
+    public void toSource() throws IOException, InterruptedException {
+      runner.run("rollback", commands.rollback());
+    }
   }
 }

@@ -118,11 +118,12 @@ public final class MigrationDirectory {
     return Journal.read(path.resolve("journal"));
   }
 
-  void ask(MigrationRequest request) throws IOException {
+  /** Leaves a request for the run that is under way, and returns at once. A new run drops it. */
+  public void ask(MigrationRequest request) throws IOException {
     Files.write(path.resolve(request.fileName()), new byte[0]);
   }
 
-  boolean isAsked(MigrationRequest request) {
+  public boolean isAsked(MigrationRequest request) {
     return Files.exists(path.resolve(request.fileName()));
   }
 

@@ -71,7 +71,11 @@ public record MigrationReport(
   }
 
   private static OptionalLong waited(List<JournalEntry> entries) {
-    Optional<JournalEntry> fenced = last(entries, Event.FENCING);
+    // A rollback that fails fences the source again.
+    Optional<JournalEntry> fenced =
+        last(
+            entries.stream().takeWhile(entry -> entry.event() != Event.OPENED).toList(),
+            Event.FENCING);
     Optional<JournalEntry> opened = last(entries, Event.OPENED);
     return fenced.isPresent() && opened.isPresent()
         ? OptionalLong.of(Duration.between(fenced.get().at(), opened.get().at()).toMillis())

@@ -3,7 +3,7 @@ package io.lodestone.migrate;
 import java.util.Locale;
 
 /** A request of another process to the one that runs the migration, such as a cutover. */
-enum MigrationRequest {
+public enum MigrationRequest {
   CUTOVER,
   ABORT,
   /** The way back is not needed any more. */

@@ -9,6 +9,7 @@ import io.lodestone.client.lockstep.HistorySynthesisOptions;
 import io.lodestone.client.lockstep.RevisionReplaySink;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.migrate.compare.ClusterComparison;
+import io.lodestone.migrate.compare.ComparisonResult;
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.journal.MigrationState;
 import io.lodestone.migrate.journal.Phase;
@@ -44,6 +45,7 @@ final class MigrationRun {
   private final EtcdConnection destination;
   private final Fence fence;
   private final HookRunner hooks;
+  private final ClientSwitch clients;
   private final boolean cutoverAtOnce;
   private final MigrationStateTracker tracker;
 
@@ -54,6 +56,7 @@ final class MigrationRun {
       EtcdConnection destination,
       Fence fence,
       HookRunner hooks,
+      ClientSwitch clients,
       boolean cutoverAtOnce,
       MigrationStateTracker tracker) {
     this.options = options;
@@ -62,6 +65,7 @@ final class MigrationRun {
     this.destination = destination;
     this.fence = fence;
     this.hooks = hooks;
+    this.clients = clients;
     this.cutoverAtOnce = cutoverAtOnce;
     this.tracker = tracker;
   }
@@ -307,7 +311,7 @@ final class MigrationRun {
   }
 
   private void cutOver(RevisionReplaySink sink) throws IOException, InterruptedException {
-    Cutover cutover = new Cutover(sink, hooks, options, tracker);
+    Cutover cutover = new Cutover(sink, clients, options, tracker);
     if (!options.keepWayBack()) {
       cutover.run();
       return;
@@ -340,15 +344,27 @@ final class MigrationRun {
           source,
           destination,
           fence,
-          clusterSource(destination, "spool-back").openAfter(last),
+          clusterSource(destination, "spool-back").openAfter(lastCommon(last, sink.revision())),
           sink,
           comparison(),
           clusterSource(source, "spool-source"),
           tracker);
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | InterruptedException | RuntimeException e) {
       sink.close();
       throw e;
     }
+  }
+
+  /**
+   * The revision after which the source lacks the destination's changes. A rollback that was broken
+   * off has repeated some of them.
+   */
+  private long lastCommon(long atCutover, long ofSource) throws IOException, InterruptedException {
+    boolean repeated =
+        ofSource > atCutover
+            && ofSource <= destination.revision()
+            && comparison().keysIfComparableAt(ofSource).map(ComparisonResult::equal).orElse(false);
+    return repeated ? ofSource : atCutover;
   }
 
   private EtcdClusterSource clusterSource(EtcdConnection cluster, String spool) throws IOException {

@@ -5,9 +5,11 @@ import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.client.CompactionProbe;
+import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdClusterSource;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.lockstep.DivergedException;
+import io.lodestone.client.lockstep.RetryingCalls;
 import io.lodestone.client.lockstep.RevisionReplaySink;
 import io.lodestone.migrate.compare.ClusterComparison;
 import io.lodestone.migrate.compare.ComparisonResult;
@@ -27,6 +29,7 @@ import java.util.Map;
  */
 final class ReverseReplication implements AutoCloseable {
   private static final Duration WAIT = Duration.ofMillis(50);
+  private static final Duration MEMBER_TIMEOUT = Duration.ofSeconds(30);
 
   private final EtcdConnection source;
   private final EtcdConnection destination;
@@ -67,6 +70,7 @@ final class ReverseReplication implements AutoCloseable {
    * and the source does not.
    */
   void take() throws IOException, InterruptedException {
+    awaitMembers();
     Fence ofDestination = new AlarmFence(destination);
     ofDestination.raise();
     boolean taken = false;
@@ -95,6 +99,16 @@ final class ReverseReplication implements AutoCloseable {
       }
     }
     tracker.journal().record(Event.ENDED, Map.of("outcome", MigrationOutcome.ROLLED_BACK.name()));
+  }
+
+  /** The proof needs every member, so writers are not stopped while one is away. */
+  private void awaitMembers() throws InterruptedException {
+    RetryingCalls calls = new RetryingCalls(MEMBER_TIMEOUT);
+    for (EtcdConnection cluster : List.of(source, destination)) {
+      for (Endpoint member : cluster.endpoints()) {
+        long unused = calls.insist(() -> cluster.revision(member));
+      }
+    }
   }
 
   private LodestoneException writtenMeanwhile(DivergedException cause)

@@ -22,6 +22,9 @@ import java.util.Optional;
  * the destination.
  */
 final class RunningDestinationCheck {
+  /** A backup agent holds such a short lease without keys in a cluster that is empty otherwise. */
+  private static final long AGENT_LEASE_SECONDS = 5;
+
   private final Optional<EtcdConnection> source;
   private final EtcdConnection destination;
   private final Optional<String> synthesis;
@@ -100,7 +103,13 @@ final class RunningDestinationCheck {
   }
 
   private void empty(RangeResponse there) {
-    int leases = destination.leases().size();
+    long leases =
+        destination.leases().stream()
+            .filter(
+                lease ->
+                    there.getCount() > 0
+                        || destination.grantedTtlSeconds(lease).orElse(0) > AGENT_LEASE_SECONDS)
+            .count();
     checks.add(
         there.getCount() == 0 && leases == 0
             ? PreflightCheck.fine("destination", "it is empty")

@@ -14,6 +14,7 @@ import io.lodestone.migrate.journal.Phase;
 import io.lodestone.peers.EtcdCluster;
 import io.lodestone.peers.EtcdRelease;
 import io.lodestone.revisions.StreamItem.Reason;
+import io.lodestone.revisions.files.DurableFiles;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -95,6 +96,30 @@ final class ColdMigrationTest {
       assertThat(moved.revision()).isEqualTo(32);
       assertThat(moved.compactRevision()).isEqualTo(20);
       assertThat(Move.get(fresh, "k")).isEqualTo("v29");
+    }
+  }
+
+  @Test
+  void aMoveGoesOnWithoutItsDirectoryAndBesideTheLeaseOfABackupAgent() throws Exception {
+    Path file = folder.resolve("last.db");
+    try (EtcdCluster source = start("3.5", "source")) {
+      source.etcdctl("put", "a", "1");
+      source.etcdctl("snapshot", "save", file.toString());
+    }
+    ColdMigration.Source snapshot = () -> new SnapshotFileSource(file).openAtBase(Reason.INITIAL);
+    try (EtcdCluster destination = start("3.5", "destination");
+        EtcdConnection fresh = Move.connect(destination.endpoints())) {
+      destination.etcdctl("lease", "grant", "5");
+      assertThatThrownBy(
+              () ->
+                  migration(destination, new HaltAt(Phase.CONSISTENCY_CHECK)).run("last", snapshot))
+          .isInstanceOf(Halted.class);
+      DurableFiles.deleteTree(folder.resolve("cold"));
+
+      ColdMigration next = migration(destination, MigrationListener.SILENT);
+      next.adopt("last", fresh.clusterId());
+
+      assertThat(next.run("last", snapshot).revision()).isEqualTo(2);
     }
   }
 

@@ -72,6 +72,34 @@ final class ReverseReplicationTest {
   }
 
   @Test
+  void aRollbackThatWasBrokenOffGoesOnInTheNextRun() throws Exception {
+    try (Move move = move("3.5", "3.5")) {
+      Move.put(move.old, "a", "1");
+      Migration first = move.migration(true);
+      CompletableFuture<Void> run = move.start(first);
+      move.startDestination();
+      move.awaitPhase(run, Phase.REVERSE_SYNC);
+      first.stop();
+      assertThat(Move.failure(run)).isInstanceOf(StoppedException.class);
+      Move.put(move.fresh(), "a", "2");
+      Move.put(move.fresh(), "a", "3");
+      // What a rollback leaves that is killed after its first revision.
+      new AlarmFence(move.fresh()).raise();
+      new AlarmFence(move.old).lower();
+      Move.put(move.old, "a", "2");
+
+      CompletableFuture<Void> next = move.start(move.migration(false));
+      await().atMost(Move.TIMEOUT).until(() -> move.report().lastFailure().isEmpty());
+      move.migration(false).rollback();
+      next.join();
+
+      assertThat(Move.get(move.old, "a")).isEqualTo("3");
+      assertThat(move.old.revision()).isEqualTo(move.fresh().revision());
+      move.assertSourceTakesWrites();
+    }
+  }
+
+  @Test
   void aForeignWriteOnTheSourceClosesTheWayBackAndTheDestinationStaysOpen() throws Exception {
     try (Move move = move("3.5", "3.5")) {
       Move.put(move.old, "a", "1");

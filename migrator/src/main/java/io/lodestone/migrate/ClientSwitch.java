@@ -1,0 +1,15 @@
+package io.lodestone.migrate;
+
+import java.io.IOException;
+
+/**
+ * Sends the clients of a migrated cluster to one side or the other. Writers wait while a method
+ * runs. After a crash it may be called again, and must allow for that.
+ */
+public interface ClientSwitch {
+  /** Called at the cutover, once both sides are proved equal. */
+  void toDestination() throws IOException, InterruptedException;
+
+  /** Called at a rollback, once the source accepts writes again. */
+  void toSource() throws IOException, InterruptedException;
+}
