@@ -22,6 +22,12 @@ public interface AgentListener {
    */
   default void confirmedAsWriter() {}
 
+  /**
+   * Reports that the cluster has another history now, for which the agent has begun {@code
+   * lineage}.
+   */
+  default void diverged(Lineage lineage) {}
+
   /** Reports how many records the agent has captured since it began. */
   default void captured(long records) {}
 

@@ -42,6 +42,13 @@ final class BackupProgress {
     }
   }
 
+  void lineage(Lineage ofWriter) {
+    if (!ofWriter.equals(lineage)) {
+      lineage = ofWriter;
+      listener.diverged(ofWriter);
+    }
+  }
+
   void captured(RevisionRecord record) {
     bytes += record.value().size();
     if (++records % REPORT_EVERY == 0) {

@@ -237,6 +237,7 @@ final class BackupSession {
   private void flush() throws IOException, InterruptedException {
     long begun = System.nanoTime();
     long durable = writer.commit();
+    progress.lineage(writer.lineage());
     progress.durable(durable, completeWaits.orElseThrow().at(), stream.waitingBytes());
     hashScheduler.durable(writer.lineage(), durable, baseUnflushed);
     if (baseUnflushed) {

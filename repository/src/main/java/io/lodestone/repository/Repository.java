@@ -447,9 +447,14 @@ public final class Repository implements AutoCloseable {
   public RepositoryDescription describe() throws IOException {
     List<RepositoryDescription.LineageDescription> described = new ArrayList<>();
     for (Lineage lineage : lineages()) {
-      described.add(RepositoryDescriber.describe(store, lineage));
+      described.add(describe(lineage));
     }
     return new RepositoryDescription(store.location(), described);
+  }
+
+  /** The same for one lineage. */
+  public RepositoryDescription.LineageDescription describe(Lineage lineage) throws IOException {
+    return RepositoryDescriber.describe(store, lineage);
   }
 
   /** When the newest base of a lineage was captured; empty if it has none. */

@@ -13,12 +13,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Reads the settings file of a backup agent, and the files with secrets that it names. Makes no
  * connections. Immutable.
  */
 public final class AgentConfigFile {
+  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
+
   private final Path path;
   private final Map<String, String> environment;
 
@@ -93,6 +96,7 @@ public final class AgentConfigFile {
     int ofClusters = 0;
     for (Map.Entry<String, SettingsGroup> group : groups.entrySet()) {
       int before = mistakes.count();
+      checkName(group.getKey(), group.getValue());
       Optional<ClusterSettings> plan = reader.read(group.getKey(), group.getValue());
       if (mistakes.count() == before) {
         plan.ifPresent(plans::add);
@@ -100,6 +104,14 @@ public final class AgentConfigFile {
       ofClusters += mistakes.count() - before;
     }
     return ofClusters;
+  }
+
+  private static void checkName(String name, SettingsGroup cluster) {
+    if (!NAME.matcher(name).matches()) {
+      cluster.mistake(
+          "'" + name + "' cannot be the name of a cluster",
+          "use up to 63 letters, digits, dots, underscores and dashes");
+    }
   }
 
   /** The host's name and the process id, since several agents may run on one host. */

@@ -26,11 +26,9 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /** Reads the section for one cluster in the settings file of a backup agent. */
 final class ClusterSettingsReader {
-  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
   private static final ZoneId UTC = ZoneId.of("UTC");
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
 
@@ -45,11 +43,6 @@ final class ClusterSettingsReader {
    * mistakes.
    */
   Optional<ClusterSettings> read(String name, SettingsGroup group) {
-    if (!NAME.matcher(name).matches()) {
-      group.mistake(
-          "'" + name + "' cannot be the name of a cluster",
-          "use up to 63 letters, digits, dots, underscores and dashes");
-    }
     Optional<ClientOptions> source = source(group.group("source"));
     Optional<ByteString> prefix = group.value("prefix", ClusterSettingsReader::prefix);
     Optional<RepositorySettings> repository = repository(group);
@@ -81,7 +74,7 @@ final class ClusterSettingsReader {
                 keep));
   }
 
-  private Optional<ClientOptions> source(SettingsGroup group) {
+  Optional<ClientOptions> source(SettingsGroup group) {
     if (!group.has("endpoints")) {
       group.mistake("endpoints", "no endpoints are given", "write endpoints: [https://host:2379]");
     }
@@ -127,7 +120,7 @@ final class ClusterSettingsReader {
   }
 
   /** Reads the repository: an address alone, or a group with an address and its keys. */
-  private Optional<RepositorySettings> repository(SettingsGroup cluster) {
+  Optional<RepositorySettings> repository(SettingsGroup cluster) {
     if (cluster.isText("repository")) {
       return place(cluster, "repository");
     }

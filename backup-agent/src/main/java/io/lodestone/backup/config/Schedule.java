@@ -15,6 +15,13 @@ import java.util.Optional;
  * @param missed what happens if no agent could run the task when it was due
  */
 public record Schedule(String cron, ZoneId zone, Missed missed) {
+  /**
+   * A schedule whose missed times are made up for. Fails with a hint if {@code cron} is no
+   * schedule.
+   */
+  public static Schedule of(String cron, ZoneId zone) {
+    return new Schedule(SettingValues.cron(cron), zone, Missed.RUN);
+  }
 
   /**
    * The first {@code count} times after {@code time}, in the schedule's zone; fewer if the schedule

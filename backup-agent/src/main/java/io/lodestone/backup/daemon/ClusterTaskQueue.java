@@ -85,7 +85,7 @@ final class ClusterTaskQueue implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (IOException | RuntimeException e) {
-      metrics.taskFailed(task);
+      metrics.taskFailed(task, String.valueOf(e.getMessage()));
       FailureLogging.log(LOG, e)
           .addKeyValue("cluster", plan.name())
           .addKeyValue("task", task.label())

@@ -106,6 +106,11 @@ final class ClusterWorker {
     thread.join();
   }
 
+  /** The same for {@code timeout} at most. */
+  void join(Duration timeout) throws InterruptedException {
+    TimeUnit.NANOSECONDS.timedJoin(thread, timeout.toNanos());
+  }
+
   private boolean isStopped() {
     return stopped.getCount() == 0;
   }
@@ -333,6 +338,11 @@ final class ClusterWorker {
             .log("cannot see when the last base was taken; a missed one waits for its next time");
         return now;
       }
+    }
+
+    @Override
+    public void diverged(Lineage lineage) {
+      metrics.diverged(lineage);
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -20,6 +21,8 @@ import java.util.concurrent.atomic.LongAdder;
 public final class ClusterMetrics implements AgentListener {
   private final Clock clock;
   private final Map<ScheduledTask, TaskFacts> tasks = new ConcurrentHashMap<>();
+  private final Map<ScheduledTask, String> failedTasks = new ConcurrentHashMap<>();
+  private final LongAdder tasksDone = new LongAdder();
   private final LongAdder takeovers = new LongAdder();
   private final LongAdder failures = new LongAdder();
   private final LongAdder objects = new LongAdder();
@@ -27,6 +30,7 @@ public final class ClusterMetrics implements AgentListener {
   private volatile OptionalDouble restoreSeconds = OptionalDouble.empty();
   private volatile OptionalLong provedRevision = OptionalLong.empty();
   private volatile Role role = new Role(ClusterState.STARTING, "");
+  private volatile Optional<Lineage> lineage = Optional.empty();
   private volatile Log log = Log.NONE;
 
   private record Role(ClusterState state, String reason) {}
@@ -50,8 +54,15 @@ public final class ClusterMetrics implements AgentListener {
 
   @Override
   public void writing(Lineage lineage, long revision) {
+    this.lineage = Optional.of(lineage);
     log = new Log(revision, revision, Optional.empty(), 0);
     role = new Role(ClusterState.WRITING, "");
+  }
+
+  @Override
+  public void diverged(Lineage next) {
+    log = Log.NONE;
+    lineage = Optional.of(next);
   }
 
   @Override
@@ -93,6 +104,8 @@ public final class ClusterMetrics implements AgentListener {
   }
 
   public void taskDone(ScheduledTask task, Duration elapsed) {
+    failedTasks.remove(task);
+    tasksDone.increment();
     double now = clock.millis() / 1000.0;
     double seconds = elapsed.toMillis() / 1000.0;
     tasks.merge(
@@ -101,7 +114,8 @@ public final class ClusterMetrics implements AgentListener {
         (before, done) -> new TaskFacts(now, seconds, before.failures()));
   }
 
-  public void taskFailed(ScheduledTask task) {
+  public void taskFailed(ScheduledTask task, String reason) {
+    failedTasks.put(task, reason);
     tasks.merge(
         task,
         new TaskFacts(0, 0, 1),
@@ -158,7 +172,27 @@ public final class ClusterMetrics implements AgentListener {
     return log.captured;
   }
 
-  long durableRevision() {
+  /** The lineage that this agent has last begun to write. */
+  public Optional<Lineage> lineage() {
+    return lineage;
+  }
+
+  /** When the durable revision was last known to be the cluster's newest. */
+  public Optional<Instant> durableAt() {
+    return log.at;
+  }
+
+  /** The tasks that failed when they last ran, each with the reason. */
+  public Map<ScheduledTask, String> failedTasks() {
+    return new TreeMap<>(failedTasks);
+  }
+
+  /** Counts the tasks that have succeeded. */
+  public long tasksDone() {
+    return tasksDone.sum();
+  }
+
+  public long durableRevision() {
     return log.durable;
   }
 

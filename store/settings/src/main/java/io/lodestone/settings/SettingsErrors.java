@@ -54,6 +54,15 @@ public final class SettingsErrors {
                 found.stream().map(this::format).collect(Collectors.joining("\n       "))));
   }
 
+  /** Fails with all mistakes, if there are any, but names neither file nor positions. */
+  public void checkWithoutPositions() {
+    if (!isEmpty()) {
+      throw new InvalidConfigException(
+          found.stream().map(Mistake::message).collect(Collectors.joining("; ")),
+          found.stream().map(Mistake::hint).distinct().collect(Collectors.joining("; ")));
+    }
+  }
+
   private String format(Mistake mistake) {
     return file.getFileName()
         + ":"

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import org.snakeyaml.engine.v2.api.DumpSettings;
 import org.snakeyaml.engine.v2.common.ScalarStyle;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
@@ -17,6 +18,7 @@ import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
+import org.snakeyaml.engine.v2.representer.StandardRepresenter;
 
 /**
  * Reads a group of named settings in a YAML file. The group remembers which settings the program
@@ -54,6 +56,12 @@ public final class SettingsGroup {
       return new SettingsGroup("the file", Optional.empty(), mistakes, Optional.empty());
     }
     return of("the file", root.get(), mistakes, Optional.empty());
+  }
+
+  /** Settings that come from no file: maps by name, lists, strings, numbers and booleans. */
+  public static SettingsGroup of(Map<String, ?> values, SettingsErrors mistakes) {
+    Node root = new StandardRepresenter(DumpSettings.builder().build()).represent(values);
+    return of("the settings", root, mistakes, Optional.empty());
   }
 
   private static SettingsGroup of(
