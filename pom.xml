@@ -35,7 +35,9 @@
     <module>migrator</module>
     <module>learner-replica</module>
     <module>inspect</module>
+    <module>operator</module>
     <module>cli</module>
+    <module>operator/e2e</module>
     <module>bench</module>
   </modules>
 
@@ -91,6 +93,25 @@
         <version>${aws.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.fabric8</groupId>
+        <artifactId>kubernetes-client-bom</artifactId>
+        <version>7.5.2</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.javaoperatorsdk</groupId>
+        <artifactId>operator-framework-core</artifactId>
+        <version>5.2.3</version>
+        <exclusions>
+          <!-- The JDK's HTTP client does the same without Vert.x and its version of Netty. -->
+          <exclusion>
+            <groupId>io.fabric8</groupId>
+            <artifactId>kubernetes-httpclient-vertx</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>com.google.protobuf</groupId>

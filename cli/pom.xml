@@ -28,6 +28,11 @@
     </dependency>
     <dependency>
       <groupId>io.lodestone</groupId>
+      <artifactId>lodestone-operator</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.lodestone</groupId>
       <artifactId>lodestone-settings</artifactId>
       <version>${project.version}</version>
     </dependency>
@@ -160,6 +165,9 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <forkCount>2</forkCount>
+          <systemPropertyVariables>
+            <lodestone.classes>${project.build.directory}/class-archive</lodestone.classes>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
     </plugins>

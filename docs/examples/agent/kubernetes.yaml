@@ -46,7 +46,7 @@ spec:
       terminationGracePeriodSeconds: 60
       containers:
         - name: agent
-          image: lodestone
+          image: localhost/lodestone:0.1.0
           args: [backup, agent, --config, /etc/lodestone/agent.yaml]
           envFrom:
             - secretRef: {name: lodestone-agent, optional: true}

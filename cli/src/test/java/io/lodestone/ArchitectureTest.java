@@ -11,12 +11,14 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.io.PrintStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The arrows of the house that Maven cannot see, because what a module uses is also on the class
  * path of those who use it.
  */
+@Tag("once")
 final class ArchitectureTest {
   private static final JavaClasses HOUSE =
       new ClassFileImporter()
@@ -65,6 +67,8 @@ final class ArchitectureTest {
         .definedBy("io.lodestone.migrate..")
         .layer("inspect")
         .definedBy("io.lodestone.inspect..")
+        .layer("operator")
+        .definedBy("io.lodestone.operator..")
         .layer("cli")
         .definedBy("io.lodestone.cli..")
         .whereLayer("cli")
@@ -75,20 +79,22 @@ final class ArchitectureTest {
         .mayNotAccessAnyLayer()
         .whereLayer("workload")
         .mayOnlyBeAccessedByLayers("cli")
+        .whereLayer("operator")
+        .mayOnlyBeAccessedByLayers("cli")
         .whereLayer("replica")
-        .mayOnlyBeAccessedByLayers("cli")
+        .mayOnlyBeAccessedByLayers("operator", "cli")
         .whereLayer("inspect")
-        .mayOnlyBeAccessedByLayers("cli")
+        .mayOnlyBeAccessedByLayers("operator", "cli")
         .whereLayer("kubernetes")
         .mayOnlyBeAccessedByLayers("inspect", "cli")
         .whereLayer("migrate")
-        .mayOnlyBeAccessedByLayers("inspect", "cli")
+        .mayOnlyBeAccessedByLayers("inspect", "operator", "cli")
         .whereLayer("backup")
-        .mayOnlyBeAccessedByLayers("cli")
+        .mayOnlyBeAccessedByLayers("operator", "cli")
         .whereLayer("restore")
-        .mayOnlyBeAccessedByLayers("backup", "cli")
+        .mayOnlyBeAccessedByLayers("backup", "operator", "cli")
         .whereLayer("server")
-        .mayOnlyBeAccessedByLayers("replica", "cli")
+        .mayOnlyBeAccessedByLayers("replica", "operator", "cli")
         .whereLayer("raft")
         .mayOnlyBeAccessedByLayers("server", "cli")
         .whereLayer("settings")
@@ -101,17 +107,20 @@ final class ArchitectureTest {
             "server",
             "backup",
             "replica",
+            "operator",
             "cli")
         .whereLayer("tls")
         .mayOnlyBeAccessedByLayers("client", "repository", "kubernetes", "server")
         .whereLayer("mvcc")
         .mayOnlyBeAccessedByLayers("server", "restore", "replica", "cli")
         .whereLayer("etcdfile")
-        .mayOnlyBeAccessedByLayers("server", "restore", "backup", "replica", "migrate", "cli")
+        .mayOnlyBeAccessedByLayers(
+            "server", "restore", "backup", "replica", "migrate", "operator", "cli")
         .whereLayer("client")
-        .mayOnlyBeAccessedByLayers("restore", "backup", "replica", "migrate", "inspect", "cli")
+        .mayOnlyBeAccessedByLayers(
+            "restore", "backup", "replica", "migrate", "inspect", "operator", "cli")
         .whereLayer("repository")
-        .mayOnlyBeAccessedByLayers("kubernetes", "restore", "backup", "inspect", "cli")
+        .mayOnlyBeAccessedByLayers("kubernetes", "restore", "backup", "inspect", "operator", "cli")
         .check(HOUSE);
   }
 

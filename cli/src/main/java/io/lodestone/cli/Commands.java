@@ -29,7 +29,10 @@ final class Commands {
               MigrateCommand.class,
               GatewayCommand.class,
               InspectCommand.class,
+              OperatorCommand.class,
               CompletionCommand.class),
+          OperatorCommand.class,
+          List.of(OperatorWorkerCommand.class),
           BackupCommand.class,
           List.of(
               BackupRunCommand.class,

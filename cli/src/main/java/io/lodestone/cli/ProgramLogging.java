@@ -57,6 +57,10 @@ public final class ProgramLogging extends ContextAwareBase implements Configurat
     logging.getLogger(RATIS).setLevel(Level.OFF);
     GIVING_UP.forEach(end -> logging.getLogger(RATIS + end).setLevel(Level.ERROR));
     RATIS_LIBRARIES.setLevel(java.util.logging.Level.OFF);
+    // It warns of the operator's own resources, whose version is an alpha.
+    logging
+        .getLogger("io.fabric8.kubernetes.client.dsl.internal.VersionUsageUtils")
+        .setLevel(Level.ERROR);
     CHANNELS.setLevel(java.util.logging.Level.SEVERE);
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -14,7 +15,7 @@ import java.util.stream.Stream;
  * $LODESTONE_PEERS} (or {@code ~/.cache/lodestone/peers}), into which {@code ./check} unpacks them,
  * and then on the PATH.
  */
-final class ProgramFolders {
+public final class ProgramFolders {
   private static final String PEERS_VARIABLE = "LODESTONE_PEERS";
 
   private ProgramFolders() {}
@@ -41,6 +42,14 @@ final class ProgramFolders {
       }
     }
     return folders;
+  }
+
+  /** A program in one of the folders {@link #of} such a peer. */
+  public static Optional<Path> find(String prefix, String bin, String program) {
+    return of(prefix, bin).stream()
+        .map(folder -> folder.resolve(program))
+        .filter(Files::isExecutable)
+        .findFirst();
   }
 
   private static Path peers() {

@@ -114,10 +114,7 @@ public enum S3Product {
   }
 
   private static Optional<Path> minio() {
-    return ProgramFolders.of("minio", "bin").stream()
-        .map(folder -> folder.resolve("minio"))
-        .filter(Files::isExecutable)
-        .findFirst();
+    return ProgramFolders.find("minio", "bin", "minio");
   }
 
   /** Whether S3Proxy's jars are available: a checkout has them, an installation does not. */

@@ -67,15 +67,19 @@ final class ExistingMemberDirectory implements MemberDirectory {
 
   /** Fails with a hint if one of the directories holds more than an interrupted run's work. */
   static void requireFree(Path dataDir, Optional<Path> walDir) throws IOException {
-    boolean unfinished =
-        new EtcdStartBlocker(walIn(dataDir)).isPlaced()
-            && InPlaceDirectory.content(dataDir).equals(List.of(dataDir.resolve("member")));
-    if (!unfinished) {
-      InPlaceDirectory.requireFree(dataDir);
+    if (!isFree(dataDir)) {
+      throw InPlaceDirectory.taken(dataDir);
     }
     if (walDir.isPresent() && !new EtcdStartBlocker(walDir.get()).isPlaced()) {
       InPlaceDirectory.requireFree(walDir.get());
     }
+  }
+
+  static boolean isFree(Path dataDir) throws IOException {
+    boolean unfinished =
+        new EtcdStartBlocker(walIn(dataDir)).isPlaced()
+            && InPlaceDirectory.content(dataDir).equals(List.of(dataDir.resolve("member")));
+    return unfinished || InPlaceDirectory.isFree(dataDir);
   }
 
   private static Path walIn(Path dataDir) {

@@ -113,6 +113,11 @@ public final class MemberDirectorySink implements RevisionSink {
     }
   }
 
+  /** Whether a data directory is missing, empty, or has only what an interrupted sink has left. */
+  public static boolean isFree(Path dataDir) throws IOException {
+    return ExistingMemberDirectory.isFree(dataDir);
+  }
+
   private static void requireKnownNames(ClusterSpec cluster, Map<String, Path> dataDirs) {
     String known =
         cluster.members().stream().map(MemberSpec::name).collect(Collectors.joining(", "));

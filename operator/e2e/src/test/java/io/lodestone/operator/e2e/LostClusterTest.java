@@ -1,0 +1,136 @@
+package io.lodestone.operator.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.operator.crd.BackupResource;
+import io.lodestone.operator.crd.ClusterResource;
+import io.lodestone.operator.crd.EtcdBackupStatus;
+import io.lodestone.operator.crd.EtcdRestoreStatus;
+import io.lodestone.operator.crd.RestoreResource;
+import java.time.Instant;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/**
+ * A stock etcd of three pods is backed up, damaged and lost, and comes back in each of the three
+ * ways.
+ */
+@OnNode
+final class LostClusterTest {
+  @Test
+  void itComesBackAsItWasTenSecondsBeforeABadDelete(TestNamespace here) {
+    here.declareEtcd("etcd", 3);
+    here.declareEtcd("spare", 1);
+    backUpOnceTheSecretIsRight(here);
+    here.declareBackup("spare", "spare");
+
+    String point;
+    long revision;
+    int hash;
+    try (EtcdConnection etcd = here.connect("etcd");
+        SteadyWriter writer = SteadyWriter.start(etcd)) {
+      EtcdBackupStatus backup = here.awaitDurable("etcd", etcd.revision());
+      assertThat(backup.secondsBehind.orElseThrow()).isLessThan(15);
+      Instant good = Instant.now();
+      TestNamespace.eventually("ten seconds of writes")
+          .until(() -> Instant.now().isAfter(good.plusSeconds(10)));
+      long deletion = SteadyWriter.deleteAll(etcd);
+      writer.stop();
+      here.awaitDurable("etcd", deletion);
+
+      point = "backup: etcd, toTime: '" + good + "'";
+      here.declare("EtcdRestore", "through-api", "cluster: spare, " + point);
+      here.declare(
+          "EtcdRestore",
+          "keys",
+          "cluster: etcd, backup: etcd, toRevision: "
+              + (deletion - 1)
+              + ", keys: {prefixes: [/steady/], rename: {/steady/: /saved/}}");
+      assertThat(completed(here, "keys").keys.orElseThrow().created()).isEqualTo(deletion - 2);
+      assertThat(SteadyWriter.revisions(etcd, "/saved/")).hasSize((int) deletion - 2);
+
+      revision = completed(here, "through-api").point.orElseThrow().revision();
+      assertThat(revision).isBetween(backup.durableRevision.orElseThrow(), deletion - 2);
+      hash = SteadyWriter.hash(etcd, revision);
+    }
+    assertRestored(here, "through-api", "spare", revision, hash);
+
+    here.declare("EtcdRestore", "volumes", "cluster: etcd, volumes: {}, " + point);
+    here.awaitReason(RestoreResource.class, "volumes", "MembersRunning");
+    here.kubectl(
+        "delete", "statefulset/etcd", "pvc/data-etcd-0", "pvc/data-etcd-1", "pvc/data-etcd-2");
+    here.awaitReason(RestoreResource.class, "volumes", "StatefulSetNotFound");
+    here.declareEtcd("etcd", 3, 0);
+    assertRestored(here, "volumes", "etcd", revision, hash);
+
+    here.awaitThat(
+        BackupResource.class,
+        "etcd",
+        backup ->
+            backup.getStatus().lineage.orElseThrow().endsWith("-2")
+                && backup.getStatus().durableRevision.orElseThrow() == revision);
+    assertThat(here.kubectl("events", "--for=etcdrestore/volumes"))
+        .contains("MembersRunning", "Completed");
+    System.out.println(here.kubectl("get", "lodestone"));
+  }
+
+  private static void backUpOnceTheSecretIsRight(TestNamespace here) {
+    here.applyExample("operator/backup.yaml");
+    assertThat(
+            TestNamespace.message(here.awaitReason(BackupResource.class, "etcd", "SecretNotFound")))
+        .contains("no Secret backups");
+    here.awaitReason(ClusterResource.class, "etcd", "Healthy");
+    here.putSecret(
+        "backups", Map.of("AWS_ACCESS_KEY_ID", "test-access", "AWS_SECRET_ACCESS_KEY", "mistyped"));
+    assertThat(TestNamespace.message(here.awaitReason(BackupResource.class, "etcd", "Failing")))
+        .containsIgnoringCase("signature")
+        .doesNotContain("mistyped");
+    here.putCredentials();
+    here.awaitReason(BackupResource.class, "etcd", "Writing");
+  }
+
+  private static EtcdRestoreStatus completed(TestNamespace here, String restore) {
+    return here.awaitReason(RestoreResource.class, restore, "Completed").getStatus();
+  }
+
+  static void assertRestored(
+      TestNamespace here, String restore, String cluster, long revision, int hash) {
+    EtcdRestoreStatus status = completed(here, restore);
+    assertThat(status.hashKvEqual).contains(true);
+    assertThat(status.reachedRevision).contains(revision);
+    try (EtcdConnection restored = here.connect(cluster)) {
+      assertThat(restored.revision()).isEqualTo(revision);
+      assertThat(SteadyWriter.hash(restored, revision)).isEqualTo(hash);
+    }
+  }
+
+  @Test
+  @LongForm
+  void aRestoreLeavesDataAloneThatAreThere(TestNamespace here) {
+    here.declareEtcd("etcd", 1);
+    here.putCredentials();
+    here.declareBackup("etcd", "etcd");
+    try (EtcdConnection etcd = here.connect("etcd");
+        SteadyWriter writer = SteadyWriter.start(etcd)) {
+      here.awaitDurable("etcd", etcd.revision());
+      here.declare("EtcdRestore", "running", "cluster: etcd, backup: etcd");
+      assertThat(
+              TestNamespace.message(
+                  here.awaitReason(RestoreResource.class, "running", "RestoreFailed")))
+          .containsPattern("it has \\d+ keys");
+      writer.stop();
+      here.kubectl("scale", "statefulset/etcd", "--replicas=0");
+      here.declare("EtcdRestore", "volumes", "cluster: etcd, backup: etcd, volumes: {members: 1}");
+      here.awaitReason(RestoreResource.class, "volumes", "VolumeNotEmpty");
+
+      here.kubectl("delete", "etcdrestores", "--all");
+      TestNamespace.eventually("the Jobs' end").until(() -> here.pods("job-name").isEmpty());
+      here.kubectl("scale", "statefulset/etcd", "--replicas=1");
+      here.awaitRollout("statefulset/etcd");
+      try (EtcdConnection again = here.connect("etcd")) {
+        writer.assertNothingLostIn(again);
+      }
+    }
+  }
+}

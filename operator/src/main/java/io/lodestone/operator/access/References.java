@@ -1,0 +1,183 @@
+package io.lodestone.operator.access;
+
+import com.google.common.net.HostAndPort;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.operator.crd.ClusterResource;
+import io.lodestone.operator.crd.ConditionException;
+import io.lodestone.operator.crd.EtcdClusterSpec;
+import io.lodestone.operator.crd.RepositorySpec;
+import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.settings.InvalidConfigException;
+import io.lodestone.settings.TextFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Looks up the objects that the resources of one namespace refer to. Each is read by its name when
+ * it is needed, so the operator neither lists nor caches Secrets. What is missing is a {@link
+ * ConditionException}. Thread-safe.
+ */
+public final class References {
+  private static final String KUBEADM_URLS = "kubeadm.kubernetes.io/etcd.advertise-client-urls";
+  private static final Pattern OWN_AUTHORITY = Pattern.compile("(?i)[?&]\\s*cacert\\s*=");
+
+  private final KubernetesClient client;
+  private final String namespace;
+  private final SecretFiles secrets;
+
+  /**
+   * @param secretsDirectory gets a folder for each namespace
+   */
+  public References(KubernetesClient client, String namespace, Path secretsDirectory) {
+    this.client = client;
+    this.namespace = namespace;
+    this.secrets = new SecretFiles(secretsDirectory.resolve(namespace));
+  }
+
+  public SecretFiles secrets() {
+    return secrets;
+  }
+
+  public <T extends HasMetadata> Optional<T> find(Class<T> type, String name) {
+    return Optional.ofNullable(client.resources(type).inNamespace(namespace).withName(name).get());
+  }
+
+  public <T extends HasMetadata> T require(Class<T> type, String name) {
+    String kind = HasMetadata.getKind(type);
+    return find(type, name)
+        .orElseThrow(
+            () ->
+                new ConditionException(
+                    kind + "NotFound",
+                    "there is no " + kind + " " + name + " in " + namespace,
+                    "create it, or correct the name"));
+  }
+
+  /** The StatefulSet of a cluster; empty if its members are given in another way. */
+  public Optional<MemberPods> memberPods(ClusterResource cluster) {
+    return cluster
+        .getSpec()
+        .statefulSet()
+        .map(spec -> new MemberPods(require(StatefulSet.class, spec.name()), spec));
+  }
+
+  /** How the operator itself connects to all members that a cluster has now. */
+  public ClientOptions connection(ClusterResource cluster) throws IOException {
+    return cluster(cluster).toCluster(secrets.root());
+  }
+
+  /** The settings for all members that a cluster has now. */
+  public AccessSettings cluster(ClusterResource cluster) throws IOException {
+    EtcdClusterSpec spec = cluster.getSpec();
+    Map<String, String> values = new HashMap<>();
+    Map<String, SecretEntry> files = new HashMap<>();
+    values.put("endpoints", String.join(",", endpoints(cluster)));
+    values.put("command-timeout", spec.commandTimeout());
+    if (spec.tls().isPresent()) {
+      Secret tls = require(Secret.class, spec.tls().get().secret());
+      secrets.find(tls, "ca.crt").ifPresent(entry -> files.put(AccessSettings.AUTHORITY, entry));
+      if (files.isEmpty() || tls.getData().containsKey("tls.crt")) {
+        files.put("cert", secrets.require(tls, "tls.crt"));
+        files.put("key", secrets.require(tls, "tls.key"));
+      }
+      spec.tls().get().serverName().ifPresent(name -> values.put("tls-server-name", name));
+    }
+    if (spec.loginSecret().isPresent()) {
+      Secret login = require(Secret.class, spec.loginSecret().get());
+      Path user = secrets.require(login, "username").file(secrets.root());
+      values.put("user", TextFile.secret(user, "username of " + spec.loginSecret().get()));
+      files.put("password-file", secrets.require(login, "password"));
+    }
+    return new AccessSettings(values, files);
+  }
+
+  public AccessSettings repository(RepositorySpec spec) throws IOException {
+    if (!ObjectStores.isRemote(spec.address()) || OWN_AUTHORITY.matcher(spec.address()).find()) {
+      throw new InvalidConfigException(
+          "the repository's address names a file of the operator",
+          "use s3:// or minio://, and put an authority into the credentials' Secret as ca.crt");
+    }
+    Secret credentials = require(Secret.class, spec.credentialsSecret());
+    Map<String, SecretEntry> files = new HashMap<>();
+    files.put("access-key-file", secrets.require(credentials, "AWS_ACCESS_KEY_ID"));
+    files.put("secret-key-file", secrets.require(credentials, "AWS_SECRET_ACCESS_KEY"));
+    secrets
+        .find(credentials, "ca.crt")
+        .ifPresent(entry -> files.put(AccessSettings.AUTHORITY, entry));
+    if (spec.keysetSecret().isPresent()) {
+      files.put(
+          "keyset",
+          secrets.require(require(Secret.class, spec.keysetSecret().get()), "keyset.json"));
+    }
+    return new AccessSettings(Map.of("address", spec.address().strip()), files);
+  }
+
+  private List<String> endpoints(ClusterResource cluster) {
+    EtcdClusterSpec spec = cluster.getSpec();
+    List<String> endpoints =
+        memberPods(cluster)
+            .map(MemberPods::endpoints)
+            .or(() -> spec.service().map(this::behind))
+            .orElseGet(() -> spec.kubeadm() ? staticPods() : spec.endpoints());
+    if (endpoints.isEmpty()) {
+      throw new ConditionException(
+          "NoMembers",
+          "the EtcdCluster " + cluster.name() + " has no pods",
+          spec.kubeadm()
+              ? "kubeadm's pods are in kube-system: create the resource there"
+              : "start them");
+    }
+    return endpoints;
+  }
+
+  /** Members are asked one by one, so the address of the Service itself would not do. */
+  private List<String> behind(EtcdClusterSpec.ServiceMembers spec) {
+    Service service = require(Service.class, spec.name());
+    boolean named = Boolean.TRUE.equals(service.getSpec().getPublishNotReadyAddresses());
+    String domain = "." + spec.name() + "." + namespace + ".svc";
+    List<String> families = service.getSpec().getIpFamilies();
+    return client
+        .resources(EndpointSlice.class)
+        .inNamespace(namespace)
+        .withLabel("kubernetes.io/service-name", spec.name())
+        .list()
+        .getItems()
+        .stream()
+        .filter(slice -> families.indexOf(slice.getAddressType()) <= 0)
+        .flatMap(slice -> slice.getEndpoints().stream())
+        .map(
+            pod ->
+                named && pod.getHostname() != null
+                    ? pod.getHostname() + domain
+                    : pod.getAddresses().get(0))
+        .map(host -> HostAndPort.fromParts(host, spec.port()).toString())
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  private List<String> staticPods() {
+    return client
+        .pods()
+        .inNamespace(namespace)
+        .withLabels(Map.of("component", "etcd", "tier", "control-plane"))
+        .list()
+        .getItems()
+        .stream()
+        .flatMap(pod -> Stream.ofNullable(pod.getMetadata().getAnnotations().get(KUBEADM_URLS)))
+        .sorted()
+        .toList();
+  }
+}

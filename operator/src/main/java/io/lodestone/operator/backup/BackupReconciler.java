@@ -1,0 +1,188 @@
+package io.lodestone.operator.backup;
+
+import io.fabric8.kubernetes.api.model.Condition;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.backup.config.ClusterSettings;
+import io.lodestone.backup.config.SettingsSections;
+import io.lodestone.backup.daemon.BackupSupervisor;
+import io.lodestone.backup.metrics.ClusterMetrics;
+import io.lodestone.backup.metrics.ClusterState;
+import io.lodestone.operator.control.BackgroundCalls;
+import io.lodestone.operator.control.OperatorContext;
+import io.lodestone.operator.control.ResourceReconciler;
+import io.lodestone.operator.crd.Assessment;
+import io.lodestone.operator.crd.BackupResource;
+import io.lodestone.operator.crd.ClusterResource;
+import io.lodestone.operator.crd.EtcdBackupStatus;
+import io.lodestone.operator.crd.ResourceStatus;
+import io.lodestone.repository.Lineage;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+
+/**
+ * Keeps one backup running for each {@code EtcdBackup}. Only the deletion of the resource stops a
+ * backup: if its spec, its Secrets or its cluster become unusable, it goes on as before.
+ *
+ * <p>Every operator runs every backup. They take turns as agents do, by a lease in the cluster that
+ * is backed up, and the one that writes reports the status.
+ */
+public final class BackupReconciler extends ResourceReconciler<BackupResource> {
+  private static final String ACCEPTED = "Accepted";
+  private static final String TASKS = "TasksSucceeded";
+
+  /** After this, a backup is behind, and the status of a silent writer is outdated. */
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  private static final Duration HISTORY_AGE = Duration.ofMinutes(10);
+
+  private final BackupSupervisor supervisor;
+  private final Map<String, RunningBackup> running = new ConcurrentHashMap<>();
+  private final BackgroundCalls<StoredHistory> histories = backgroundCalls("RepositoryFailed");
+
+  private record RunningBackup(
+      BackupSection section, ClusterSettings settings, ClusterMetrics state) {}
+
+  public BackupReconciler(OperatorContext operator, BackupSupervisor supervisor) {
+    super(operator);
+    this.supervisor = supervisor;
+  }
+
+  @Override
+  protected Duration step(BackupResource resource) throws IOException, InterruptedException {
+    Assessment accepted = configure(resource);
+    resource.setCondition(ACCEPTED, accepted);
+    RunningBackup backup = running.get(resource.key());
+    if (backup != null && backup.state().state() == ClusterState.WRITING) {
+      return showWriting(resource, backup) && accepted.holds() ? STEADY : SOON;
+    }
+    if (isReportedByAnother(resource.getStatus())) {
+      return STEADY.dividedBy(3);
+    }
+    resource.getStatus().secondsBehind = Optional.empty();
+    resource.setReady(backup == null ? accepted : notWriting(backup.state()));
+    return SOON;
+  }
+
+  private Assessment configure(BackupResource resource) throws IOException, InterruptedException {
+    try {
+      BackupSection section = BackupSection.of(resource.getSpec(), operator.references(resource));
+      RunningBackup before = running.get(resource.key());
+      if (before == null || !before.section().equals(section)) {
+        ClusterSettings settings = SettingsSections.cluster(resource.key(), section.settings());
+        running.put(resource.key(), new RunningBackup(section, settings, supervisor.put(settings)));
+      }
+      return Assessment.yes("InEffect", "the spec is in effect");
+    } catch (LodestoneException e) {
+      return Assessment.failure("InvalidSpec", e);
+    }
+  }
+
+  private boolean isReportedByAnother(EtcdBackupStatus status) {
+    return !status.writer.equals(Optional.of(operator.identity()))
+        && isObservedWithin(status, PATIENCE);
+  }
+
+  private static boolean isObservedWithin(EtcdBackupStatus status, Duration age) {
+    return status
+        .observedTime
+        .filter(time -> Instant.parse(time).plus(age).isAfter(Instant.now()))
+        .isPresent();
+  }
+
+  private static Assessment notWriting(ClusterMetrics state) {
+    return switch (state.state()) {
+      case STARTING, WRITING -> Assessment.no("Starting", "connects to cluster and repository");
+      case STANDBY ->
+          Assessment.no("Standby", "waits for another writer to end: " + state.reason());
+      case FAILING -> Assessment.no("Failing", state.reason());
+    };
+  }
+
+  /** Returns whether the backup has stored something since it began to write. */
+  private boolean showWriting(BackupResource resource, RunningBackup backup) {
+    EtcdBackupStatus status = resource.getStatus();
+    ClusterMetrics state = backup.state();
+    Optional<Instant> durableAt = state.durableAt();
+    long revision = state.durableRevision();
+    Assessment ready =
+        durableAt.isEmpty()
+            ? Assessment.no("Starting", "stores its first changes, or a base")
+            : freshness(resource, backup, durableAt.get());
+    boolean due =
+        !isObservedWithin(status, STEADY.dividedBy(2))
+            || isReportedByAnother(status)
+            || resource
+                .condition(ResourceStatus.READY)
+                .filter(old -> old.getReason().equals(ready.reason()))
+                .isEmpty();
+    resource.setReady(ready);
+    resource.setCondition(TASKS, tasks(state));
+    if (due) {
+      status.writer = Optional.of(operator.identity());
+      status.observedTime = Optional.of(ResourceStatus.time(Instant.now()));
+      status.secondsBehind =
+          state.recoveryPoint().map(age -> Math.round(age.toMillis() / 100.0) / 10.0);
+    }
+    if (durableAt.isEmpty() || revision == 0) {
+      return false;
+    }
+    Lineage lineage = state.lineage().orElseThrow();
+    if (due) {
+      status.lineage = Optional.of(lineage.toString());
+      status.durableRevision = Optional.of(revision);
+      status.durableTime = durableAt.map(ResourceStatus::time);
+      status.restorableTo = durableAt.map(time -> EtcdBackupStatus.Point.of(revision, time));
+    }
+    // If the repository fails, the backup says so itself.
+    histories
+        .latest(
+            resource,
+            List.of(backup.section(), lineage, state.tasksDone()),
+            history -> HISTORY_AGE,
+            () -> StoredHistory.read(backup.settings().repository(), lineage))
+        .value()
+        .ifPresent(history -> history.showIn(status));
+    return true;
+  }
+
+  private Assessment freshness(BackupResource resource, RunningBackup backup, Instant durableAt) {
+    if (durableAt
+        .plus(backup.settings().flush().interval())
+        .plus(PATIENCE)
+        .isAfter(Instant.now())) {
+      return Assessment.yes("Writing", "stores every change");
+    }
+    String cause =
+        operator
+            .references(resource)
+            .find(ClusterResource.class, resource.getSpec().cluster())
+            .flatMap(cluster -> cluster.condition(ResourceStatus.READY))
+            .filter(ready -> !ready.getStatus().equals("True"))
+            .map(Condition::getMessage)
+            .orElse("a base is under way, or the repository is slow or silent");
+    return Assessment.no(
+        "Behind", "nothing was stored since " + ResourceStatus.time(durableAt) + ": " + cause);
+  }
+
+  private static Assessment tasks(ClusterMetrics state) {
+    String failures =
+        state.failedTasks().entrySet().stream()
+            .map(task -> task.getKey().label() + ": " + task.getValue())
+            .collect(Collectors.joining("; "));
+    return failures.isEmpty()
+        ? Assessment.yes("NoTaskFailed", "no scheduled task has failed")
+        : Assessment.no("TaskFailed", failures);
+  }
+
+  @Override
+  protected void forget(BackupResource resource) throws InterruptedException {
+    running.remove(resource.key());
+    supervisor.remove(resource.key());
+  }
+}

@@ -1,0 +1,36 @@
+package io.lodestone.operator.backup;
+
+import io.lodestone.backup.config.RepositorySettings;
+import io.lodestone.operator.crd.EtcdBackupStatus;
+import io.lodestone.operator.crd.EtcdBackupStatus.Point;
+import io.lodestone.repository.DrillProof;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositoryDescription.LineageDescription;
+import io.lodestone.repository.objects.ObjectStore;
+import java.io.IOException;
+import java.util.Optional;
+
+/** What a repository holds of one lineage, read from its headers. Immutable. */
+record StoredHistory(LineageDescription description, Optional<DrillProof> proof) {
+  static StoredHistory read(RepositorySettings settings, Lineage lineage) throws IOException {
+    try (ObjectStore store = settings.open()) {
+      Repository repository = Repository.open(store, settings.cipher());
+      return new StoredHistory(repository.describe(lineage), repository.lastProof(lineage));
+    }
+  }
+
+  void showIn(EtcdBackupStatus status) {
+    // Rounded up, so that the time that is shown can be restored.
+    status.restorableFrom =
+        description.ranges().stream()
+            .findFirst()
+            .map(range -> Point.of(range.firstRevision(), range.from().plusSeconds(1)));
+    status.gaps = Optional.of(description.gaps().size());
+    status.lastBase =
+        description.bases().stream()
+            .reduce((older, newer) -> newer)
+            .map(base -> Point.of(base.revision(), base.capturedAt()));
+    status.lastProof = proof.map(known -> Point.of(known.revision(), known.provedAt()));
+  }
+}

@@ -1,0 +1,101 @@
+package io.lodestone.operator.control;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.PodCondition;
+import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.lodestone.operator.crd.ConditionException;
+import io.lodestone.operator.crd.LodestoneResource;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Makes the objects that belong to a resource, and that Kubernetes deletes with it. Never takes
+ * over an object of somebody else, nor one of a deleted resource with the same name.
+ */
+public record OwnedObjects(KubernetesClient client, LodestoneResource<?, ?> owner) {
+  private static final String MANAGER = "lodestone-operator";
+
+  /** The labels of these objects and their pods, such as {@code lodestone.io/etcdrestore=NAME}. */
+  public Map<String, String> labels() {
+    return Map.of(
+        "app.kubernetes.io/managed-by",
+        MANAGER,
+        LodestoneResource.GROUP + "/" + owner.getSingular(),
+        owner.name());
+  }
+
+  public ObjectMeta metadata(String name) {
+    return new ObjectMetaBuilder()
+        .withName(name)
+        .withNamespace(owner.namespace())
+        .withLabels(labels())
+        .addNewOwnerReference()
+        .withApiVersion(owner.getApiVersion())
+        .withKind(owner.getKind())
+        .withName(owner.name())
+        .withUid(owner.getMetadata().getUid())
+        .withController(true)
+        .endOwnerReference()
+        .build();
+  }
+
+  /** Fails if there is such an object, and it belongs to somebody else. */
+  public <T extends HasMetadata> Optional<T> find(Class<T> type, String name) {
+    Optional<T> found =
+        Optional.ofNullable(
+            client.resources(type).inNamespace(owner.namespace()).withName(name).get());
+    if (found.isPresent() && !found.get().hasOwnerReferenceFor(owner)) {
+      throw new ConditionException(
+          "NameTaken",
+          "the " + found.get().getKind() + " " + name + " belongs to something else",
+          "wait until it is deleted, or give this resource another name");
+    }
+    return found;
+  }
+
+  /** Creates an object unless it exists. */
+  public void create(HasMetadata object) {
+    if (find(object.getClass(), object.getMetadata().getName()).isEmpty()) {
+      client.resource(object).create();
+    }
+  }
+
+  /** Creates an object, or gives it the fields of {@code object} again. */
+  public <T extends HasMetadata> T apply(T object) {
+    Optional<?> unused = find(object.getClass(), object.getMetadata().getName());
+    return client.resource(object).fieldManager(MANAGER).forceConflicts().serverSideApply();
+  }
+
+  /** Says why one of the pods does not run, as the scheduler or the kubelet has it. */
+  public Optional<String> podProblem() {
+    return client
+        .pods()
+        .inNamespace(owner.namespace())
+        .withLabels(labels())
+        .list()
+        .getItems()
+        .stream()
+        .flatMap(
+            pod ->
+                problems(pod.getStatus())
+                    .map(text -> "pod " + pod.getMetadata().getName() + ": " + text))
+        .findFirst();
+  }
+
+  private static Stream<String> problems(PodStatus pod) {
+    Stream<String> unscheduled =
+        pod.getConditions().stream()
+            .filter(one -> one.getType().equals("PodScheduled") && one.getMessage() != null)
+            .map(PodCondition::getMessage);
+    Stream<String> waiting =
+        pod.getContainerStatuses().stream()
+            .flatMap(container -> Stream.ofNullable(container.getState().getWaiting()))
+            .filter(state -> state.getMessage() != null)
+            .map(state -> state.getReason() + ": " + state.getMessage());
+    return Stream.concat(unscheduled, waiting);
+  }
+}

@@ -1,0 +1,35 @@
+package io.lodestone.operator.crd;
+
+import com.google.common.base.Ascii;
+import io.lodestone.api.LodestoneException;
+
+/**
+ * The content of a condition. Immutable.
+ *
+ * @param reason one word in CamelCase, for programs
+ * @param message for people; shortened to what an event can carry
+ */
+public record Assessment(boolean holds, String reason, String message) {
+  private static final int MAX_MESSAGE_CHARS = 1000;
+
+  public Assessment {
+    message = Ascii.truncate(message, MAX_MESSAGE_CHARS, "...");
+  }
+
+  public static Assessment yes(String reason, String message) {
+    return new Assessment(true, reason, message);
+  }
+
+  public static Assessment no(String reason, String message) {
+    return new Assessment(false, reason, message);
+  }
+
+  /** A failure with its hint. A {@link ConditionException} keeps its own reason. */
+  public static Assessment failure(String reason, Throwable failure) {
+    return no(
+        failure instanceof ConditionException known ? known.reason() : reason,
+        failure instanceof LodestoneException known
+            ? known.getMessage() + "; " + known.hint()
+            : failure.toString());
+  }
+}

@@ -1,0 +1,34 @@
+package io.lodestone.operator.crd;
+
+import com.fasterxml.jackson.annotation.JsonClassDescription;
+import io.fabric8.crd.generator.annotation.AdditionalPrinterColumn;
+import io.fabric8.generator.annotation.ValidationRule;
+import io.fabric8.kubernetes.model.annotation.Categories;
+import io.fabric8.kubernetes.model.annotation.Group;
+import io.fabric8.kubernetes.model.annotation.Kind;
+import io.fabric8.kubernetes.model.annotation.ShortNames;
+import io.fabric8.kubernetes.model.annotation.Version;
+
+/** The resource {@code EtcdCluster}. */
+@Group(LodestoneResource.GROUP)
+@Version(LodestoneResource.VERSION)
+@Kind("EtcdCluster")
+@ShortNames("ec")
+@Categories(LodestoneResource.CATEGORY)
+@ValidationRule(value = "has(self.spec)", message = "spec is missing")
+@JsonClassDescription(
+    "An etcd cluster, or one of lodestone store, that the other resources of its namespace refer"
+        + " to. The operator watches its health. Deleting the resource leaves the cluster alone.")
+@AdditionalPrinterColumn(name = "Members", jsonPath = ".status.readyMembers")
+@AdditionalPrinterColumn(name = "Leader", jsonPath = ".status.leader")
+@AdditionalPrinterColumn(name = "Version", jsonPath = ".status.version")
+@AdditionalPrinterColumn(
+    name = "Bytes",
+    type = AdditionalPrinterColumn.Type.INTEGER,
+    jsonPath = ".status.sizeBytes")
+public final class ClusterResource extends LodestoneResource<EtcdClusterSpec, EtcdClusterStatus> {
+  @Override
+  protected EtcdClusterStatus initStatus() {
+    return new EtcdClusterStatus();
+  }
+}

@@ -1,0 +1,76 @@
+package io.lodestone.operator.crd;
+
+import com.fasterxml.jackson.annotation.JsonClassDescription;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import java.util.List;
+import java.util.Optional;
+
+/** How far a restore is. */
+@JsonClassDescription("How far the restore is. It is Ready once it is complete.")
+public final class EtcdRestoreStatus extends ResourceStatus {
+  @JsonPropertyDescription(
+      "Pending until the point is found, then Restoring; Starting while members start on restored"
+          + " volumes; Completed.")
+  public RestorePhase phase = RestorePhase.PENDING;
+
+  @JsonPropertyDescription(
+      "The point that is restored. It is chosen once, before anything is written.")
+  public Optional<RestorePoint> point = Optional.empty();
+
+  @JsonPropertyDescription("How much is done.")
+  public int percent;
+
+  @JsonPropertyDescription("The revision that the target has reached.")
+  public Optional<Long> reachedRevision = Optional.empty();
+
+  @JsonPropertyDescription("The HashKV that the backup's rows have, for a restore into volumes.")
+  public Optional<ExpectedHash> hashKv = Optional.empty();
+
+  @JsonPropertyDescription(
+      "Whether every member has answered with the HashKV of the backup's rows. Absent for keys, and"
+          + " if the members compacted before they were asked.")
+  public Optional<Boolean> hashKvEqual = Optional.empty();
+
+  @JsonPropertyDescription("What was done with the selected keys.")
+  public Optional<KeyCounts> keys = Optional.empty();
+
+  /** The steps of a restore, in their order. */
+  public enum RestorePhase {
+    @JsonProperty("Pending")
+    PENDING,
+    @JsonProperty("Restoring")
+    RESTORING,
+    @JsonProperty("Starting")
+    STARTING,
+    @JsonProperty("Completed")
+    COMPLETED
+  }
+
+  /** A point of a repository that stays the same while the backup grows. */
+  public record RestorePoint(
+      @JsonPropertyDescription("The history that has it.") String lineage,
+      @JsonPropertyDescription("Its revision.") long revision,
+      @JsonPropertyDescription("How many later revisions that history had.")
+          long leftOutRevisions) {}
+
+  /** What members must answer to HashKV. */
+  public record ExpectedHash(
+      @JsonPropertyDescription("The revision that is hashed.") long revision,
+      @JsonPropertyDescription("The compact revision; -1 if there is none.") long compactRevision,
+      @JsonPropertyDescription(
+              "The hash. There are two if releases before 3.4.34 and 3.5.16 hash differently.")
+          List<Long> hashes) {}
+
+  /** The result of a restore of keys. */
+  public record KeyCounts(
+      @JsonPropertyDescription("Keys that were as in the backup.") long same,
+      @JsonPropertyDescription("Keys that were missing.") long created,
+      @JsonPropertyDescription("Keys that got their old value.") long overwritten,
+      @JsonPropertyDescription("Keys that the backup has not.") long deleted,
+      @JsonPropertyDescription("Keys that keep another value.") long keptNewer,
+      @JsonPropertyDescription("Keys that were left out, since they had a lease.")
+          long leftOutForLease,
+      @JsonPropertyDescription("Keys that were left alone, since somebody changed them meanwhile.")
+          long changedMeanwhile) {}
+}

@@ -1,0 +1,149 @@
+package io.lodestone.operator.job;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.ServiceAccountBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
+import io.fabric8.kubernetes.api.model.rbac.PolicyRule;
+import io.fabric8.kubernetes.api.model.rbac.PolicyRuleBuilder;
+import io.fabric8.kubernetes.api.model.rbac.RoleBindingBuilder;
+import io.fabric8.kubernetes.api.model.rbac.RoleBuilder;
+import io.lodestone.operator.access.AccessSettings;
+import io.lodestone.operator.control.OperatorContext;
+import io.lodestone.operator.control.OwnedObjects;
+import io.lodestone.operator.crd.Assessment;
+import io.lodestone.operator.crd.LodestoneResource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The operator's side of one Job, as it was when this was made. The Job's name follows from its
+ * resource, so any number of operators start one worker. The worker has an account of its own,
+ * which may touch only the objects that its task names. Confined to one reconciliation.
+ */
+public final class WorkerJob {
+  /** A finished pod keeps its claim from being deleted, so it stays only briefly. */
+  private static final int KEEP_SECONDS = 60;
+
+  private final OperatorContext operator;
+  private final OwnedObjects owned;
+  private final JobChannel channel;
+  private final String name;
+  private final Optional<Job> job;
+
+  private WorkerJob(OperatorContext operator, OwnedObjects owned, String name, Optional<Job> job) {
+    this.operator = operator;
+    this.owned = owned;
+    this.channel = new JobChannel(operator.client(), owned.owner().namespace(), name);
+    this.name = name;
+    this.job = job;
+  }
+
+  /** Looks up the Job {@code OWNER-SUFFIX}, which need not exist. */
+  public static WorkerJob of(
+      OperatorContext operator, LodestoneResource<?, ?> owner, String suffix) {
+    OwnedObjects owned = new OwnedObjects(operator.client(), owner);
+    String name = owner.name() + "-" + suffix;
+    return new WorkerJob(operator, owned, name, owned.find(Job.class, name));
+  }
+
+  public String name() {
+    return name;
+  }
+
+  public boolean exists() {
+    return job.filter(found -> !found.isMarkedForDeletion()).isPresent();
+  }
+
+  public <T> Optional<T> report(Class<T> type) {
+    return job.flatMap(found -> channel.read(found, JobChannel.REPORT, type));
+  }
+
+  /** Why the worker does not run, if Kubernetes knows a reason. */
+  public Optional<Assessment> problem() {
+    boolean running = job.map(Job::getStatus).map(JobStatus::getReady).orElse(0) > 0;
+    return running
+        ? Optional.empty()
+        : owned.podProblem().map(text -> Assessment.no("PodNotRunning", text));
+  }
+
+  /** A template for the pod, which runs {@code lodestone operator worker KIND}. */
+  public PodTemplateSpec pod(String kind, List<AccessSettings> access) {
+    PodTemplateSpec pod =
+        operator
+            .pods()
+            .running(
+                List.of("operator", "worker", kind, "--job", name),
+                owned.labels(),
+                access.stream().flatMap(settings -> settings.files().values().stream()).toList());
+    pod.getSpec().setServiceAccountName(name);
+    pod.getSpec().setRestartPolicy("OnFailure");
+    return pod;
+  }
+
+  /**
+   * Creates the Job, or brings its task up to date for the worker's next attempt.
+   *
+   * @param rules what the worker may do, beside reading and reporting to its Job
+   */
+  public void ensure(Object task, PodTemplateSpec pod, List<PolicyRule> rules) {
+    if (job.isEmpty()) {
+      authorize(rules);
+      operator
+          .client()
+          .resource(
+              new JobBuilder()
+                  .withNewMetadataLike(owned.metadata(name))
+                  .addToAnnotations(JobChannel.TASK, channel.json(task))
+                  .endMetadata()
+                  .withNewSpec()
+                  .withBackoffLimit(Integer.MAX_VALUE)
+                  .withPodReplacementPolicy("Failed")
+                  .withTemplate(pod)
+                  .endSpec()
+                  .build())
+          .create();
+    } else if (!channel
+        .read(job.get(), JobChannel.TASK, task.getClass())
+        .equals(Optional.of(task))) {
+      authorize(rules);
+      channel.write(JobChannel.TASK, task);
+    }
+  }
+
+  private void authorize(List<PolicyRule> rules) {
+    owned.create(new ServiceAccountBuilder().withMetadata(owned.metadata(name)).build());
+    owned.apply(
+        new RoleBuilder()
+            .withMetadata(owned.metadata(name))
+            .addToRules(rule(Job.class, name, "get", "patch"))
+            .addAllToRules(rules)
+            .build());
+    owned.create(
+        new RoleBindingBuilder()
+            .withMetadata(owned.metadata(name))
+            .withNewRoleRef("rbac.authorization.k8s.io", "Role", name)
+            .addNewSubject("", "ServiceAccount", name, owned.owner().namespace())
+            .build());
+  }
+
+  /** A permission for one object. */
+  public static PolicyRule rule(Class<? extends HasMetadata> type, String name, String... verbs) {
+    return new PolicyRuleBuilder()
+        .withApiGroups(HasMetadata.getGroup(type))
+        .withResources(HasMetadata.getPlural(type))
+        .withResourceNames(name)
+        .withVerbs(verbs)
+        .build();
+  }
+
+  /** Lets Kubernetes delete the Job. To be called once the resource's status has its result. */
+  public void release() {
+    if (job.isPresent() && job.get().getSpec().getTtlSecondsAfterFinished() == null) {
+      channel.patch(Map.of("spec", Map.of("ttlSecondsAfterFinished", KEEP_SECONDS)));
+    }
+  }
+}

@@ -1,0 +1,136 @@
+package io.lodestone.operator.migration;
+
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.lodestone.migrate.FenceKind;
+import io.lodestone.migrate.MergeReport;
+import io.lodestone.migrate.Migration;
+import io.lodestone.migrate.MigrationDirectory;
+import io.lodestone.migrate.MigrationListener;
+import io.lodestone.migrate.MigrationOptions;
+import io.lodestone.migrate.MigrationRequest;
+import io.lodestone.migrate.PreflightCheck;
+import io.lodestone.migrate.journal.MigrationOutcome;
+import io.lodestone.migrate.journal.MigrationState;
+import io.lodestone.operator.access.SecretEntry;
+import io.lodestone.operator.crd.ConditionException;
+import io.lodestone.operator.crd.EtcdMigrationSpec;
+import io.lodestone.settings.Durations;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+
+/** One run of a migration on a thread of its own, from where its journal ends. Thread-safe. */
+final class MigrationAttempt {
+  /** How long a cluster may be away before the run ends, and the next one takes fresh endpoints. */
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+  private final MigrationDirectory directory;
+  private final ServiceSwitch clients;
+  private final Migration migration;
+  private volatile List<String> plan = List.of();
+
+  MigrationAttempt(
+      KubernetesClient client, EtcdMigrationSpec spec, MigrationTask task, Path directory) {
+    this.directory = new MigrationDirectory(directory);
+    this.clients = new ServiceSwitch(client, spec, task);
+    MigrationOptions options =
+        new MigrationOptions(
+            task.source().access().toCluster(SecretEntry.MOUNTED),
+            task.destination().access().toCluster(SecretEntry.MOUNTED),
+            directory,
+            Optional.empty(),
+            /* lateSeed= */ false,
+            FenceKind.valueOf(spec.fence().toUpperCase(Locale.ROOT)),
+            MigrationOptions.Hooks.NONE,
+            /* cutoverWhenSteady= */ false,
+            /* keepWayBack= */ true,
+            TIMEOUT,
+            POLL_INTERVAL,
+            Durations.positive(spec.leaseGrace()));
+    this.migration = new Migration(options, MigrationListener.SILENT, clients);
+  }
+
+  /**
+   * Starts the thread. The result says whether the migration is over; it is not after a dry run.
+   *
+   * @param replayFailed whether a rollback by replay has failed before
+   */
+  Future<Boolean> start(MigrationView view, boolean replayFailed) {
+    FutureTask<Boolean> run = new FutureTask<>(() -> run(view, replayFailed));
+    Thread thread = new Thread(run, "migration");
+    thread.setDaemon(true);
+    thread.start();
+    return run;
+  }
+
+  private boolean run(MigrationView view, boolean replayFailed)
+      throws IOException, InterruptedException {
+    EtcdMigrationSpec spec = view.resource().getSpec();
+    if (view.state().outcome().isEmpty()) {
+      if (view.asksFor(MigrationRequest.ABORT)) {
+        if (view.state().fenced()) {
+          migration.abort();
+        }
+        return true;
+      }
+      if (replayFailed && spec.merge()) {
+        Optional<MergeReport> unused = migration.rollbackMerging();
+        return true;
+      }
+      if (view.state().source().isEmpty()) {
+        check();
+      }
+      if (spec.dryRun()) {
+        return false;
+      }
+      migration.run();
+    }
+    // The journal records a rollback before the clients have moved.
+    if (MigrationState.of(directory.entries())
+        .outcome()
+        .equals(Optional.of(MigrationOutcome.ROLLED_BACK))) {
+      clients.toSource();
+    }
+    return true;
+  }
+
+  private void check() throws IOException, InterruptedException {
+    List<PreflightCheck> checks = migration.plan();
+    plan =
+        checks.stream().map(one -> one.verdict() + " " + one.name() + ": " + one.detail()).toList();
+    for (PreflightCheck check : checks) {
+      if (check.verdict() == PreflightCheck.Verdict.PROBLEM) {
+        throw new ConditionException(
+            "PreflightFailed", check.name() + ": " + check.detail(), check.hint());
+      }
+    }
+    clients.rehearse();
+  }
+
+  /** What the checks have found; nothing if this run continues another. */
+  List<String> plan() {
+    return plan;
+  }
+
+  /** Passes a request to the run. A cutover is refused if the clients could not be moved. */
+  void ask(MigrationRequest request) throws IOException {
+    if (!directory.isAsked(request)) {
+      if (request == MigrationRequest.CUTOVER) {
+        clients.rehearse();
+      }
+      directory.ask(request);
+    }
+  }
+
+  /** Makes the run end soon. Before the cutover, it lifts its fence. */
+  void stop() {
+    migration.stop();
+  }
+}

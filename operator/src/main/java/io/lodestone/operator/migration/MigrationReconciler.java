@@ -1,0 +1,211 @@
+package io.lodestone.operator.migration;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.rbac.PolicyRule;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.lodestone.operator.access.AccessSettings;
+import io.lodestone.operator.access.DataVolume;
+import io.lodestone.operator.access.MemberPods;
+import io.lodestone.operator.access.References;
+import io.lodestone.operator.control.OperatorContext;
+import io.lodestone.operator.control.OwnedObjects;
+import io.lodestone.operator.control.PodTemplates;
+import io.lodestone.operator.control.ResourceReconciler;
+import io.lodestone.operator.crd.Assessment;
+import io.lodestone.operator.crd.ClusterResource;
+import io.lodestone.operator.crd.EtcdClusterSpec;
+import io.lodestone.operator.crd.EtcdMigrationSpec;
+import io.lodestone.operator.crd.EtcdMigrationStatus;
+import io.lodestone.operator.crd.LodestoneResource;
+import io.lodestone.operator.crd.MigrationResource;
+import io.lodestone.operator.job.WorkerJob;
+import io.lodestone.operator.migration.MigrationTask.Side;
+import io.lodestone.settings.Durations;
+import io.lodestone.settings.InvalidConfigException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Keeps a Job running for each {@code EtcdMigration}, and shows its reports.
+ *
+ * <p>From the request for the cutover until the end, a finalizer keeps the resource, and with it
+ * the Job and its journal. So a deletion never leaves clients with a side that is fenced.
+ */
+public final class MigrationReconciler extends ResourceReconciler<MigrationResource> {
+  static final String FINALIZER = LodestoneResource.GROUP + "/fence";
+
+  public MigrationReconciler(OperatorContext operator) {
+    super(operator);
+  }
+
+  @Override
+  protected Duration step(MigrationResource resource) throws IOException {
+    EtcdMigrationStatus status = resource.getStatus();
+    WorkerJob job = WorkerJob.of(operator, resource, MigrationWorker.KIND);
+    Optional<WorkerReport> report = job.report(WorkerReport.class);
+    if (status.ended
+        || (resource.isMarkedForDeletion()
+            && (!job.exists() || (report.isEmpty() && status.progress.isEmpty())))) {
+      job.release();
+      status.conditions.forEach(
+          condition -> condition.setObservedGeneration(resource.getMetadata().getGeneration()));
+      if (resource.removeFinalizer(FINALIZER)) {
+        storeFinalizers(resource);
+      }
+      return ENDED;
+    }
+    if (resource.getSpec().cutover()
+        && !resource.isMarkedForDeletion()
+        && resource.addFinalizer(FINALIZER)) {
+      storeFinalizers(resource);
+    }
+    if (resource.getSpec().service().isPresent() && status.sourceSelector.isEmpty()) {
+      status.sourceSelector = presentSelector(resource, resource.getSpec().service().get().name());
+      return AT_ONCE;
+    }
+    show(resource, job, report);
+    if (!status.ended && !resource.isMarkedForDeletion()) {
+      ensure(resource, job);
+    }
+    return status.ended ? AT_ONCE : SOON;
+  }
+
+  private void storeFinalizers(MigrationResource resource) {
+    Map<String, ?> metadata =
+        Map.of(
+            "resourceVersion",
+            resource.getMetadata().getResourceVersion(),
+            "finalizers",
+            resource.getFinalizers());
+    MigrationResource stored =
+        operator
+            .client()
+            .resource(resource)
+            .patch(
+                PatchContext.of(PatchType.JSON_MERGE),
+                operator
+                    .client()
+                    .getKubernetesSerialization()
+                    .asJson(Map.of("metadata", metadata)));
+    resource.getMetadata().setResourceVersion(stored.getMetadata().getResourceVersion());
+  }
+
+  private Map<String, String> presentSelector(MigrationResource resource, String service) {
+    Map<String, String> selector =
+        operator.references(resource).require(Service.class, service).getSpec().getSelector();
+    if (selector.isEmpty()) {
+      throw new InvalidConfigException(
+          "the Service " + service + " has no selector", "move its clients by a cutoverJob");
+    }
+    return selector;
+  }
+
+  private static void show(
+      MigrationResource resource, WorkerJob job, Optional<WorkerReport> report) {
+    EtcdMigrationStatus status = resource.getStatus();
+    if (report.isEmpty()) {
+      resource.setReady(
+          job.problem()
+              .orElseGet(() -> Assessment.no("Starting", "the Job " + job.name() + " starts")));
+      return;
+    }
+    WorkerReport last = report.get();
+    status.progress = last.progress();
+    status.plan = last.plan().isEmpty() ? status.plan : last.plan();
+    status.ended = last.ended();
+    Assessment ready =
+        last.generation() == resource.getMetadata().getGeneration()
+            ? last.ready()
+            : Assessment.no(
+                "Starting", "the Job " + job.name() + " has yet to read the changed spec");
+    resource.setReady(last.ended() ? last.ready() : job.problem().orElse(ready));
+  }
+
+  private void ensure(MigrationResource resource, WorkerJob job) throws IOException {
+    EtcdMigrationSpec spec = resource.getSpec();
+    Duration unused = Durations.positive(spec.leaseGrace()); // fails here rather than in the Job
+    MigrationTask task =
+        new MigrationTask(
+            resource.name(),
+            resource.getMetadata().getUid(),
+            side(resource, spec.source(), resource.getStatus().sourceSelector),
+            side(
+                resource,
+                spec.destination(),
+                spec.service().map(EtcdMigrationSpec.ClientService::selector).orElse(Map.of())));
+    if (!job.exists()) {
+      OwnedObjects owned = new OwnedObjects(operator.client(), resource);
+      owned.create(PodTemplates.claim(owned.metadata(job.name()), spec.storage()));
+    }
+    PodTemplateSpec pod =
+        job.pod(MigrationWorker.KIND, List.of(task.source().access(), task.destination().access()));
+    PodTemplates.mountClaim(pod, job.name());
+    job.ensure(task, pod, rules(spec, task));
+  }
+
+  private Side side(MigrationResource resource, String name, Map<String, String> selector)
+      throws IOException {
+    References references = operator.references(resource);
+    ClusterResource cluster = references.require(ClusterResource.class, name);
+    if (cluster.getSpec().kubeadm()) {
+      throw new InvalidConfigException(
+          "a fence on " + name + " would stop the API server that this migration needs",
+          "run lodestone migrate on a control plane");
+    }
+    AccessSettings access = references.cluster(cluster);
+    if (resource.getSpec().service().isEmpty()) {
+      return new Side(access, Map.of(), List.of());
+    }
+    EtcdMigrationSpec.ClientService service = resource.getSpec().service().get();
+    Optional<MemberPods> pods = references.memberPods(cluster);
+    if (pods.map(set -> set.set().getSpec().getServiceName())
+        .or(() -> cluster.getSpec().service().map(EtcdClusterSpec.ServiceMembers::name))
+        .equals(Optional.of(service.name()))) {
+      throw new InvalidConfigException(
+          "the members of "
+              + name
+              + " are found by the Service "
+              + service.name()
+              + ", whose selector would change",
+          "give the clients a Service of their own");
+    }
+    Map<String, String> labels =
+        selector.isEmpty()
+            ? pods.map(set -> set.set().getSpec().getSelector().getMatchLabels()).orElse(Map.of())
+            : selector;
+    if (labels.isEmpty() || (service.disconnectClients() && pods.isEmpty())) {
+      throw new InvalidConfigException(
+          "the pods of the EtcdCluster " + name + " are not known",
+          "let it name a statefulSet, or give service.selector and leave out disconnectClients");
+    }
+    // Only pods that keep their data in claims may be restarted.
+    return new Side(
+        access,
+        labels,
+        service.disconnectClients()
+            ? DataVolume.of(pods.get(), Optional.empty()).pods().names()
+            : List.of());
+  }
+
+  private static List<PolicyRule> rules(EtcdMigrationSpec spec, MigrationTask task) {
+    List<PolicyRule> rules =
+        new ArrayList<>(List.of(WorkerJob.rule(MigrationResource.class, task.resource(), "get")));
+    spec.service()
+        .ifPresent(
+            service -> rules.add(WorkerJob.rule(Service.class, service.name(), "get", "patch")));
+    Stream.concat(spec.cutoverJob().stream(), spec.rollbackJob().stream())
+        .forEach(job -> rules.add(WorkerJob.rule(Job.class, job, "get", "patch")));
+    Stream.concat(task.source().pods().stream(), task.destination().pods().stream())
+        .forEach(pod -> rules.add(WorkerJob.rule(Pod.class, pod, "delete")));
+    return rules;
+  }
+}

@@ -1,0 +1,109 @@
+package io.lodestone.operator.migration;
+
+import io.lodestone.migrate.MigrationDirectory;
+import io.lodestone.migrate.MigrationReport;
+import io.lodestone.migrate.MigrationRequest;
+import io.lodestone.migrate.MigrationStatus;
+import io.lodestone.migrate.journal.MigrationOutcome;
+import io.lodestone.migrate.journal.MigrationState;
+import io.lodestone.migrate.journal.Phase;
+import io.lodestone.operator.crd.Assessment;
+import io.lodestone.operator.crd.EtcdMigrationSpec;
+import io.lodestone.operator.crd.EtcdMigrationStatus;
+import io.lodestone.operator.crd.MigrationResource;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Compares a migration's journal with what its resource asks for. Immutable. */
+record MigrationView(
+    MigrationResource resource, MigrationReport journal, Optional<MigrationStatus> numbers) {
+  static MigrationView read(MigrationResource resource, MigrationDirectory directory)
+      throws IOException {
+    return new MigrationView(
+        resource, MigrationReport.of(directory.entriesIfBegun()), directory.status());
+  }
+
+  MigrationState state() {
+    return journal.state();
+  }
+
+  boolean isIn(Phase phase) {
+    return state().phase().equals(Optional.of(phase));
+  }
+
+  boolean asksFor(MigrationRequest request) {
+    return request().equals(Optional.of(request));
+  }
+
+  /** The step that is asked for, and has not been taken. */
+  Optional<MigrationRequest> request() {
+    EtcdMigrationSpec spec = resource.getSpec();
+    if (spec.rollback()) {
+      return Optional.of(state().opened() ? MigrationRequest.ROLLBACK : MigrationRequest.ABORT);
+    }
+    if (resource.isMarkedForDeletion()) {
+      return Optional.of(state().opened() ? MigrationRequest.FINISH : MigrationRequest.ABORT);
+    }
+    if (state().opened()) {
+      return spec.finish() ? Optional.of(MigrationRequest.FINISH) : Optional.empty();
+    }
+    return spec.cutover() && resource.hasFinalizer(MigrationReconciler.FINALIZER)
+        ? Optional.of(MigrationRequest.CUTOVER)
+        : Optional.empty();
+  }
+
+  /** The condition of a migration that runs. */
+  Assessment running() {
+    if (asksFor(MigrationRequest.ROLLBACK) || asksFor(MigrationRequest.ABORT)) {
+      return Assessment.no("RollingBack", "goes back to the source");
+    }
+    if (asksFor(MigrationRequest.FINISH)) {
+      return Assessment.no("Finishing", "waits for the end of leaseGrace");
+    }
+    if (journal.writersWaitedMillis().isPresent()) {
+      return Assessment.yes(
+          "CutOver", "the destination is in use; set finish to stay, or rollback to go back");
+    }
+    if (state().phase().filter(phase -> phase.compareTo(Phase.STEADY) >= 0).isEmpty()) {
+      return Assessment.no("Copying", "the destination catches up");
+    }
+    return resource.getSpec().cutover()
+        ? Assessment.no("CuttingOver", "compares both sides, and moves the clients")
+        : Assessment.yes(
+            "Following", "the destination follows the source; set cutover to move the clients");
+  }
+
+  /** The condition of a migration that is over. */
+  Assessment ended() {
+    return switch (outcome()) {
+      case DONE -> Assessment.yes("Finished", "the destination is in use; the source stays fenced");
+      case ROLLED_BACK ->
+          Assessment.yes("RolledBack", "the source is in use again; the destination stays fenced");
+      case ABORTED ->
+          Assessment.yes("Aborted", "the source is in use; the destination keeps what it has got");
+    };
+  }
+
+  /**
+   * A migration that never fenced its source is given up without a word to it, or to the journal.
+   */
+  MigrationOutcome outcome() {
+    return state().outcome().orElse(MigrationOutcome.ABORTED);
+  }
+
+  EtcdMigrationStatus.MoveProgress progress(String phase) {
+    Optional<MigrationStatus> following = numbers.filter(status -> !state().opened());
+    return new EtcdMigrationStatus.MoveProgress(
+        phase,
+        state().fenced(),
+        following.map(MigrationStatus::lagRevisions),
+        following.flatMap(status -> boxed(status.secondsToCatchUp())),
+        boxed(state().finalRevision()),
+        boxed(journal.writersWaitedMillis()));
+  }
+
+  private static Optional<Long> boxed(OptionalLong value) {
+    return value.stream().boxed().findFirst();
+  }
+}

@@ -1,0 +1,185 @@
+package io.lodestone.operator.migration;
+
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.backup.Backoff;
+import io.lodestone.migrate.MigrationDirectory;
+import io.lodestone.migrate.MigrationRequest;
+import io.lodestone.migrate.journal.MigrationOutcome;
+import io.lodestone.migrate.journal.MigrationState;
+import io.lodestone.migrate.journal.Phase;
+import io.lodestone.operator.control.PodTemplates;
+import io.lodestone.operator.crd.Assessment;
+import io.lodestone.operator.crd.MigrationResource;
+import io.lodestone.operator.job.JobChannel;
+import io.lodestone.revisions.files.PrivateFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs in the Job of a migration. Starts attempts until the migration is over, passes the steps of
+ * the spec to them, and reports. Without the API server an attempt goes on, but takes no new step.
+ *
+ * <p>Confined to one thread, except for {@link #stop}.
+ */
+public final class MigrationWorker {
+  /** The argument of {@code lodestone operator worker}. */
+  static final String KIND = "migration";
+
+  private static final Logger LOG = LoggerFactory.getLogger(MigrationWorker.class);
+  private static final Path DIRECTORY = PodTemplates.DATA.resolve(KIND);
+  private static final long TICK_MILLIS = 500;
+
+  private final JobChannel job;
+  private final MigrationDirectory directory = new MigrationDirectory(DIRECTORY);
+  private final Backoff backoff = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(1));
+  private final CountDownLatch stopped = new CountDownLatch(1);
+
+  private Optional<Run> run = Optional.empty();
+  private Optional<WorkerReport> reported = Optional.empty();
+  private List<String> plan = List.of();
+  private long nextAttemptNanos = System.nanoTime();
+  private long generation;
+  private boolean ended;
+
+  /** The result of the last attempt, until another one gets somewhere or the spec changes. */
+  private Optional<Assessment> result = Optional.empty();
+
+  /**
+   * Each rollback stops the writers, so one that has failed is not repeated until the spec changes.
+   */
+  private Optional<Assessment> failedRollback = Optional.empty();
+
+  /**
+   * @param phases how many phases the journal had before
+   */
+  private record Run(MigrationAttempt attempt, Future<Boolean> over, int phases) {}
+
+  public MigrationWorker(JobChannel job) {
+    this.job = job;
+  }
+
+  /** Returns true once the migration is over and reported, and false if it was stopped before. */
+  public boolean run() throws IOException, InterruptedException {
+    PrivateFiles.createDirectories(DIRECTORY);
+    MigrationTask task = job.task(MigrationTask.class);
+    do {
+      try {
+        MigrationResource resource =
+            job.client().resources(MigrationResource.class).withName(task.resource()).get();
+        if (resource == null || !resource.getMetadata().getUid().equals(task.uid())) {
+          break;
+        }
+        tick(resource);
+        if (ended) {
+          return true;
+        }
+      } catch (KubernetesClientException e) {
+        LOG.atWarn().addKeyValue("reason", e.getMessage()).log("the API server does not answer");
+      }
+    } while (!stopped.await(TICK_MILLIS, TimeUnit.MILLISECONDS));
+    if (run.isPresent()) {
+      run.get().attempt().stop();
+      collect(run.get());
+    }
+    return false;
+  }
+
+  /** Makes {@link #run} return soon. From any thread. */
+  public void stop() {
+    stopped.countDown();
+  }
+
+  private void tick(MigrationResource resource) throws IOException, InterruptedException {
+    if (run.isPresent() && run.get().over().isDone()) {
+      collect(run.get());
+    }
+    if (generation != resource.getMetadata().getGeneration()) {
+      generation = resource.getMetadata().getGeneration();
+      result = Optional.empty();
+      failedRollback = Optional.empty();
+      nextAttemptNanos = System.nanoTime();
+      backoff.reset();
+    }
+    MigrationView view = MigrationView.read(resource, directory);
+    try {
+      if (run.isPresent()) {
+        steer(run.get(), view);
+      } else if (!ended && System.nanoTime() - nextAttemptNanos >= 0) {
+        MigrationAttempt attempt =
+            new MigrationAttempt(
+                job.client(), resource.getSpec(), job.task(MigrationTask.class), DIRECTORY);
+        run =
+            Optional.of(
+                new Run(
+                    attempt,
+                    attempt.start(view, failedRollback.isPresent()),
+                    view.journal().phases().size()));
+      }
+    } catch (LodestoneException | KubernetesClientException e) {
+      result = Optional.of(Assessment.failure("MigrationFailed", e));
+    }
+    report(view);
+  }
+
+  private void steer(Run current, MigrationView view) throws IOException {
+    plan = current.attempt().plan().isEmpty() ? plan : current.attempt().plan();
+    if (view.journal().phases().size() > current.phases() && !view.isIn(Phase.PREFLIGHT)) {
+      result = Optional.empty();
+    }
+    if (failedRollback.isEmpty() && view.request().isPresent()) {
+      current.attempt().ask(view.request().get());
+    } else if (failedRollback.isPresent() && view.resource().isMarkedForDeletion()) {
+      current.attempt().ask(MigrationRequest.FINISH);
+    }
+  }
+
+  private void collect(Run finished) throws IOException, InterruptedException {
+    run = Optional.empty();
+    plan = finished.attempt().plan().isEmpty() ? plan : finished.attempt().plan();
+    nextAttemptNanos = System.nanoTime() + backoff.next().toNanos();
+    try {
+      ended = finished.over().get();
+      result =
+          Optional.of(
+              Assessment.yes("Planned", "the move can succeed; set dryRun to false to begin"));
+    } catch (ExecutionException e) {
+      MigrationState state = MigrationState.of(directory.entriesIfBegun());
+      ended = state.outcome().equals(Optional.of(MigrationOutcome.ABORTED));
+      result = Optional.of(Assessment.failure("MigrationFailed", e.getCause()));
+      LOG.atWarn().addKeyValue("reason", result.get().message()).log("an attempt has ended");
+      if (directory.isAsked(MigrationRequest.ROLLBACK)
+          && state.outcome().isEmpty()
+          && state.phase().equals(Optional.of(Phase.REVERSE_SYNC))) {
+        failedRollback =
+            Optional.of(
+                Assessment.no(
+                    "RollbackFailed",
+                    "set rollback to false to stay or before another try, or merge to go back key by key: "
+                        + e.getCause().getMessage()));
+      }
+    }
+  }
+
+  private void report(MigrationView view) {
+    Optional<String> phase =
+        ended ? Optional.of(view.outcome().name()) : view.state().phase().map(Phase::name);
+    Assessment ready =
+        ended ? view.ended() : failedRollback.or(() -> result).orElseGet(view::running);
+    WorkerReport report =
+        new WorkerReport(generation, ready, plan, phase.map(view::progress), ended);
+    if (!reported.equals(Optional.of(report))) {
+      job.report(report);
+      reported = Optional.of(report);
+    }
+  }
+}

@@ -1,0 +1,111 @@
+package io.lodestone.operator.migration;
+
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.lodestone.migrate.ClientSwitch;
+import io.lodestone.operator.crd.ConditionException;
+import io.lodestone.operator.crd.EtcdMigrationSpec;
+import io.lodestone.operator.migration.MigrationTask.Side;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Moves the clients of a migration: changes the selector of their Service, restarts the pods that
+ * they leave, and runs the user's Job. Each part may be repeated. Immutable.
+ */
+record ServiceSwitch(KubernetesClient client, EtcdMigrationSpec spec, MigrationTask task)
+    implements ClientSwitch {
+  private static final long POLL_MILLIS = 100;
+
+  /**
+   * The Service's head start: nodes should follow it before the kubelets stop the pods. A client
+   * that comes earlier meets a closed port, and pauses for a second.
+   */
+  private static final long PROPAGATION_MILLIS = 50;
+
+  /**
+   * Fails if an object is missing that the cutover needs. Changes nothing, but runs the code that
+   * writers would otherwise wait for the first time.
+   */
+  void rehearse() {
+    spec.service().ifPresent(service -> select(service.name(), task.destination(), List.of("All")));
+    task.source().pods().forEach(pod -> client.pods().withName(pod).dryRun().delete());
+    spec.cutoverJob()
+        .filter(name -> !Boolean.TRUE.equals(job(name).getSpec().getSuspend()))
+        .ifPresent(
+            name -> {
+              throw new ConditionException(
+                  "JobNotSuspended",
+                  "the Job " + name + " has run already",
+                  "create it again with suspend: true");
+            });
+  }
+
+  @Override
+  public void toDestination() throws InterruptedException {
+    move(task.source(), task.destination(), spec.cutoverJob());
+  }
+
+  @Override
+  public void toSource() throws InterruptedException {
+    move(task.destination(), task.source(), spec.rollbackJob());
+  }
+
+  private void move(Side from, Side to, Optional<String> job) throws InterruptedException {
+    spec.service().ifPresent(service -> select(service.name(), to, List.of()));
+    if (!from.pods().isEmpty()) {
+      TimeUnit.MILLISECONDS.sleep(PROPAGATION_MILLIS);
+      from.pods().parallelStream().forEach(pod -> client.pods().withName(pod).delete());
+    }
+    if (job.isPresent()) {
+      run(job.get());
+    }
+  }
+
+  private void select(String service, Side side, List<String> dryRun) {
+    client
+        .services()
+        .withName(service)
+        .patch(
+            new PatchContext.Builder().withPatchType(PatchType.JSON).withDryRun(dryRun).build(),
+            client
+                .getKubernetesSerialization()
+                .asJson(
+                    List.of(
+                        Map.of("op", "add", "path", "/spec/selector", "value", side.selector()))));
+  }
+
+  private void run(String name) throws InterruptedException {
+    for (Job job = job(name); !has(job, "Complete"); job = job(name)) {
+      if (has(job, "Failed")) {
+        throw new ConditionException(
+            "JobFailed",
+            "the Job " + name + " has failed",
+            "delete it, and create one that works under the same name");
+      }
+      if (Boolean.TRUE.equals(job.getSpec().getSuspend())) {
+        client
+            .resource(job)
+            .patch(PatchContext.of(PatchType.JSON_MERGE), "{\"spec\": {\"suspend\": false}}");
+      }
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+    }
+  }
+
+  private Job job(String name) {
+    return Optional.ofNullable(client.resources(Job.class).withName(name).get())
+        .orElseThrow(
+            () ->
+                new ConditionException(
+                    "JobNotFound", "there is no Job " + name, "create it with suspend: true"));
+  }
+
+  private static boolean has(Job job, String condition) {
+    return job.getStatus().getConditions().stream()
+        .anyMatch(one -> one.getType().equals(condition) && one.getStatus().equals("True"));
+  }
+}

@@ -1,0 +1,2 @@
+/** The controller of {@code EtcdReplica}. */
+package io.lodestone.operator.replica;

@@ -1,0 +1,53 @@
+package io.lodestone.operator.restore;
+
+import io.lodestone.api.ErrorCode;
+import io.lodestone.api.StoreException;
+import io.lodestone.api.etcdserverpb.HashKVResponse;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.client.Endpoint;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.operator.crd.EtcdRestoreStatus;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The result of comparing the members that were started on restored volumes with the backup. */
+enum HashCheck {
+  EQUAL,
+  DIFFERENT,
+  /** A member has compacted the restored revision, so its hash cannot be had any more. */
+  TOO_LATE;
+
+  /** Asks every member. Fails until all of them serve. */
+  static HashCheck of(ClientOptions options, EtcdRestoreStatus.ExpectedHash expected) {
+    try (EtcdConnection cluster = EtcdConnection.open(options)) {
+      List<HashCheck> all =
+          cluster.endpoints().stream().map(member -> of(cluster, member, expected)).toList();
+      return Stream.of(DIFFERENT, TOO_LATE).filter(all::contains).findFirst().orElse(EQUAL);
+    }
+  }
+
+  private static HashCheck of(
+      EtcdConnection cluster, Endpoint member, EtcdRestoreStatus.ExpectedHash expected) {
+    long head = cluster.revision(member);
+    if (head < expected.revision()) {
+      return DIFFERENT;
+    }
+    // Some releases refuse their compact revision by its number, but hash it as their newest.
+    boolean asNewest = head == expected.compactRevision();
+    try {
+      HashKVResponse answer = cluster.hashKv(member, asNewest ? 0 : expected.revision());
+      if (answer.getCompactRevision() > expected.compactRevision()
+          || (asNewest && answer.getHeader().getRevision() != head)) {
+        return TOO_LATE;
+      }
+      return expected.hashes().contains(Integer.toUnsignedLong(answer.getHash()))
+          ? EQUAL
+          : DIFFERENT;
+    } catch (StoreException e) {
+      if (e.code() != ErrorCode.COMPACTED) {
+        throw e;
+      }
+      return TOO_LATE;
+    }
+  }
+}

@@ -1,0 +1,33 @@
+package io.lodestone.operator.restore;
+
+import io.lodestone.etcdfile.member.ClusterSpec;
+import io.lodestone.operator.access.AccessSettings;
+import io.lodestone.operator.crd.EtcdRestoreSpec;
+import io.lodestone.operator.crd.EtcdRestoreStatus;
+import java.util.Optional;
+
+/**
+ * What one worker restores. Immutable.
+ *
+ * @param cluster the running target; empty for a volume
+ * @param keys the keys to put into it; empty for all revisions
+ */
+record RestoreTask(
+    AccessSettings repository,
+    EtcdRestoreStatus.RestorePoint point,
+    Optional<AccessSettings> cluster,
+    Optional<EtcdRestoreSpec.IntoKeys> keys,
+    Optional<MemberVolume> volume) {
+
+  /**
+   * The data directory of one member.
+   *
+   * @param dataDir its path in the worker's pod
+   */
+  record MemberVolume(
+      String dataDir,
+      EtcdRestoreSpec.DataFormat format,
+      String member,
+      ClusterSpec cluster,
+      long bumpRevisions) {}
+}

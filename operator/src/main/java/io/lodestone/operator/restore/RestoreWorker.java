@@ -1,0 +1,78 @@
+package io.lodestone.operator.restore;
+
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.backup.Backoff;
+import io.lodestone.backup.config.RepositorySettings;
+import io.lodestone.operator.access.SecretEntry;
+import io.lodestone.operator.crd.Assessment;
+import io.lodestone.operator.job.JobChannel;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.objects.ReadCountingStore;
+import io.lodestone.revisions.files.ScratchDirectory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs in the Job of a restore. Tries until it has succeeded, and reports why an attempt has
+ * failed.
+ */
+public record RestoreWorker(JobChannel job) {
+  /** The argument of {@code lodestone operator worker}. */
+  static final String KIND = "restore";
+
+  private static final Logger LOG = LoggerFactory.getLogger(RestoreWorker.class);
+
+  /** Returns once the restore is complete, and the operator can know that. */
+  public void run() throws InterruptedException {
+    RestoreProgress progress =
+        job.lastReport(RestoreProgress.class).orElseGet(RestoreProgress::new);
+    Backoff backoff = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(2));
+    while (true) {
+      if (!progress.complete) {
+        attempt(progress);
+      }
+      if (job.tryReport(progress) && progress.complete) {
+        return;
+      }
+      TimeUnit.MILLISECONDS.sleep(backoff.next().toMillis());
+    }
+  }
+
+  private void attempt(RestoreProgress progress) throws InterruptedException {
+    try (ScratchDirectory work = ScratchDirectory.create(KIND)) {
+      RestoreTask task = job.task(RestoreTask.class);
+      RepositorySettings settings = task.repository().toRepository(SecretEntry.MOUNTED);
+      try (ReadCountingStore store = new ReadCountingStore(settings.open())) {
+        RepositorySource source =
+            Repository.open(store, settings.cipher())
+                .source(Lineage.parse(task.point().lineage()).orElseThrow())
+                .readingAhead(4)
+                .at(task.point().revision());
+        double totalBytes = Math.max(1, source.plan().bytes());
+        new RestoreAttempt(
+                job, progress, source, () -> Math.min(1, store.bytes() / totalBytes), work.path())
+            .run(task);
+      }
+      progress.percent = 100;
+      progress.failure = Optional.empty();
+      progress.complete = true;
+      LOG.atInfo().addKeyValue("revision", task.point().revision()).log("the restore is complete");
+    } catch (IOException
+        | LodestoneException
+        | UncheckedIOException
+        | KubernetesClientException e) {
+      progress.failure = Optional.of(Assessment.failure("RestoreFailed", e));
+      LOG.atWarn()
+          .addKeyValue("reason", progress.failure.get().message())
+          .log("an attempt has failed; trying again");
+    }
+  }
+}
