@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What happens to a backup when its agent dies, is overtaken, or is not alone. */
@@ -31,6 +32,7 @@ final class AgentFaultsTest {
   @TempDir Path folder;
 
   @Test
+  @Timeout(900) // thirty starts of a JVM, on cores that other tests use too
   void anAgentKilledThirtyTimesLeavesAChainWithoutGapOverlapOrDuplicate() throws Exception {
     String repository = "file:" + folder.resolve("repository");
     Random random = new Random(3);

@@ -15,12 +15,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the shells themselves complete. */
+@Tag("once")
 final class CompletionTest {
   /** Shows what was typed once it is complete, a word in brackets each. */
   private static final String SHOW = "lodestone() { printf '<%s>' \"$@\"; echo; }\n";

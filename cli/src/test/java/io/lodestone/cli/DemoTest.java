@@ -9,11 +9,13 @@ import io.lodestone.peers.EtcdRelease;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class DemoTest {
   @Test
+  @Tag("once")
   void whatWasDeletedAndWhatWasDestroyedComesBack() throws Exception {
     JsonNode report = Cli.report("demo");
     assertThat(report.path("equal").asBoolean()).isTrue();

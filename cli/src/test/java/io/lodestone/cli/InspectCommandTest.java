@@ -17,12 +17,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.StreamSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster and its backups, inspected from the command line. */
+@Tag("once")
 final class InspectCommandTest {
   private static final String THING =
       "{\"apiVersion\": \"example.org/v1\", \"kind\": \"Thing\", \"metadata\": {\"namespace\": \"shop\"}}";

@@ -14,12 +14,14 @@ import io.lodestone.peers.EtcdRelease;
 import io.lodestone.server.EmbeddedCluster;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Of a cluster whose majority is lost for good, the member that is left can be saved. */
+@Tag("once")
 final class LastMemberTest {
   @TempDir Path folder;
 

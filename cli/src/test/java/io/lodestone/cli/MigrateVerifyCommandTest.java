@@ -11,11 +11,13 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** {@code migrate verify} between two stock clusters that were written alike. */
+@Tag("once")
 class MigrateVerifyCommandTest {
   private static final int KEYS = 60;
   private static final String OBJECTS = "v1 Pod in shop";

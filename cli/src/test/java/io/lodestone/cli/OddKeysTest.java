@@ -25,10 +25,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Keys that nobody expects, and times: what a command prints is typed back into the next. */
+@Tag("once")
 final class OddKeysTest {
   private static final ByteString ESCAPES = ByteString.copyFromUtf8("/odd/\u001b[2J\u009b2J\n\\x");
   private static final ByteString NO_TEXT =

@@ -26,12 +26,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A replica whose source is gone becomes a store, or members of stock etcd; one begins on a backup.
  */
+@Tag("once")
 final class ReplicaPromoteTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final EtcdRelease ETCD = EtcdRelease.of("3.5");

@@ -17,12 +17,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The log of a store in a process of its own: what it says, how, and where. */
+@Tag("once")
 final class StoreLoggingTest {
   private static final String PUBLISHED = "published local member to cluster through raft";
   private static final String READY = "ready to serve client requests";

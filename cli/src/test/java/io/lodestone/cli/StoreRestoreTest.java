@@ -41,10 +41,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Into our own store and out of it: backups, snapshot files and disks of stock etcd, and back. */
+@Tag("once")
 final class StoreRestoreTest {
   private static final long HELD_LEASE = 0x10de5704eL;
   private static final EtcdRelease ETCD = EtcdRelease.of("3.5");

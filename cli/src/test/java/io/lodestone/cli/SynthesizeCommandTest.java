@@ -12,10 +12,12 @@ import io.lodestone.repository.objects.ObjectStores;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A base that no etcd was asked for, restored into one. */
+@Tag("once")
 final class SynthesizeCommandTest {
   @TempDir Path folder;
 

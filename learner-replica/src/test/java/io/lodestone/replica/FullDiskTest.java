@@ -21,11 +21,13 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A replica whose disk is, or becomes, too small: it ends, says so, and goes on with more room. */
+@Tag("once")
 final class FullDiskTest {
   private static final int VALUE_BYTES = 64 << 10;
 

@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replica looks by itself whether it is what its source is. */
 @Timeout(120)
+@Tag("once")
 final class PeriodicVerificationTest {
   private static final Duration INTERVAL = Duration.ofMillis(100);
   private static final Path DOCS = Path.of("..", "docs");

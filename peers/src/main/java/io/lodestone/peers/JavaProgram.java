@@ -1,8 +1,11 @@
 package io.lodestone.peers;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Builds the command that runs a class of this JVM's class path in a new JVM. */
 public final class JavaProgram {
@@ -30,6 +33,9 @@ public final class JavaProgram {
   /** The property that names the folder with unpacked native libraries, if there is one. */
   private static final String NATIVE = "lodestone.native";
 
+  /** The property that names a folder for a {@link ClassArchive}, where tests start many JVMs. */
+  private static final String ARCHIVE = "lodestone.classes";
+
   private JavaProgram() {}
 
   /**
@@ -48,9 +54,27 @@ public final class JavaProgram {
     if (kept != null) {
       command.add("-D" + NATIVE + "=" + kept);
     }
+    command.addAll(classOptions(command.get(0)));
     command.addAll(options);
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
+    command.add(main.getName());
     command.addAll(List.of(arguments));
     return command;
+  }
+
+  private static List<String> classOptions(String java) {
+    String folder = System.getProperty(ARCHIVE);
+    // Newer JDKs complain of an archive that was made with other options, and run few of these
+    // tests.
+    if (folder == null || Runtime.version().feature() >= FIRST_THAT_WARNS) {
+      return List.of("-cp", System.getProperty("java.class.path"));
+    }
+    try {
+      return Stream.concat(
+              new ClassArchive(Path.of(folder)).options(java).stream(),
+              Stream.of("-cp", ClassArchive.classPath()))
+          .toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
  * over, and merge and expire what they left. What any of them reports as durable is in the log at
  * that moment.
  */
+@Tag("once")
 final class PausedWriterTest {
   private static final int LIVES = Integer.getInteger("lodestone.pauses.lives", 10);
   private static final long FIRST_SEED = Long.getLong("lodestone.pauses.seed", 1);
@@ -60,7 +61,6 @@ final class PausedWriterTest {
   }
 
   @Test
-  @Tag("once")
   void aCopyNeverHidesWhatAnAgentHasWrittenAfterTakingItOver() throws Exception {
     live(Writers.COPIES_AND_AGENTS);
   }

@@ -36,12 +36,14 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Leases that come and go while they are backed up: in the end the backup has those that stayed.
  */
+@Tag("once")
 final class LeaseChurnTest {
   private static final int LEASES = Integer.getInteger("lodestone.leases", 500);
   private static final int CLIENTS = 4;

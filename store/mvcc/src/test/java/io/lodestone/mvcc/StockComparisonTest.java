@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The same requests to stock etcd and to the engine: responses, refusals, revisions and hashes must
  * be equal.
  */
+@Tag("once")
 final class StockComparisonTest {
   private static final int REQUESTS = 4000;
 

@@ -29,6 +29,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three stores that are one cluster, in this process. */
 @Timeout(240)
+@Tag("once")
 final class ClusterTest {
   /** So long that some 50 of them fill a piece of the log, as it is cut where that many go. */
   private static final String KILOBYTE = "v".repeat(1 << 10);

@@ -26,6 +26,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -49,6 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * clocks jump.
  */
 @Timeout(value = 1, unit = TimeUnit.DAYS)
+@Tag("once")
 final class ClusterHistoryTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final int MEMBERS = Integer.getInteger("lodestone.cluster.size", 3);

@@ -59,6 +59,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -66,6 +67,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A learner of ours takes and refuses what a learner of stock etcd does, in the same words. */
 @Timeout(240)
+@Tag("once")
 final class LearnerAnswersTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final ByteString KEY = ByteString.copyFromUtf8("k");

@@ -45,12 +45,15 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>With {@code -Dlodestone.cluster.release=3.5} the same for stock etcd.
  */
 @Tag("once")
-@Timeout(300)
+@Timeout(600)
 final class MovingAddressesTest {
   private static final int MEMBERS = 3;
 
-  /** Half of the time for which the JDK and gRPC take a name to lead to where it did. */
-  private static final Duration TIMEOUT = Duration.ofSeconds(15);
+  /** Less than the time for which the JDK and gRPC take a name to lead to where it did. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(25);
+
+  /** How long a JVM takes to start says nothing about names, and depends on what else runs. */
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
 
   private static final int CLIENT_PORT = 2379;
   private static final int PEER_PORT = 2380;
@@ -105,11 +108,6 @@ final class MovingAddressesTest {
   private void startAll(MemberNetworks network) throws IOException, InterruptedException {
     for (int id = 1; id <= MEMBERS; id++) {
       start(network, id);
-      String host = network.host(id);
-      await("member " + id + " listens to others")
-          .atMost(TIMEOUT)
-          .ignoreExceptionsInstanceOf(ConnectException.class)
-          .until(() -> isListening(host));
     }
   }
 
@@ -138,6 +136,10 @@ final class MovingAddressesTest {
                 .mapToObj(other -> "m" + other + "=" + url(network, other, PEER_PORT))
                 .collect(Collectors.joining(","))));
     pods[id] = ChildProcess.start(command, Map.of(), folder.resolve("m" + id + ".log"));
+    await("member " + id + " listens to others")
+        .atMost(START_TIMEOUT)
+        .ignoreExceptionsInstanceOf(ConnectException.class)
+        .until(() -> isListening(network.host(id)));
   }
 
   private static String url(MemberNetworks network, int id, int port) {

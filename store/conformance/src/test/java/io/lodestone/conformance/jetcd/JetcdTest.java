@@ -6,10 +6,12 @@ import io.lodestone.conformance.Contestant;
 import io.lodestone.conformance.Contestants;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("once")
 final class JetcdTest {
   @TempDir Path folder;
 

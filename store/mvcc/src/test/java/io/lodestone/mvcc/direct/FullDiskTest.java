@@ -42,12 +42,14 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real file system without a byte left: what was acknowledged stays, and writes come back. */
 @Timeout(120)
+@Tag("once")
 final class FullDiskTest {
   private static final int DISK_MIB = 96;
   private static final int ENOUGH = 20_000;

@@ -20,9 +20,11 @@ import java.util.stream.LongStream;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("once")
 class FastLeaderFailoverTest {
   /** A member that waits for it comes too late here. */
   private static final Duration ELECTION = Duration.ofSeconds(8);
