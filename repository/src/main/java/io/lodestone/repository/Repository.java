@@ -346,6 +346,27 @@ public final class Repository implements AutoCloseable {
     return new DrillProofs(log(lineage)).last();
   }
 
+  /**
+   * Stores the findings of one run of inspections, 1 MiB at most, and deletes the oldest records
+   * beyond 100. The record is durable when this returns. It is encrypted if the repository is; a
+   * keyset alone does not make it so, since writers without one could not continue then.
+   */
+  public void addInspection(Lineage lineage, ByteString findings) throws IOException {
+    requireKeys();
+    ContentCipher used = isEncrypted(version()) ? cipher : ContentCipher.NONE;
+    new InspectionRecords(store, used, lineage).add(findings);
+  }
+
+  /** The object names of a lineage's inspection records, the one that was added last first. */
+  public List<String> inspections(Lineage lineage) throws IOException {
+    return new InspectionRecords(store, cipher, lineage).newestFirst();
+  }
+
+  /** The findings in one of {@link #inspections}; empty if the record was deleted meanwhile. */
+  public Optional<ByteString> readInspection(Lineage lineage, String name) throws IOException {
+    return new InspectionRecords(store, cipher, lineage).read(name);
+  }
+
   /** Keeps the source's hash of a captured revision. The hash is durable when this returns. */
   public void keepSourceHash(Lineage lineage, SourceHash hash) throws IOException {
     new SourceHashes(log(lineage)).keep(hash);

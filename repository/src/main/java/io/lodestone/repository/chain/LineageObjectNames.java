@@ -12,6 +12,7 @@ public record LineageObjectNames(String lineage) {
   private static final Pattern SPAN =
       Pattern.compile("0([0-8][0-9]{18})-0([0-8][0-9]{18})\\.(expired|level[1-9])");
   private static final Pattern KEY_INDEX = Pattern.compile(".*/keys-[0-9]{6}-[0-9]{6}");
+  private static final Pattern INSPECTION = Pattern.compile("0[0-8][0-9]{18}-[0-9a-f]{16}");
   private static final Pattern SEQ = Pattern.compile("[0-9]{20}");
 
   /** The prefix of all names of this lineage. */
@@ -153,6 +154,19 @@ public record LineageObjectNames(String lineage) {
 
   public String compaction(long sinceEpochMillis, long random) {
     return compactions() + digits(sinceEpochMillis) + "-" + hex(random);
+  }
+
+  public String inspections() {
+    return root() + "inspections/";
+  }
+
+  public String inspection(long number, long random) {
+    return inspections() + digits(number) + "-" + hex(random);
+  }
+
+  /** Whether a name below {@link #inspections} is that of an inspection record. */
+  public boolean isInspection(String name) {
+    return INSPECTION.matcher(name.substring(inspections().length())).matches();
   }
 
   public String proof() {

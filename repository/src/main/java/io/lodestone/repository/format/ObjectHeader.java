@@ -2,8 +2,12 @@ package io.lodestone.repository.format;
 
 import java.util.Optional;
 
-/** The header of an object in a backup repository: of an entry, a part or a key index. */
-public sealed interface ObjectHeader permits PartHeader, EntryHeader, KeyIndexHeader {
+/**
+ * The header of an object in a backup repository: of an entry, a part, a key index or an inspection
+ * record.
+ */
+public sealed interface ObjectHeader
+    permits PartHeader, EntryHeader, KeyIndexHeader, InspectionHeader {
 
   /** Facts about the frames inside the object itself, or about the filters of an index. */
   FrameStatistics content();

@@ -63,6 +63,12 @@ public final class OpenedObject<H extends ObjectHeader> {
     return open(name, in, KeyIndexHeader.class, cipher);
   }
 
+  /** Reads an inspection record from its first byte on; the stream is not closed. */
+  public static OpenedObject<InspectionHeader> inspection(
+      String name, InputStream in, ContentCipher cipher) throws IOException {
+    return open(name, in, InspectionHeader.class, cipher);
+  }
+
   /** Reads no more than the header of a key index. */
   public static KeyIndexHead keyIndexHead(String name, InputStream in) throws IOException {
     Head<KeyIndexHeader> head = head(name, in, KeyIndexHeader.class);
@@ -124,7 +130,8 @@ public final class OpenedObject<H extends ObjectHeader> {
     Sha256 hash = Sha256.of(bytes, hashOffset);
     var opened = new OpenedObject<>(name, header, bytes, head.bytes.length, hash, cipher);
     if (!hash.equals(Sha256.stored(bytes, hashOffset))) {
-      if (!(header instanceof KeyIndexHeader) && header.encryption().isEmpty()) {
+      boolean hasFrames = header instanceof EntryHeader || header instanceof PartHeader;
+      if (hasFrames && header.encryption().isEmpty()) {
         opened.pointAtDamage();
       }
       throw CorruptionErrors.corrupt(name, hashOffset, "its hash does not match its bytes");
@@ -187,6 +194,9 @@ public final class OpenedObject<H extends ObjectHeader> {
   private static ByteString magic(Class<?> type) {
     if (type == EntryHeader.class) {
       return SealedObject.ENTRY_MAGIC;
+    }
+    if (type == InspectionHeader.class) {
+      return SealedObject.INSPECTION_MAGIC;
     }
     return type == PartHeader.class ? SealedObject.PART_MAGIC : SealedObject.KEYS_MAGIC;
   }
@@ -252,6 +262,13 @@ public final class OpenedObject<H extends ObjectHeader> {
     return index.header.encryption().isPresent()
         ? new KeyIndexSlice(index.header, index.decrypted(), slice)
         : new KeyIndexSlice(index.header, index.bytes, index.framesOffset + slice);
+  }
+
+  /** The content of an inspection record, decrypted. */
+  public static ByteString findings(OpenedObject<InspectionHeader> record) {
+    return record.header.encryption().isPresent()
+        ? UnsafeByteOperations.unsafeWrap(record.decrypted())
+        : record.stored().substring(record.framesOffset, record.bytes.length - Sha256.LENGTH);
   }
 
   /** A failure that points into this object's header. */

@@ -41,6 +41,7 @@ public record SealedObject(ByteString bytes, Sha256 hash) {
   static final ByteString ENTRY_MAGIC = ByteString.copyFromUtf8("LODELOG\n");
   static final ByteString PART_MAGIC = ByteString.copyFromUtf8("LODEPRT\n");
   static final ByteString KEYS_MAGIC = ByteString.copyFromUtf8("LODEKEY\n");
+  static final ByteString INSPECTION_MAGIC = ByteString.copyFromUtf8("LODEINS\n");
 
   public static SealedObject entry(
       ContentCipher cipher, EntryHeader header, CompressedFrames frames) {
@@ -61,6 +62,13 @@ public record SealedObject(ByteString bytes, Sha256 hash) {
 
   public static SealedObject keyIndex(ContentCipher cipher, KeyIndex index) {
     return encode(cipher, KEYS_MAGIC, FIRST_VERSION, index.header(), index.filters());
+  }
+
+  /** The inspection record that is stored under {@code name}. */
+  public static SealedObject inspection(ContentCipher cipher, String name, ByteString findings) {
+    FrameStatistics content = new FrameStatistics(0, findings.size(), 0, 0, 0);
+    InspectionHeader header = new InspectionHeader(name, content, Optional.empty());
+    return encode(cipher, INSPECTION_MAGIC, FIRST_VERSION, header, findings);
   }
 
   /** Encrypts the content, if there is any and the cipher has a key. */
