@@ -20,7 +20,7 @@ import java.util.Optional;
  * namespace.
  */
 public final class KeyspaceInspection implements Inspection {
-  private static final int SHOWN = 10;
+  static final int SHOWN = 10;
   private static final double MOST = 0.5;
   private static final long MANY_BYTES = 256 << 20;
 
@@ -77,16 +77,25 @@ public final class KeyspaceInspection implements Inspection {
 
   private static InspectionFinding prefix(Line line, Line total) {
     String subject = "prefix " + (line.name().isEmpty() ? "without a slash" : line.name());
-    boolean much = total.bytes() > MANY_BYTES && line.bytes() > MOST * total.bytes();
+    return prefix(subject, format(line), line.bytes(), total.bytes());
+  }
+
+  /** The finding about a prefix: a warning if it has most of a large keyspace. */
+  static InspectionFinding prefix(String subject, String size, long bytes, long totalBytes) {
+    boolean much = totalBytes > MANY_BYTES && bytes > MOST * totalBytes;
     return much
         ? InspectionFinding.warning(
             subject,
-            format(line) + ": more than half of all",
+            size + ": more than half of all",
             "what is kept there, and who deletes it? etcd is for a few gigabytes at most")
-        : InspectionFinding.fine(subject, format(line));
+        : InspectionFinding.fine(subject, size);
   }
 
   private static String format(Line line) {
-    return line.count() + " keys, " + line.bytes() + " bytes";
+    return format(line.count(), line.bytes());
+  }
+
+  static String format(long keys, long bytes) {
+    return keys + " keys, " + bytes + " bytes";
   }
 }

@@ -18,7 +18,7 @@ import java.util.List;
  * is a key up to its last slash.
  */
 public final class WriteInspection implements Inspection {
-  private static final int SHOWN = 5;
+  static final int SHOWN = 5;
   private static final double HOT = 0.5;
   private static final long TOO_FEW = 1000;
 
@@ -77,7 +77,14 @@ public final class WriteInspection implements Inspection {
   private static InspectionFinding toFinding(String kind, Line line, long writes) {
     String subject = kind + " " + (line.name().isEmpty() ? "without a slash" : line.name());
     String seen = line.count() + " writes, " + line.bytes() + " bytes";
-    boolean hot = kind.equals("key") && writes >= TOO_FEW && line.count() > HOT * writes;
+    return kind.equals("key")
+        ? key(subject, seen, line.count(), writes)
+        : InspectionFinding.fine(subject, seen);
+  }
+
+  /** The finding about a key: a warning if it has most of many writes. */
+  static InspectionFinding key(String subject, String seen, long writes, long totalWrites) {
+    boolean hot = totalWrites >= TOO_FEW && writes > HOT * totalWrites;
     return hot
         ? InspectionFinding.warning(
             subject,
