@@ -8,6 +8,7 @@ import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.UnavailableException;
+import io.lodestone.inspect.InspectionFinding.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -46,7 +47,7 @@ public final class AlarmInspection implements Inspection {
         answered = true;
         seen.add(size(endpoint, status));
       } catch (LodestoneException e) {
-        seen.add(InspectionFinding.problem(endpoint.toString(), e.getMessage(), e.hint()));
+        seen.add(InspectionFinding.failed(endpoint.toString(), e));
       }
     }
     if (answered) {
@@ -56,13 +57,14 @@ public final class AlarmInspection implements Inspection {
   }
 
   /**
-   * The raised alarms, which only a cluster with a quorum reports. Without one, a finding says so.
+   * The raised alarms, which only a cluster with a quorum reports. Without one, or without the
+   * permission, a finding says so.
    */
   private List<InspectionFinding> alarms() {
     try {
       return raised();
     } catch (LodestoneException e) {
-      if (!UnavailableException.isAbsence(e)) {
+      if (!UnavailableException.isAbsence(e) && Kind.of(e) != Kind.PERMISSION_DENIED) {
         throw e;
       }
       return List.of(InspectionFinding.unseen("alarms of the cluster", e));
@@ -82,14 +84,16 @@ public final class AlarmInspection implements Inspection {
     return switch (raised.getAlarm()) {
       case NOSPACE ->
           InspectionFinding.problem(
-              who,
-              "NOSPACE: writes are refused",
-              "compact, defragment each member, then: etcdctl alarm disarm");
+                  who,
+                  "NOSPACE: writes are refused",
+                  "compact, defragment each member, then: etcdctl alarm disarm")
+              .as(Kind.NOSPACE);
       case CORRUPT ->
           InspectionFinding.problem(
-              who,
-              "CORRUPT: writes are refused",
-              "compare the members (inspect consistency); a migration also fences by this alarm");
+                  who,
+                  "CORRUPT: writes are refused",
+                  "compare the members (inspect consistency); a migration also fences by this alarm")
+              .as(Kind.CORRUPT);
       default ->
           InspectionFinding.problem(who, raised.getAlarm().toString(), "see the member's log");
     };
@@ -111,8 +115,9 @@ public final class AlarmInspection implements Inspection {
     return full < NEAR
         ? InspectionFinding.fine(endpoint.toString(), seen)
         : InspectionFinding.warning(
-            endpoint.toString(),
-            seen,
-            "compact and defragment, or raise --quota-backend-bytes, before writes are refused");
+                endpoint.toString(),
+                seen,
+                "compact and defragment, or raise --quota-backend-bytes, before writes are refused")
+            .as(Kind.NEAR_QUOTA);
   }
 }

@@ -8,9 +8,11 @@ import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.UnavailableException;
+import io.lodestone.inspect.InspectionFinding.Kind;
 import io.lodestone.migrate.compare.ComparisonResult;
 import io.lodestone.migrate.compare.MemberComparison;
 import io.lodestone.migrate.compare.MemberComparison.Outcome;
+import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,7 +30,7 @@ public final class ConsistencyInspection implements Inspection {
   private final long maxBytes;
 
   /**
-   * @param workDirectory exists, with free space for four databases
+   * @param workDirectory has free space for four databases
    * @param maxBytes the limit for a member's database, in bytes in use: larger ones are not
    *     compared, since a member of etcd answers neither writes nor linearizable reads while it
    *     computes its HashKV
@@ -79,7 +81,9 @@ public final class ConsistencyInspection implements Inspection {
           comparable.add(member);
         }
       } catch (UnavailableException e) {
-        seen.add(InspectionFinding.problem(who, "was not compared: " + e.getMessage(), e.hint()));
+        seen.add(
+            InspectionFinding.problem(who, "was not compared: " + e.getMessage(), e.hint())
+                .as(Kind.UNREACHABLE));
       }
     }
     if (inUse > maxBytes) {
@@ -107,14 +111,14 @@ public final class ConsistencyInspection implements Inspection {
         "cluster",
         "was not compared, since with "
             + (inUse >> 20)
-            + " MiB in use each member would answer no writes for a while; name 'consistency' to have it compared");
+            + " MiB in use each member would answer no writes for a while; 'lodestone inspect consistency' compares them anyway");
   }
 
   private List<InspectionFinding> compare(List<EtcdConnection> members)
       throws IOException, InterruptedException {
     List<InspectionFinding> seen = new ArrayList<>();
-    try {
-      Outcome outcome = new MemberComparison(members, workDirectory).compare();
+    try (ScratchDirectory work = ScratchDirectory.create(workDirectory, "inspect")) {
+      Outcome outcome = new MemberComparison(members, work.path()).compare();
       outcome
           .others()
           .forEach((member, result) -> seen.add(toFinding(outcome.reference(), member, result)));
@@ -124,7 +128,7 @@ public final class ConsistencyInspection implements Inspection {
       }
       for (EtcdConnection member : members.subList(1, members.size())) {
         String pair = pair(member.endpoints().get(0), members.get(0).endpoints().get(0));
-        seen.add(InspectionFinding.problem(pair, e.getMessage(), e.hint()));
+        seen.add(InspectionFinding.failed(pair, e));
       }
     }
     return seen;
@@ -139,10 +143,12 @@ public final class ConsistencyInspection implements Inspection {
     String at = " at revision " + result.revision();
     return result.equal()
         ? InspectionFinding.fine(
-            pair(member, reference), "hold the same" + at + ", by " + result.proof())
+                pair(member, reference), "hold the same" + at + ", by " + result.proof())
+            .as(Kind.MEMBERS_EQUAL)
         : InspectionFinding.problem(
-            pair(member, reference),
-            "differ" + at + (result.keys().isEmpty() ? ": " : " in ") + result.shown(),
-            "find out which is right (backup history KEY), remove the other member, and add it again");
+                pair(member, reference),
+                "differ" + at + (result.keys().isEmpty() ? ": " : " in ") + result.shown(),
+                "find out which is right (backup history KEY), remove the other member, and add it again")
+            .as(Kind.MEMBERS_DIFFER);
   }
 }

@@ -1,13 +1,17 @@
 package io.lodestone.inspect;
 
+import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.inspect.InspectionFinding.Kind;
+import io.lodestone.inspect.InspectionFinding.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -24,12 +28,22 @@ public final class HealthInspection implements Inspection {
   private static final Pattern MEMBER_ID = Pattern.compile("memberID:([0-9]+)");
 
   private final EtcdConnection cluster;
+  private final Optional<KeyRange> readable;
 
   /**
    * @param cluster all of its endpoints are checked; the caller closes it
    */
   public HealthInspection(EtcdConnection cluster) {
+    this(cluster, Optional.empty());
+  }
+
+  /**
+   * @param readable present if the user may read these keys only; the member list is not checked
+   *     then, and a member may deny its status
+   */
+  HealthInspection(EtcdConnection cluster, Optional<KeyRange> readable) {
     this.cluster = cluster;
+    this.readable = readable;
   }
 
   @Override
@@ -48,27 +62,37 @@ public final class HealthInspection implements Inspection {
       try {
         answers.add(ask(endpoint));
       } catch (LodestoneException e) {
-        seen.add(InspectionFinding.problem(endpoint.toString(), e.getMessage(), e.hint()));
+        seen.add(withoutStatus(endpoint, e));
       }
     }
+    boolean anyAnswers =
+        !answers.isEmpty() || seen.stream().anyMatch(one -> one.verdict() == Verdict.FINE);
     long head =
         answers.stream().mapToLong(answer -> answer.status().getRaftIndex()).max().orElse(0);
     answers.forEach(answer -> seen.add(member(answer, head)));
     if (answers.stream().map(answer -> answer.status().getLeader()).distinct().count() > 1) {
       seen.add(
           InspectionFinding.problem(
-              "cluster",
-              "the members do not agree on the leader",
-              "look again in a moment; if it stays, check the network between the members"));
+                  "cluster",
+                  "the members do not agree on the leader",
+                  "look again in a moment; if it stays, check the network between the members")
+              .as(Kind.NO_LEADER));
     }
     seen.add(
-        answers.isEmpty()
-            ? InspectionFinding.problem(
-                "cluster",
-                "none of the members that were named answers",
-                "start them, or check --endpoints and the network")
-            : quorum());
+        anyAnswers
+            ? quorum()
+            : InspectionFinding.problem(
+                    "cluster",
+                    "none of the members that were named answers",
+                    "start them, or check --endpoints and the network")
+                .as(Kind.NO_QUORUM));
     return seen;
+  }
+
+  private InspectionFinding withoutStatus(Endpoint endpoint, LodestoneException failure) {
+    return readable.isPresent() && Kind.of(failure) == Kind.PERMISSION_DENIED
+        ? InspectionFinding.fine(endpoint.toString(), "answers, but denies its status to this user")
+        : InspectionFinding.failed(endpoint.toString(), failure);
   }
 
   /**
@@ -98,21 +122,25 @@ public final class HealthInspection implements Inspection {
             status.getDbSize() / 1048576.0,
             answer.millis());
     if (status.getLeader() == 0) {
-      return InspectionFinding.problem(who, "has no leader: " + what, "check the other members");
+      return InspectionFinding.problem(who, "has no leader: " + what, "check the other members")
+          .as(Kind.NO_LEADER);
     }
     if (!status.getErrorsList().isEmpty()) {
       return InspectionFinding.problem(
-          who, errors(status.getErrorsList()) + ": " + what, "see its log");
+              who, errors(status.getErrorsList()) + ": " + what, "see its log")
+          .as(Kind.MEMBER_ERRORS);
     }
     if (head - status.getRaftIndex() > FAR_BEHIND) {
       return InspectionFinding.warning(
-          who,
-          "is " + (head - status.getRaftIndex()) + " entries behind: " + what,
-          "check its disk and its network");
+              who,
+              "is " + (head - status.getRaftIndex()) + " entries behind: " + what,
+              "check its disk and its network")
+          .as(Kind.MEMBER_BEHIND);
     }
     if (answer.millis() > SLOW_MILLIS) {
       return InspectionFinding.warning(
-          who, "answers slowly: " + what, "check its disk and its network");
+              who, "answers slowly: " + what, "check its disk and its network")
+          .as(Kind.MEMBER_SLOW);
     }
     return InspectionFinding.fine(who, what);
   }
@@ -130,34 +158,50 @@ public final class HealthInspection implements Inspection {
 
   private InspectionFinding quorum() {
     try {
+      if (readable.isPresent()) {
+        cluster.revision(readable.get());
+        return InspectionFinding.fine("cluster", "answers linearizable reads");
+      }
       List<Member> members = cluster.memberList();
       cluster.revision();
-      Set<String> started =
-          members.stream()
-              .filter(member -> member.getClientURLsCount() == 0)
-              .map(member -> Long.toHexString(member.getID()))
-              .collect(Collectors.toSet());
-      if (!started.isEmpty()) {
-        return InspectionFinding.warning(
-            "cluster",
-            "members that never started: " + String.join(", ", started),
-            "start them, or remove them");
-      }
-      if (members.size() > cluster.endpoints().size()) {
-        return InspectionFinding.warning(
-            "cluster",
-            "has " + members.size() + " members, " + cluster.endpoints().size() + " were looked at",
-            "name all of them in --endpoints");
-      }
-      return members.size() % 2 == 0
-          ? InspectionFinding.warning(
-              "cluster",
-              "has " + members.size() + " members: one more would not cost a quorum more",
-              "use an odd number of members")
-          : InspectionFinding.fine(
-              "cluster", "answers linearizable reads; " + members.size() + " members");
+      return membership(members);
     } catch (LodestoneException e) {
-      return InspectionFinding.problem("cluster", e.getMessage(), e.hint());
+      InspectionFinding failed = InspectionFinding.failed("cluster", e);
+      return failed.kind() == Kind.UNREACHABLE ? failed.as(Kind.NO_QUORUM) : failed;
     }
+  }
+
+  private InspectionFinding membership(List<Member> members) {
+    Set<String> started =
+        members.stream()
+            .filter(member -> member.getClientURLsCount() == 0)
+            .map(member -> Long.toHexString(member.getID()))
+            .collect(Collectors.toSet());
+    if (!started.isEmpty()) {
+      return InspectionFinding.warning(
+              "cluster",
+              "members that never started: " + String.join(", ", started),
+              "start them, or remove them")
+          .as(Kind.MEMBERSHIP);
+    }
+    if (members.size() > cluster.endpoints().size()) {
+      return InspectionFinding.warning(
+              "cluster",
+              "has "
+                  + members.size()
+                  + " members, "
+                  + cluster.endpoints().size()
+                  + " were looked at",
+              "name all of them in --endpoints")
+          .as(Kind.MEMBERSHIP);
+    }
+    return members.size() % 2 == 0
+        ? InspectionFinding.warning(
+                "cluster",
+                "has " + members.size() + " members: one more would not cost a quorum more",
+                "use an odd number of members")
+            .as(Kind.MEMBERSHIP)
+        : InspectionFinding.fine(
+            "cluster", "answers linearizable reads; " + members.size() + " members");
   }
 }

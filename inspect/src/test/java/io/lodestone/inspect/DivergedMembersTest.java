@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import io.lodestone.client.ClientOptions;
+import io.lodestone.client.EtcdConnection;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.etcdfile.member.MemberDirectorySink;
@@ -116,6 +117,14 @@ final class DivergedMembersTest {
       assertThat(inspect(List.of(odd, cluster.endpoints().get(0))))
           .singleElement()
           .satisfies(line -> assertThat(line.seen()).contains("x1", "x2", "x3"));
+
+      ClientOptions options = ClientOptions.of(endpoints.toArray(String[]::new));
+      try (EtcdConnection connection = EtcdConnection.open(options)) {
+        InspectionRun run =
+            ClusterInspections.quick(connection, options, 2L << 30, 1 << 20, folder);
+        assertThat(run.differingMembers()).hasValue(1);
+        assertThat(run.count(Verdict.PROBLEM)).isOne();
+      }
 
       cluster.etcdctl("put", "later", "value");
       assertTheOddOneIsNamed(inspect(endpoints), odd, "x1", "x2", "x3");

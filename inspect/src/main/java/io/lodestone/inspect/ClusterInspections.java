@@ -1,0 +1,115 @@
+package io.lodestone.inspect;
+
+import io.lodestone.api.KeyRange;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.inspect.InspectionFinding.Kind;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * The inspections of a running cluster that need no repository: health, alarms and, if asked for,
+ * consistency. Every failure becomes a finding, and a run always ends. Immutable.
+ */
+public final class ClusterInspections {
+  /** A comparison would wait for ever for the snapshot of a member that has died meanwhile. */
+  private static final Duration COMPARISON_LIMIT = Duration.ofMinutes(10);
+
+  private final long quotaBytes;
+  private final OptionalLong maxHashBytes;
+  private final Optional<KeyRange> readable;
+
+  private ClusterInspections(
+      long quotaBytes, OptionalLong maxHashBytes, Optional<KeyRange> readable) {
+    this.quotaBytes = quotaBytes;
+    this.maxHashBytes = maxHashBytes;
+    this.readable = readable;
+  }
+
+  /**
+   * Health and alarms, which cost the cluster a few reads.
+   *
+   * @param quotaBytes the members' {@code --quota-backend-bytes}
+   */
+  public static ClusterInspections healthAndAlarms(long quotaBytes) {
+    return new ClusterInspections(quotaBytes, OptionalLong.empty(), Optional.empty());
+  }
+
+  /** Also consistency, unless a member has more than {@code maxHashBytes} in use. */
+  public static ClusterInspections withConsistency(long quotaBytes, long maxHashBytes) {
+    return new ClusterInspections(quotaBytes, OptionalLong.of(maxHashBytes), Optional.empty());
+  }
+
+  /**
+   * Health and alarms for a user who may read nothing but {@code readable}. Whatever the cluster
+   * denies to this user is left out.
+   */
+  public static ClusterInspections restrictedTo(KeyRange readable, long quotaBytes) {
+    return new ClusterInspections(quotaBytes, OptionalLong.empty(), Optional.of(readable));
+  }
+
+  /**
+   * Runs health, alarms and consistency now.
+   *
+   * @param connection opened with {@code options}; the caller closes it
+   * @param maxHashBytes members are not compared if one has more in use
+   * @param work for the snapshots of members that differ
+   */
+  public static InspectionRun quick(
+      EtcdConnection connection,
+      ClientOptions options,
+      long quotaBytes,
+      long maxHashBytes,
+      Path work)
+      throws InterruptedException {
+    return withConsistency(quotaBytes, maxHashBytes)
+        .run(connection, options, work, Clock.systemUTC());
+  }
+
+  /**
+   * Runs the inspections on a connection of their own.
+   *
+   * @param work for the snapshots of members that differ
+   */
+  public InspectionRun run(ClientOptions options, Path work, Clock clock)
+      throws InterruptedException {
+    try (EtcdConnection connection = EtcdConnection.open(options)) {
+      return run(connection, options, work, clock);
+    } catch (LodestoneException e) {
+      InspectionFinding unusable = InspectionFinding.unseen("cluster", e);
+      return new InspectionRun(
+          clock.instant(), List.of(new InspectionRun.Entry("health", unusable)));
+    }
+  }
+
+  private InspectionRun run(
+      EtcdConnection connection, ClientOptions options, Path work, Clock clock)
+      throws InterruptedException {
+    InspectionRunner runner = new InspectionRunner();
+    runner.run(new HealthInspection(connection, readable));
+    runner.run(new AlarmInspection(connection, quotaBytes));
+    if (maxHashBytes.isPresent()) {
+      Inspection consistency = new ConsistencyInspection(options, work, maxHashBytes.getAsLong());
+      runner.run(new TimeLimitedInspection(consistency, COMPARISON_LIMIT));
+    }
+    InspectionRun run = runner.result(clock.instant());
+    return readable.isPresent() ? withoutDenied(run) : run;
+  }
+
+  /** Health has its own rule: it must report a user who may not even read their keys. */
+  private static InspectionRun withoutDenied(InspectionRun run) {
+    return new InspectionRun(
+        run.at(),
+        run.entries().stream()
+            .filter(
+                entry ->
+                    entry.inspection().equals("health")
+                        || entry.finding().kind() != Kind.PERMISSION_DENIED)
+            .toList());
+  }
+}
