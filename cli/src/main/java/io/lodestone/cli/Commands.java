@@ -31,6 +31,8 @@ final class Commands {
               InspectCommand.class,
               OperatorCommand.class,
               CompletionCommand.class),
+          InspectCommand.class,
+          List.of(InspectHistoryCommand.class),
           OperatorCommand.class,
           List.of(OperatorWorkerCommand.class),
           BackupCommand.class,

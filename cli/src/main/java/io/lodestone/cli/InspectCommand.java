@@ -1,5 +1,7 @@
 package io.lodestone.cli;
 
+import com.google.protobuf.ByteString;
+import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
 import io.lodestone.backup.SourceHashPolicy;
@@ -11,9 +13,14 @@ import io.lodestone.inspect.AlarmInspection;
 import io.lodestone.inspect.BackupInspection;
 import io.lodestone.inspect.ConsistencyInspection;
 import io.lodestone.inspect.HealthInspection;
+import io.lodestone.inspect.Inspection;
 import io.lodestone.inspect.InspectionFinding;
 import io.lodestone.inspect.InspectionFinding.Verdict;
+import io.lodestone.inspect.InspectionRun;
+import io.lodestone.inspect.InspectionRunner;
 import io.lodestone.inspect.KeyspaceInspection;
+import io.lodestone.inspect.LiveKeyspaceInspection;
+import io.lodestone.inspect.LiveWriteInspection;
 import io.lodestone.inspect.WriteInspection;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
@@ -25,6 +32,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -58,6 +66,7 @@ import picocli.CommandLine.Spec;
     footerHeading = "%nExamples:%n",
     footer = {
       "  lodestone inspect --endpoints 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379",
+      "  lodestone inspect keys requests --endpoints 10.0.0.1:2379 --watch-time 30s",
       "  lodestone inspect backup requests --endpoints 10.0.0.1:2379 --repository s3://backups/prod"
     })
 final class InspectCommand implements Callable<Integer> {
@@ -65,11 +74,14 @@ final class InspectCommand implements Callable<Integer> {
   private static final List<String> OF_CLUSTERS = List.of("health", "alarms", "consistency");
 
   private static final List<String> OF_BACKUPS = List.of("backup", "requests", "keys");
+  private static final List<String> LIVE_OPTIONS =
+      List.of("--scan-time", "--watch-time", "--prefix");
 
   @Parameters(
       paramLabel = "WHAT",
       description =
-          "any of health, alarms, consistency, and with --repository backup, requests, keys; default: all, but members "
+          "any of health, alarms, consistency, backup, requests, keys. The last three read the --repository; without one, "
+              + "requests and keys read the cluster if they are named. Default: all, but members "
               + "with more than 256 MiB in use are not compared, since they answer no writes meanwhile")
   private List<String> wanted = List.of();
 
@@ -113,8 +125,30 @@ final class InspectCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "10000",
       converter = Converters.Positive.class,
-      description = "how many of the newest revisions to count requests by; default: 10000")
+      description =
+          "how many of the newest revisions of a backup to count requests by; default: 10000")
   private long revisions = 10_000;
+
+  @Option(
+      names = "--scan-time",
+      paramLabel = "TIME",
+      defaultValue = "30s",
+      description =
+          "how long keys may read the cluster; it says so if that is not enough; default: 30s")
+  private Duration scanTime = Duration.ofSeconds(30);
+
+  @Option(
+      names = "--watch-time",
+      paramLabel = "TIME",
+      defaultValue = "5s",
+      description = "how long requests watches the cluster; default: 5s")
+  private Duration watchTime = Duration.ofSeconds(5);
+
+  @Option(
+      names = "--prefix",
+      paramLabel = "P",
+      description = "keys and requests read only the cluster's keys that begin with P")
+  private Optional<ByteString> prefix = Optional.empty();
 
   @Mixin private final OutputOption output = new OutputOption();
 
@@ -126,12 +160,13 @@ final class InspectCommand implements Callable<Integer> {
               throw new ParameterException(command.commandLine(), what);
             });
     ClientOptions options = cluster.toClientOptions();
-    InspectionResults findings = new InspectionResults(wanted);
+    InspectionRunner findings = new InspectionRunner();
     try (ScratchDirectory work = ScratchDirectory.create("inspect");
         EtcdConnection connection = EtcdConnection.open(options)) {
-      findings.add(new HealthInspection(connection));
-      findings.add(new AlarmInspection(connection, quotaBytes));
-      findings.add(
+      runIfWanted(findings, new HealthInspection(connection));
+      runIfWanted(findings, new AlarmInspection(connection, quotaBytes));
+      runIfWanted(
+          findings,
           new ConsistencyInspection(
               options,
               work.path(),
@@ -140,17 +175,54 @@ final class InspectCommand implements Callable<Integer> {
                   : SourceHashPolicy.DEFAULT.maxBytes()));
       if (repository.isPresent()) {
         addBackups(findings, connection, work.path());
+      } else if (!wanted.isEmpty()) {
+        KeyRange range = prefix.map(KeyRange::prefix).orElse(KeyRange.all());
+        runIfWanted(findings, new LiveWriteInspection(connection, range, watchTime));
+        runIfWanted(findings, new LiveKeyspaceInspection(connection, range, scanTime));
       }
     }
-    output.print(findings.report());
-    findings.throwRefusal();
-    return findings.hasProblem() ? ExitCodes.DAMAGE : ExitCodes.DONE;
+    InspectionRun run = findings.result(Instant.now());
+    output.print(report(run));
+    // A missing user is a mistake of the caller, not a problem of the cluster.
+    if (findings.missingLogin().isPresent()) {
+      throw findings.missingLogin().get();
+    }
+    return run.count(Verdict.PROBLEM) > 0 ? ExitCodes.DAMAGE : ExitCodes.DONE;
+  }
+
+  private void runIfWanted(InspectionRunner findings, Inspection inspection)
+      throws InterruptedException {
+    if (wanted.isEmpty() || wanted.contains(inspection.name())) {
+      findings.run(inspection);
+    }
+  }
+
+  private static Report report(InspectionRun run) {
+    Report report = new Report().list("observations");
+    for (InspectionRun.Entry entry : run.entries()) {
+      InspectionFinding finding = entry.finding();
+      report.row(
+          "observations",
+          "inspection",
+          entry.inspection(),
+          "verdict",
+          finding.verdict(),
+          "subject",
+          finding.subject(),
+          "seen",
+          finding.seen(),
+          "hint",
+          finding.hint());
+    }
+    return report
+        .fact("problems", run.count(Verdict.PROBLEM) > 0)
+        .fact("warnings", run.count(Verdict.WARNING));
   }
 
   private Optional<String> misuse() {
     for (String name : wanted) {
-      if (OF_BACKUPS.contains(name) && repository.isEmpty()) {
-        return Optional.of("'" + name + "' looks at backups: name their --repository");
+      if (name.equals("backup") && repository.isEmpty()) {
+        return Optional.of("'backup' looks at backups: name their --repository");
       }
       if (!OF_BACKUPS.contains(name) && !OF_CLUSTERS.contains(name)) {
         return Optional.of(
@@ -158,15 +230,21 @@ final class InspectCommand implements Callable<Integer> {
                 + name
                 + "'; there are "
                 + String.join(", ", OF_CLUSTERS)
-                + ", and with --repository "
+                + ", "
                 + String.join(", ", OF_BACKUPS));
       }
     }
-    return Optional.empty();
+    boolean live = repository.isEmpty() && !Collections.disjoint(wanted, OF_BACKUPS);
+    return LIVE_OPTIONS.stream()
+        .filter(option -> !live && command.commandLine().getParseResult().hasMatchedOption(option))
+        .findFirst()
+        .map(
+            option ->
+                option + " is for a running cluster: name keys or requests, and no --repository");
   }
 
   /** A backup that cannot be read is a finding in the report, with all the others. */
-  private void addBackups(InspectionResults findings, EtcdConnection connection, Path work)
+  private void addBackups(InspectionRunner findings, EtcdConnection connection, Path work)
       throws IOException, InterruptedException {
     if (!wanted.isEmpty() && Collections.disjoint(wanted, OF_BACKUPS)) {
       return;
@@ -225,14 +303,16 @@ final class InspectCommand implements Callable<Integer> {
     return Optional.empty();
   }
 
-  private void addBackup(InspectionResults findings, Repository opened, Lineage lineage, Path work)
+  private void addBackup(InspectionRunner findings, Repository opened, Lineage lineage, Path work)
       throws IOException, InterruptedException {
-    findings.add(
+    runIfWanted(
+        findings,
         new BackupInspection(opened, lineage, maxBackupAge, maxProofAge, Clock.systemUTC()));
     Optional<ResumePosition.End> end = opened.lastPosition(lineage).flatMap(ResumePosition::end);
     if (end.isPresent()) {
-      findings.add(new WriteInspection(opened.source(lineage), end.get().revision(), revisions));
-      findings.add(new KeyspaceInspection(opened.contents(lineage, work)));
+      runIfWanted(
+          findings, new WriteInspection(opened.source(lineage), end.get().revision(), revisions));
+      runIfWanted(findings, new KeyspaceInspection(opened.contents(lineage, work)));
     }
   }
 }

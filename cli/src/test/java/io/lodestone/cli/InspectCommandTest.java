@@ -8,11 +8,19 @@ import com.google.protobuf.UnknownFieldSet;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.api.etcdserverpb.PutResponse;
+import io.lodestone.inspect.InspectionFinding;
+import io.lodestone.inspect.InspectionFinding.Verdict;
+import io.lodestone.inspect.InspectionHistory;
+import io.lodestone.inspect.InspectionRun;
 import io.lodestone.peers.ChildProcess;
 import io.lodestone.peers.EtcdCluster;
 import io.lodestone.peers.EtcdRelease;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.objects.ObjectStores;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -169,9 +177,72 @@ final class InspectCommandTest {
     Cli.Outcome unknown = Cli.run("inspect", "bakcup", "--endpoints", "127.0.0.1:1");
     assertThat(unknown.exitCode()).isEqualTo(2);
     assertThat(unknown.err()).contains("there is no inspection 'bakcup'", "backup, requests");
-    Cli.Outcome nowhere = Cli.run("inspect", "health", "keys", "--endpoints", "127.0.0.1:1");
+    Cli.Outcome nowhere = Cli.run("inspect", "health", "backup", "--endpoints", "127.0.0.1:1");
     assertThat(nowhere.exitCode()).isEqualTo(2);
-    assertThat(nowhere.err()).contains("'keys' looks at backups: name their --repository");
+    assertThat(nowhere.err()).contains("'backup' looks at backups: name their --repository");
+    Cli.Outcome unused =
+        Cli.run("inspect", "health", "--prefix", "a", "--endpoints", "127.0.0.1:1");
+    assertThat(unused.exitCode()).isEqualTo(2);
+    assertThat(unused.err()).contains("--prefix is for a running cluster");
+  }
+
+  @Test
+  void keysAndRequestsReadTheClusterIfTheyAreNamed() throws Exception {
+    try (EtcdCluster cluster =
+        EtcdCluster.of(EtcdRelease.of("3.4"), folder.resolve("etcd")).start()) {
+      cluster.etcdctl("put", "a/large", "0123456789");
+      cluster.etcdctl("put", "b/\u001b", "1");
+
+      JsonNode live =
+          inspect(cluster, "keys", "requests", "--watch-time", "200ms").succeeded().json();
+
+      assertThat(seen(live, "keys"))
+          .containsExactly(
+              "FINE cluster: 2 keys, 21 bytes at revision 3",
+              "FINE prefix a/: 1 keys, 17 bytes",
+              "FINE prefix b/: 1 keys, 4 bytes",
+              "FINE key a/large: 17 bytes",
+              "FINE key b/\\x1b: 4 bytes");
+      assertThat(seen(live, "requests")).containsExactly("FINE cluster: 0 writes in 0.2 s");
+      assertThat(seen(inspect(cluster, "keys", "--prefix", "b/").json(), "keys"))
+          .startsWith("FINE cluster: 1 keys, 4 bytes at revision 3");
+      JsonNode unnamed = inspect(cluster).json();
+      assertThat(seen(unnamed, "keys")).isEmpty();
+      assertThat(seen(unnamed, "requests")).isEmpty();
+    }
+  }
+
+  @Test
+  void historyShowsStoredRunsAndNamesDamagedOnes() throws Exception {
+    Lineage lineage = new Lineage(7, 1);
+    Path newest;
+    try (Repository repository = Repository.openOrCreate(ObjectStores.open(folder.toString()))) {
+      for (Verdict verdict : List.of(Verdict.PROBLEM, Verdict.FINE)) {
+        InspectionFinding finding = new InspectionFinding(verdict, "cluster", "seen", "");
+        new InspectionHistory(repository)
+            .add(
+                lineage,
+                new InspectionRun(
+                    Instant.EPOCH, List.of(new InspectionRun.Entry("health", finding))));
+      }
+      newest = folder.resolve(repository.inspections(lineage).get(0));
+    }
+
+    JsonNode report = history("-o", "json").succeeded().json();
+    assertThat(report.path("runs").findValuesAsText("problems")).containsExactly("0", "1");
+    assertThat(seen(report, "health")).containsExactly("PROBLEM cluster: seen");
+    assertThat(seen(history("--all", "--limit", "1", "-o", "json").json(), "health"))
+        .containsExactly("FINE cluster: seen");
+    assertThat(history("-o", "yaml").out()).contains("verdict: PROBLEM");
+
+    Files.writeString(newest, "damaged");
+    Cli.Outcome damaged = history();
+    assertThat(damaged.exitCode()).isEqualTo(ExitCodes.DAMAGE);
+    assertThat(damaged.out()).contains("PROBLEM", newest.getFileName().toString());
+  }
+
+  private Cli.Outcome history(String... more) {
+    return Cli.run(Cli.words("inspect history --repository " + folder, more));
   }
 
   @ParameterizedTest
