@@ -31,10 +31,10 @@
     <module>kubernetes</module>
     <module>store/conformance</module>
     <module>restore</module>
-    <module>backup-agent</module>
     <module>migrator</module>
     <module>learner-replica</module>
     <module>inspect</module>
+    <module>backup-agent</module>
     <module>operator</module>
     <module>cli</module>
     <module>operator/e2e</module>

@@ -22,6 +22,7 @@ defaults:
     expire: 0 0 4 * * ?
     drill: 0 0 6 * * ?
     copy: 0 30 * * * ?
+    inspect: 0 15 * * * ?
     verify:
       cron: 0 0 5 ? * SUN
       missed: skip
@@ -31,6 +32,7 @@ clusters:
     source:
       endpoints: [https://10.0.0.1:2379, https://10.0.0.2:2379, https://10.0.0.3:2379]
     flush-interval: 500ms
+    quota-bytes: 8 GiB                  # the members' --quota-backend-bytes
   staging:
     source:
       endpoints: https://10.1.0.1:2379

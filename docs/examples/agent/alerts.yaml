@@ -78,3 +78,33 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "An agent refused its new settings and works with those from before"
+  # For clusters with a schedule for inspect. A finding stays until the next inspection.
+  - name: lodestone-inspections
+    rules:
+      - alert: EtcdInspectionFindsProblem
+        expr: max by (cluster, kind) (lodestone_agent_inspection_findings{verdict="problem",kind!="members_differ"}) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The last inspection of {{ $labels.cluster }} found a problem: {{ $labels.kind }}"
+          description: "lodestone inspect history shows the findings, and lodestone inspect whether they still hold."
+      - alert: EtcdInspectionWarns
+        expr: max by (cluster, kind) (lodestone_agent_inspection_findings{verdict="warning"}) > 0
+        for: 2h
+        labels: {severity: warning}
+        annotations:
+          summary: "Inspections of {{ $labels.cluster }} keep warning: {{ $labels.kind }}"
+          description: "lodestone inspect history shows the findings, each with a hint."
+      - alert: EtcdMembersDiffer
+        # The last comparison counts for a day, also if later inspections could not compare the members.
+        expr: last_over_time((max by (cluster) (lodestone_agent_inspection_differing_members))[1d:1m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "Members of {{ $labels.cluster }} hold different data"
+          description: "lodestone inspect history names the members and the keys."
+      - alert: EtcdInspectionOverdue
+        expr: time() - min by (cluster) (lodestone_agent_inspection_due_timestamp_seconds) > 900
+        labels: {severity: warning}
+        annotations:
+          summary: "An inspection of {{ $labels.cluster }} is {{ $value | humanizeDuration }} overdue"
+          description: "The agent's findings are out of date. See its log."

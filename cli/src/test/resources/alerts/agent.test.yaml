@@ -91,3 +91,40 @@ tests:
       - eval_time: 200h
         alertname: EtcdBackupNotProved
         exp_alerts: [{exp_labels: {severity: warning, cluster: prod}}]
+  - name: inspections find something, and one warning passes
+    interval: 1m
+    input_series:
+      - {series: 'lodestone_agent_inspection_findings{cluster="prod",inspection="health",verdict="fine",kind="other"}', values: '2x200'}
+      - {series: 'lodestone_agent_inspection_findings{cluster="prod",inspection="health",verdict="problem",kind="unreachable"}', values: '1x30 stale'}
+      - {series: 'lodestone_agent_inspection_findings{cluster="prod",inspection="alarms",verdict="problem",kind="unreachable"}', values: '1x30 stale'}
+      - {series: 'lodestone_agent_inspection_findings{cluster="prod",inspection="health",verdict="warning",kind="member_slow"}', values: '1x60 stale'}
+      - {series: 'lodestone_agent_inspection_findings{cluster="prod",inspection="alarms",verdict="warning",kind="near_quota"}', values: '3x200'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: EtcdInspectionFindsProblem
+        exp_alerts: [{exp_labels: {severity: critical, cluster: prod, kind: unreachable}}]
+      - {eval_time: 40m, alertname: EtcdInspectionFindsProblem}
+      - {eval_time: 50m, alertname: EtcdInspectionWarns}
+      - eval_time: 150m
+        alertname: EtcdInspectionWarns
+        exp_alerts: [{exp_labels: {severity: warning, cluster: prod, kind: near_quota}}]
+  - name: members differ until another agent finds them equal
+    interval: 1m
+    input_series:
+      - {series: 'lodestone_agent_inspection_differing_members{cluster="prod",instance="a"}', values: '0x9 1x10 stale'}
+      - {series: 'lodestone_agent_inspection_differing_members{cluster="prod",instance="b"}', values: '_x60 0x20'}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: EtcdMembersDiffer}
+      - eval_time: 50m
+        alertname: EtcdMembersDiffer
+        exp_alerts: [{exp_labels: {severity: critical, cluster: prod}}]
+      - {eval_time: 70m, alertname: EtcdMembersDiffer}
+  - name: an inspection does not end
+    interval: 1m
+    input_series:
+      - {series: 'lodestone_agent_inspection_due_timestamp_seconds{cluster="prod"}', values: '3600x100'}
+    alert_rule_test:
+      - {eval_time: 70m, alertname: EtcdInspectionOverdue}
+      - eval_time: 80m
+        alertname: EtcdInspectionOverdue
+        exp_alerts: [{exp_labels: {severity: warning, cluster: prod}}]

@@ -84,7 +84,7 @@ final class ArchitectureTest {
         .whereLayer("replica")
         .mayOnlyBeAccessedByLayers("operator", "cli")
         .whereLayer("inspect")
-        .mayOnlyBeAccessedByLayers("operator", "cli")
+        .mayOnlyBeAccessedByLayers("backup", "operator", "cli")
         .whereLayer("kubernetes")
         .mayOnlyBeAccessedByLayers("inspect", "cli")
         .whereLayer("migrate")

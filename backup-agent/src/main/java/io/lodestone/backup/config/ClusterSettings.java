@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param writer how objects are written to the repository
  * @param copyTo the second repository; present if {@link ScheduledTask#COPY} is scheduled
  * @param keep what {@link ScheduledTask#EXPIRE} keeps; present if that task is scheduled
+ * @param quotaBytes the members' {@code --quota-backend-bytes}, for {@link ScheduledTask#INSPECT}
  */
 public record ClusterSettings(
     String name,
@@ -30,7 +31,8 @@ public record ClusterSettings(
     Optional<Double> uploadBytesPerSecond,
     Optional<RepositorySettings> copyTo,
     Map<ScheduledTask, Schedule> schedules,
-    Optional<RetentionPolicy> keep) {
+    Optional<RetentionPolicy> keep,
+    long quotaBytes) {
   public ClusterSettings {
     schedules = Map.copyOf(schedules);
   }

@@ -32,6 +32,9 @@ final class ClusterSettingsReader {
   private static final ZoneId UTC = ZoneId.of("UTC");
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
 
+  /** The default of etcd's {@code --quota-backend-bytes}. */
+  private static final long QUOTA_BYTES = 2L << 30;
+
   private final SecretReader secrets;
 
   ClusterSettingsReader(SecretReader secrets) {
@@ -54,6 +57,7 @@ final class ClusterSettingsReader {
     Map<ScheduledTask, Schedule> schedules = schedules(group);
     Optional<RetentionPolicy> keep =
         group.values("keep", RetentionPolicy::parse).stream().reduce(RetentionPolicy::and);
+    long quotaBytes = group.value("quota-bytes", SettingValues::size).orElse(QUOTA_BYTES);
     checkRetention(group, schedules);
     checkCopy(group, schedules);
     checkPrefix(group, schedules);
@@ -71,7 +75,8 @@ final class ClusterSettingsReader {
                 uploadRate,
                 copyTo,
                 schedules,
-                keep));
+                keep,
+                quotaBytes));
   }
 
   Optional<ClientOptions> source(SettingsGroup group) {

@@ -19,7 +19,9 @@ public enum ScheduledTask {
   /** Bringing the second repository up to date. */
   COPY,
   /** Defragmenting the source member by member, which frees the disk space of deleted rows. */
-  DEFRAGMENT;
+  DEFRAGMENT,
+  /** Inspecting the source's health, alarms and consistency. Every agent does that. */
+  INSPECT;
 
   /** The name in settings, logs and metrics, for example {@code base}. */
   public String label() {

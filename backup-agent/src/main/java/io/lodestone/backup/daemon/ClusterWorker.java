@@ -42,8 +42,8 @@ import org.slf4j.LoggerFactory;
  * lease, somebody may still be writing without one, such as {@code backup run}. So the worker then
  * also waits as long as the heartbeat of the repository's present writer is recent.
  *
- * <p>Confined to that thread, except for {@link #stop} and the scheduled tasks, which have a thread
- * of their own.
+ * <p>Confined to that thread, except for {@link #stop} and the scheduled tasks and inspections,
+ * which have threads of their own.
  */
 final class ClusterWorker {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterWorker.class);
@@ -62,6 +62,7 @@ final class ClusterWorker {
   private final Clock clock;
   private final RepositoryOpener door;
   private final ClusterTaskQueue tasks;
+  private final ScheduledInspections inspections;
   private final Thread thread;
   private final Backoff backoff = new Backoff(FIRST_PAUSE, LONGEST_PAUSE);
   private final CountDownLatch stopped = new CountDownLatch(1);
@@ -83,6 +84,8 @@ final class ClusterWorker {
     this.door = new RepositoryOpener(plan, metrics);
     TaskActions work = new TaskActions(plan, holder, door, follow.spoolDirectory(), metrics, clock);
     this.tasks = new ClusterTaskQueue(plan, work, metrics);
+    this.inspections =
+        new ScheduledInspections(plan, door, follow.spoolDirectory(), metrics, schedules, clock);
     this.thread = new Thread(this::run, "agent-" + plan.name());
   }
 
@@ -91,6 +94,7 @@ final class ClusterWorker {
   }
 
   void start() {
+    inspections.start();
     thread.setDaemon(true);
     thread.start();
   }
@@ -116,7 +120,8 @@ final class ClusterWorker {
   }
 
   private void run() {
-    try (tasks) {
+    try (tasks;
+        inspections) {
       while (!isStopped()) {
         attempt();
       }
@@ -311,13 +316,16 @@ final class ClusterWorker {
       tasks.begin(lineage.clusterId(), current.orElseThrow());
       plan.schedules()
           .forEach(
-              (task, schedule) ->
+              (task, schedule) -> {
+                if (task != ScheduledTask.INSPECT) {
                   schedules.add(
                       plan.name(),
                       task,
                       schedule,
                       since(task, lineage),
-                      () -> tasks.announce(task)));
+                      () -> tasks.announce(task));
+                }
+              });
     }
 
     /**

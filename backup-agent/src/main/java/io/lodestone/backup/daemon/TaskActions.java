@@ -84,6 +84,7 @@ final class TaskActions {
       case DRILL -> drill(clusterId);
       case COPY -> copy(clusterId);
       case DEFRAGMENT -> defragment();
+      case INSPECT -> throw new IllegalArgumentException("ScheduledInspections runs this task");
     }
   }
 

@@ -28,6 +28,7 @@ public final class AgentMetrics {
     registerAgent();
     registerTasks();
     registerProofs();
+    new InspectionMetrics(registry, clusters).register();
   }
 
   /** Adds metrics for a cluster. */

@@ -2,6 +2,7 @@ package io.lodestone.backup.metrics;
 
 import io.lodestone.backup.AgentListener;
 import io.lodestone.backup.config.ScheduledTask;
+import io.lodestone.inspect.InspectionRun;
 import io.lodestone.repository.Lineage;
 import java.time.Clock;
 import java.time.Duration;
@@ -29,6 +30,8 @@ public final class ClusterMetrics implements AgentListener {
   private final LongAdder bytes = new LongAdder();
   private volatile OptionalDouble restoreSeconds = OptionalDouble.empty();
   private volatile OptionalLong provedRevision = OptionalLong.empty();
+  private volatile Optional<InspectionRun> inspection = Optional.empty();
+  private volatile Optional<Instant> inspectionDue = Optional.empty();
   private volatile Role role = new Role(ClusterState.STARTING, "");
   private volatile Optional<Lineage> lineage = Optional.empty();
   private volatile Log log = Log.NONE;
@@ -131,6 +134,24 @@ public final class ClusterMetrics implements AgentListener {
   /** Records the newest revision that a drill has restored. */
   public void proved(long revision) {
     provedRevision = OptionalLong.of(revision);
+  }
+
+  /** Records the findings of the newest inspection, in place of the earlier ones. */
+  public void inspected(InspectionRun run) {
+    inspection = Optional.of(run);
+  }
+
+  /** Records when the next inspection is due; empty if the schedule has ended. */
+  public void inspectionDue(Optional<Instant> next) {
+    inspectionDue = next;
+  }
+
+  Optional<InspectionRun> inspection() {
+    return inspection;
+  }
+
+  Optional<Instant> inspectionDue() {
+    return inspectionDue;
   }
 
   OptionalDouble restoreSeconds() {

@@ -17,8 +17,6 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** What docs/examples/agent offers to be copied is what the agent understands and tells. */
 class DocumentedFilesTest {
@@ -47,7 +45,10 @@ class DocumentedFilesTest {
             ScheduledTask.EXPIRE,
             ScheduledTask.VERIFY,
             ScheduledTask.DRILL,
-            ScheduledTask.COPY);
+            ScheduledTask.COPY,
+            ScheduledTask.INSPECT);
+    assertThat(config.clusters().stream().map(ClusterSettings::quotaBytes))
+        .containsExactly(8L << 30, 2L << 30);
     assertThat(config.clusters().get(1).schedules()).doesNotContainKey(ScheduledTask.VERIFY);
   }
 
@@ -60,13 +61,15 @@ class DocumentedFilesTest {
         .contains("StateDirectory=lodestone");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"examples/agent/alerts.yaml", "examples/agent/dashboard.json"})
-  void everyMetricNamedThereIsToldByAnAgent(String file) throws Exception {
-    Set<String> named = METRICS.in(Files.readString(DOCS.resolve(file)));
+  @Test
+  void everyMetricNamedThereIsToldByAnAgent() throws Exception {
+    Set<String> told = told();
 
-    assertThat(named).hasSizeGreaterThan(4);
-    assertThat(told()).containsAll(named);
+    for (String file :
+        List.of("agent/alerts.yaml", "agent/dashboard.json", "cluster/dashboard.json")) {
+      Set<String> named = METRICS.in(Files.readString(DOCS.resolve("examples").resolve(file)));
+      assertThat(named).as(file).hasSizeGreaterThan(4).isSubsetOf(told);
+    }
   }
 
   @Test
@@ -79,7 +82,7 @@ class DocumentedFilesTest {
   /** The names of all metrics that an agent has which writes. */
   private Set<String> told() throws Exception {
     try (EtcdCluster source =
-            EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("etcd")).start();
+            EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("etcd")).members(2).start();
         RunningDaemon agent =
             new RunningDaemon(
                 folder,
@@ -89,8 +92,9 @@ class DocumentedFilesTest {
                     + source.endpoints()
                     + "}, repository: "
                     + folder.resolve("repository")
-                    + ", schedules: {drill: '* * * * * ?'}}")) {
+                    + ", schedules: {drill: '* * * * * ?', inspect: '* * * * * ?'}}")) {
       agent.awaitMetric("lodestone_agent_predicted_restore_seconds{cluster=\"prod\"}", 0);
+      agent.awaitMetric("lodestone_agent_inspection_differing_members{cluster=\"prod\"}", 0);
       return METRICS.in(agent.get("/metrics").body());
     }
   }

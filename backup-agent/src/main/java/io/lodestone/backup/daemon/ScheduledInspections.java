@@ -1,0 +1,153 @@
+package io.lodestone.backup.daemon;
+
+import io.lodestone.api.KeyRange;
+import io.lodestone.backup.SourceHashPolicy;
+import io.lodestone.backup.config.ClusterSettings;
+import io.lodestone.backup.config.Schedule;
+import io.lodestone.backup.config.ScheduledTask;
+import io.lodestone.backup.metrics.ClusterMetrics;
+import io.lodestone.backup.metrics.ClusterState;
+import io.lodestone.inspect.ClusterInspections;
+import io.lodestone.inspect.InspectionFinding.Verdict;
+import io.lodestone.inspect.InspectionHistory;
+import io.lodestone.inspect.InspectionRun;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.objects.ObjectStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.OffsetDateTime;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Inspects one cluster on its schedule, if it has one.
+ *
+ * <p>Inspections matter most while the cluster is down, and then no agent may be writing. So unlike
+ * other tasks, they run in every state of the agent. They also have a thread of their own, since a
+ * base waits for as long as the cluster is down. Only the agent that writes compares the members,
+ * because HashKV halts them. Thread-safe.
+ */
+final class ScheduledInspections implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ScheduledInspections.class);
+
+  private final ClusterSettings plan;
+  private final RepositoryOpener door;
+  private final Path workDirectory;
+  private final ClusterMetrics metrics;
+  private final Schedules schedules;
+  private final Clock clock;
+  private final TaskExecutor executor;
+
+  /**
+   * @param workDirectory for the snapshots of members that differ
+   */
+  ScheduledInspections(
+      ClusterSettings plan,
+      RepositoryOpener door,
+      Path workDirectory,
+      ClusterMetrics metrics,
+      Schedules schedules,
+      Clock clock) {
+    this.plan = plan;
+    this.door = door;
+    this.workDirectory = workDirectory;
+    this.metrics = metrics;
+    this.schedules = schedules;
+    this.clock = clock;
+    this.executor = new TaskExecutor(plan.name(), "inspections", metrics);
+  }
+
+  void start() {
+    if (!plan.schedules().containsKey(ScheduledTask.INSPECT)) {
+      return;
+    }
+    recordNextTime();
+    schedules.add(
+        scheduleGroup(),
+        ScheduledTask.INSPECT,
+        schedule(),
+        clock.instant(),
+        () -> executor.submit(ScheduledTask.INSPECT, this::inspect));
+  }
+
+  /** Differs from the cluster's name, whose schedules are removed when the agent stops writing. */
+  private String scheduleGroup() {
+    return plan.name() + " inspections";
+  }
+
+  private Schedule schedule() {
+    return plan.schedules().get(ScheduledTask.INSPECT);
+  }
+
+  private void recordNextTime() {
+    metrics.inspectionDue(
+        schedule().next(clock.instant(), 1).stream().findFirst().map(OffsetDateTime::toInstant));
+  }
+
+  /** Updates the metrics first, so that they are current even if the repository fails. */
+  private boolean inspect() throws IOException, InterruptedException {
+    InspectionRun run = inspections().run(plan.source(), workDirectory, clock);
+    metrics.inspected(run);
+    recordNextTime();
+    logProblems(run);
+    Optional<Lineage> lineage = metrics.lineage();
+    if (lineage.isPresent() && metrics.state() != ClusterState.STANDBY) {
+      store(lineage.get(), run);
+    }
+    return true;
+  }
+
+  private ClusterInspections inspections() {
+    if (plan.prefix().isPresent()) {
+      return ClusterInspections.restrictedTo(
+          KeyRange.prefix(plan.prefix().get()), plan.quotaBytes());
+    }
+    SourceHashPolicy hashes = plan.flush().hashes();
+    return hashes.interval().isPresent() && metrics.state() == ClusterState.WRITING
+        ? ClusterInspections.withConsistency(plan.quotaBytes(), hashes.maxBytes())
+        : ClusterInspections.healthAndAlarms(plan.quotaBytes());
+  }
+
+  /** Logs the kinds only, since the findings' texts may name keys. */
+  private void logProblems(InspectionRun run) {
+    List<String> kinds =
+        run.entries().stream()
+            .map(InspectionRun.Entry::finding)
+            .filter(finding -> finding.verdict() == Verdict.PROBLEM)
+            .map(finding -> finding.kind().label())
+            .distinct()
+            .toList();
+    if (!kinds.isEmpty()) {
+      LOG.atWarn()
+          .addKeyValue("cluster", plan.name())
+          .addKeyValue("kinds", String.join(",", kinds))
+          .addKeyValue("hint", "see 'lodestone inspect history', or run 'lodestone inspect'")
+          .log("an inspection has found problems");
+    }
+  }
+
+  private void store(Lineage lineage, InspectionRun run) throws IOException {
+    try (ObjectStore store = door.open()) {
+      Repository repository = Repository.open(store, plan.repository().cipher());
+      // A record must not bring back a lineage that somebody has deleted.
+      if (repository.lineages().contains(lineage)) {
+        new InspectionHistory(repository).add(lineage, run);
+      }
+    }
+  }
+
+  /** Interrupts a running inspection, which may be waiting for a cluster that is down. */
+  @Override
+  public void close() {
+    try (executor) {
+      if (plan.schedules().containsKey(ScheduledTask.INSPECT)) {
+        schedules.remove(scheduleGroup());
+      }
+      executor.interrupt();
+    }
+  }
+}
