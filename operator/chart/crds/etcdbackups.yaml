@@ -123,6 +123,10 @@ spec:
                 description: Back up only the keys that begin with this.
                 minLength: 1
                 type: string
+              quotaBytes:
+                description: 'The members'' --quota-backend-bytes, for schedules.inspect.
+                  Default: 2 GiB.'
+                type: string
               repository:
                 description: Where the backup is kept.
                 properties:
@@ -175,6 +179,11 @@ spec:
                     type: string
                   expire:
                     description: Delete what keep does not promise.
+                    type: string
+                  inspect:
+                    description: Inspect health, alarms and consistency, for metrics
+                      and for a history in the repository. A member of etcd answers
+                      no writes while it is compared.
                     type: string
                   synthesize:
                     description: Make a new base out of the log, without asking the

@@ -1,25 +1,19 @@
 package io.lodestone.operator.cluster;
 
-import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.SourceHashPolicy;
 import io.lodestone.backup.config.Schedule;
 import io.lodestone.client.ClientOptions;
-import io.lodestone.client.EtcdConnection;
-import io.lodestone.inspect.AlarmInspection;
-import io.lodestone.inspect.ConsistencyInspection;
-import io.lodestone.inspect.HealthInspection;
-import io.lodestone.inspect.InspectionFinding;
+import io.lodestone.inspect.ClusterInspections;
 import io.lodestone.inspect.InspectionFinding.Verdict;
+import io.lodestone.inspect.InspectionRun;
 import io.lodestone.operator.crd.EtcdClusterSpec;
 import io.lodestone.operator.crd.EtcdClusterStatus.LastInspection;
 import io.lodestone.operator.crd.ResourceStatus;
-import io.lodestone.revisions.files.ScratchDirectory;
 import io.lodestone.settings.Sizes;
 import io.lodestone.settings.Zones;
-import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -42,27 +36,18 @@ record ScheduledInspection(Schedule schedule, boolean consistency, long quotaByt
   }
 
   LastInspection run(ClientOptions options, Path spoolDirectory) throws InterruptedException {
-    List<InspectionFinding> findings = new ArrayList<>();
-    try (EtcdConnection cluster = EtcdConnection.open(options);
-        ScratchDirectory work = ScratchDirectory.create(spoolDirectory, "inspect")) {
-      findings.addAll(new HealthInspection(cluster).inspect());
-      findings.addAll(new AlarmInspection(cluster, quotaBytes).inspect());
-      if (consistency) {
-        findings.addAll(
-            new ConsistencyInspection(options, work.path(), SourceHashPolicy.DEFAULT.maxBytes())
-                .inspect());
-      }
-    } catch (LodestoneException | IOException e) {
-      findings.add(InspectionFinding.unseen("cluster", e));
-    }
+    ClusterInspections inspections =
+        consistency
+            ? ClusterInspections.withConsistency(quotaBytes, SourceHashPolicy.DEFAULT.maxBytes())
+            : ClusterInspections.healthAndAlarms(quotaBytes);
+    InspectionRun run = inspections.run(options, spoolDirectory, Clock.systemUTC());
     return new LastInspection(
-        ResourceStatus.time(Instant.now()),
-        texts(findings, Verdict.PROBLEM),
-        texts(findings, Verdict.WARNING));
+        ResourceStatus.time(run.at()), texts(run, Verdict.PROBLEM), texts(run, Verdict.WARNING));
   }
 
-  private static List<String> texts(List<InspectionFinding> findings, Verdict verdict) {
-    return findings.stream()
+  private static List<String> texts(InspectionRun run, Verdict verdict) {
+    return run.entries().stream()
+        .map(InspectionRun.Entry::finding)
         .filter(one -> one.verdict() == verdict)
         .map(one -> one.subject() + ": " + one.seen() + "; " + one.hint())
         .toList();

@@ -45,6 +45,9 @@ public record EtcdBackupSpec(
             "The most that a member may hold to be asked for its hash. Default: 256 MiB.")
         Optional<String> hashMaxSize,
     @JsonPropertyDescription(
+            "The members' --quota-backend-bytes, for schedules.inspect. Default: 2 GiB.")
+        Optional<String> quotaBytes,
+    @JsonPropertyDescription(
             "The most that is written to the repository each second, for example 10 MiB.")
         Optional<String> uploadRate,
     @JsonPropertyDescription("The level of zstd. Default: 1.") @Min(1) @Max(19)
@@ -84,5 +87,9 @@ public record EtcdBackupSpec(
       @JsonPropertyDescription("Bring copyTo up to date.") Optional<String> copy,
       @JsonPropertyDescription(
               "Defragment the members one by one. A member serves nothing meanwhile.")
-          Optional<String> defragment) {}
+          Optional<String> defragment,
+      @JsonPropertyDescription(
+              "Inspect health, alarms and consistency, for metrics and for a history in the"
+                  + " repository. A member of etcd answers no writes while it is compared.")
+          Optional<String> inspect) {}
 }
