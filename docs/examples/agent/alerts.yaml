@@ -96,8 +96,8 @@ groups:
           summary: "Inspections of {{ $labels.cluster }} keep warning: {{ $labels.kind }}"
           description: "lodestone inspect history shows the findings, each with a hint."
       - alert: EtcdMembersDiffer
-        # The last comparison counts for a day, also if later inspections could not compare the members.
-        expr: last_over_time((max by (cluster) (lodestone_agent_inspection_differing_members))[1d:1m]) > 0
+        # The last comparison counts for another hour if later inspections could not compare the members.
+        expr: last_over_time((max by (cluster) (lodestone_agent_inspection_differing_members))[1h:1m]) > 0
         labels: {severity: critical}
         annotations:
           summary: "Members of {{ $labels.cluster }} hold different data"
