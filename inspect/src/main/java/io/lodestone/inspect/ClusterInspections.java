@@ -8,6 +8,7 @@ import io.lodestone.inspect.InspectionFinding.Kind;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -40,7 +41,10 @@ public final class ClusterInspections {
     return new ClusterInspections(quotaBytes, OptionalLong.empty(), Optional.empty());
   }
 
-  /** Also consistency, unless a member has more than {@code maxHashBytes} in use. */
+  /**
+   * Also consistency, unless a member has more than {@code maxHashBytes} in use. Downloads no
+   * snapshots, so that it fits into the heap of a backup agent.
+   */
   public static ClusterInspections withConsistency(long quotaBytes, long maxHashBytes) {
     return new ClusterInspections(quotaBytes, OptionalLong.of(maxHashBytes), Optional.empty());
   }
@@ -54,7 +58,8 @@ public final class ClusterInspections {
   }
 
   /**
-   * Runs health, alarms and consistency now.
+   * Runs health, alarms and consistency now. If members differ, their snapshots are compared, which
+   * takes about 50 MiB of heap.
    *
    * @param connection opened with {@code options}; the caller closes it
    * @param maxHashBytes members are not compared if one has more in use
@@ -67,19 +72,21 @@ public final class ClusterInspections {
       long maxHashBytes,
       Path work)
       throws InterruptedException {
-    return withConsistency(quotaBytes, maxHashBytes)
-        .run(connection, options, work, Clock.systemUTC());
+    InspectionRunner runner = healthAndAlarms(quotaBytes).begin(connection);
+    Inspection consistency = new ConsistencyInspection(options, work, maxHashBytes);
+    runner.run(new TimeLimitedInspection(consistency, COMPARISON_LIMIT));
+    return runner.result(Instant.now());
   }
 
-  /**
-   * Runs the inspections on a connection of their own.
-   *
-   * @param work for the snapshots of members that differ
-   */
-  public InspectionRun run(ClientOptions options, Path work, Clock clock)
-      throws InterruptedException {
+  /** Runs the inspections on a connection of their own. */
+  public InspectionRun run(ClientOptions options, Clock clock) throws InterruptedException {
     try (EtcdConnection connection = EtcdConnection.open(options)) {
-      return run(connection, options, work, clock);
+      InspectionRunner runner = begin(connection);
+      if (maxHashBytes.isPresent()) {
+        runner.run(new ConsistencyInspection(options, maxHashBytes.getAsLong()));
+      }
+      InspectionRun run = runner.result(clock.instant());
+      return readable.isPresent() ? withoutDenied(run) : run;
     } catch (LodestoneException e) {
       InspectionFinding unusable = InspectionFinding.unseen("cluster", e);
       return new InspectionRun(
@@ -87,18 +94,11 @@ public final class ClusterInspections {
     }
   }
 
-  private InspectionRun run(
-      EtcdConnection connection, ClientOptions options, Path work, Clock clock)
-      throws InterruptedException {
+  private InspectionRunner begin(EtcdConnection connection) throws InterruptedException {
     InspectionRunner runner = new InspectionRunner();
     runner.run(new HealthInspection(connection, readable));
     runner.run(new AlarmInspection(connection, quotaBytes));
-    if (maxHashBytes.isPresent()) {
-      Inspection consistency = new ConsistencyInspection(options, work, maxHashBytes.getAsLong());
-      runner.run(new TimeLimitedInspection(consistency, COMPARISON_LIMIT));
-    }
-    InspectionRun run = runner.result(clock.instant());
-    return readable.isPresent() ? withoutDenied(run) : run;
+    return runner;
   }
 
   /** Health has its own rule: it must report a user who may not even read their keys. */

@@ -17,16 +17,18 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Checks whether all members of a cluster hold the same data. First compares their HashKV, for
  * which each member reads its whole database. If a member differs from most of the others, the
  * inspection downloads a snapshot from it and one from another member. A digest over both snapshots
- * then names the keys that differ.
+ * then names the keys that differ. Without a work directory, it reads the current keys of both
+ * members instead, which takes little memory.
  */
 public final class ConsistencyInspection implements Inspection {
   private final ClientOptions cluster;
-  private final Path workDirectory;
+  private final Optional<Path> workDirectory;
   private final long maxBytes;
 
   /**
@@ -36,6 +38,16 @@ public final class ConsistencyInspection implements Inspection {
    *     computes its HashKV
    */
   public ConsistencyInspection(ClientOptions cluster, Path workDirectory, long maxBytes) {
+    this(cluster, Optional.of(workDirectory), maxBytes);
+  }
+
+  /** An inspection that downloads no snapshots. */
+  ConsistencyInspection(ClientOptions cluster, long maxBytes) {
+    this(cluster, Optional.empty(), maxBytes);
+  }
+
+  private ConsistencyInspection(
+      ClientOptions cluster, Optional<Path> workDirectory, long maxBytes) {
     this.cluster = cluster;
     this.workDirectory = workDirectory;
     this.maxBytes = maxBytes;
@@ -117,8 +129,8 @@ public final class ConsistencyInspection implements Inspection {
   private List<InspectionFinding> compare(List<EtcdConnection> members)
       throws IOException, InterruptedException {
     List<InspectionFinding> seen = new ArrayList<>();
-    try (ScratchDirectory work = ScratchDirectory.create(workDirectory, "inspect")) {
-      Outcome outcome = new MemberComparison(members, work.path()).compare();
+    try {
+      Outcome outcome = outcome(members);
       outcome
           .others()
           .forEach((member, result) -> seen.add(toFinding(outcome.reference(), member, result)));
@@ -132,6 +144,15 @@ public final class ConsistencyInspection implements Inspection {
       }
     }
     return seen;
+  }
+
+  private Outcome outcome(List<EtcdConnection> members) throws IOException, InterruptedException {
+    if (workDirectory.isEmpty()) {
+      return new MemberComparison(members, Optional.empty()).compare();
+    }
+    try (ScratchDirectory work = ScratchDirectory.create(workDirectory.get(), "inspect")) {
+      return new MemberComparison(members, Optional.of(work.path())).compare();
+    }
   }
 
   private static String pair(Endpoint member, Endpoint reference) {

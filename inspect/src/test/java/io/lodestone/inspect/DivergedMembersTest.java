@@ -20,6 +20,7 @@ import io.lodestone.revisions.StreamItem.End;
 import io.lodestone.revisions.StreamItem.Reason;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -92,6 +93,16 @@ final class DivergedMembersTest {
         .inspect();
   }
 
+  private static List<InspectionFinding> withoutSnapshots(ClientOptions options) throws Exception {
+    return ClusterInspections.withConsistency(2L << 30, 1 << 20)
+        .run(options, Clock.systemUTC())
+        .entries()
+        .stream()
+        .filter(entry -> entry.inspection().equals("consistency"))
+        .map(InspectionRun.Entry::finding)
+        .toList();
+  }
+
   private static void assertTheOddOneIsNamed(
       List<InspectionFinding> seen, String odd, String... keys) {
     assertThat(seen).hasSize(2);
@@ -126,7 +137,10 @@ final class DivergedMembersTest {
         assertThat(run.count(Verdict.PROBLEM)).isOne();
       }
 
+      assertTheOddOneIsNamed(withoutSnapshots(options), odd, "x1, x2, x3", "revision 4");
+
       cluster.etcdctl("put", "later", "value");
+      assertTheOddOneIsNamed(withoutSnapshots(options), odd, "later, x1, x2, x3");
       assertTheOddOneIsNamed(inspect(endpoints), odd, "x1", "x2", "x3");
 
       cluster.member(0).kill();

@@ -186,6 +186,21 @@ final class InspectionsTest {
   }
 
   @Test
+  void membersThatDifferOnlyInOlderVersionsAreFoundWithoutSnapshots() throws Exception {
+    try (EtcdCluster other = EtcdCluster.of(RELEASE, folder.resolve("other")).start()) {
+      other.etcdctl("put", "a", "another value");
+      other.etcdctl("put", "a", "2");
+      cluster.etcdctl("put", "a", "2");
+      ClientOptions both = options(List.of(cluster.endpoints().get(0), other.endpoints().get(0)));
+
+      assertThat(new ConsistencyInspection(both, QUOTA).inspect())
+          .singleElement()
+          .satisfies(
+              line -> assertThat(line.seen()).contains("differ", "not in the current version"));
+    }
+  }
+
+  @Test
   void oneMemberIsComparedWithNobody() throws Exception {
     assertThat(worst(consistency(cluster.endpoints().subList(0, 1)))).isEqualTo(Verdict.FINE);
   }

@@ -77,8 +77,7 @@ public final class LodestoneOperator {
         BackupSupervisor backups =
             BackupSupervisor.start(identity, options.spoolDirectory(), metrics)) {
       OperatorContext context =
-          new OperatorContext(
-              client, identity, pods, secrets.path(), options.spoolDirectory(), background);
+          new OperatorContext(client, identity, pods, secrets.path(), background);
       Operator controllers = new Operator(settings -> configure(settings, client));
       register(controllers, new ClusterReconciler(context));
       register(controllers, new BackupReconciler(context, backups));

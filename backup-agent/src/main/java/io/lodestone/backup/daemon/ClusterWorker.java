@@ -84,8 +84,7 @@ final class ClusterWorker {
     this.door = new RepositoryOpener(plan, metrics);
     TaskActions work = new TaskActions(plan, holder, door, follow.spoolDirectory(), metrics, clock);
     this.tasks = new ClusterTaskQueue(plan, work, metrics);
-    this.inspections =
-        new ScheduledInspections(plan, door, follow.spoolDirectory(), metrics, schedules, clock);
+    this.inspections = new ScheduledInspections(plan, door, metrics, schedules, clock);
     this.thread = new Thread(this::run, "agent-" + plan.name());
   }
 

@@ -15,7 +15,6 @@ import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.objects.ObjectStore;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Clock;
 import java.time.OffsetDateTime;
 import java.util.List;
@@ -36,25 +35,19 @@ final class ScheduledInspections implements AutoCloseable {
 
   private final ClusterSettings plan;
   private final RepositoryOpener door;
-  private final Path workDirectory;
   private final ClusterMetrics metrics;
   private final Schedules schedules;
   private final Clock clock;
   private final TaskExecutor executor;
 
-  /**
-   * @param workDirectory for the snapshots of members that differ
-   */
   ScheduledInspections(
       ClusterSettings plan,
       RepositoryOpener door,
-      Path workDirectory,
       ClusterMetrics metrics,
       Schedules schedules,
       Clock clock) {
     this.plan = plan;
     this.door = door;
-    this.workDirectory = workDirectory;
     this.metrics = metrics;
     this.schedules = schedules;
     this.clock = clock;
@@ -90,7 +83,7 @@ final class ScheduledInspections implements AutoCloseable {
 
   /** Updates the metrics first, so that they are current even if the repository fails. */
   private boolean inspect() throws IOException, InterruptedException {
-    InspectionRun run = inspections().run(plan.source(), workDirectory, clock);
+    InspectionRun run = inspections().run(plan.source(), clock);
     metrics.inspected(run);
     recordNextTime();
     logProblems(run);

@@ -32,7 +32,9 @@ public record ComparisonResult(
   /** The method that decided a comparison. */
   public enum Proof {
     HASH_KV,
-    DIGEST
+    DIGEST,
+    /** Reading the current version of every key. */
+    RANGE
   }
 
   public boolean equal() {

@@ -11,6 +11,7 @@ import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.migrate.compare.ComparisonResult.Proof;
+import io.lodestone.migrate.compare.RangeDifferences.Cursor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -44,14 +46,16 @@ public final class MemberComparison {
   private static final int MOST_KEYS = 20;
 
   private final List<EtcdConnection> members;
-  private final Path workDirectory;
+  private final Optional<Path> workDirectory;
 
   /**
    * @param members at least two, each with a connection to this member alone; the caller closes
    *     them
-   * @param workDirectory an existing folder, with free space for four databases
+   * @param workDirectory an existing folder, with free space for four databases. If present,
+   *     snapshots name the keys that differ in any version, which takes about 50 MiB of heap. If
+   *     empty, range requests name those whose current version differs
    */
-  public MemberComparison(List<EtcdConnection> members, Path workDirectory) {
+  public MemberComparison(List<EtcdConnection> members, Optional<Path> workDirectory) {
     this.members = List.copyOf(members);
     this.workDirectory = workDirectory;
   }
@@ -227,6 +231,9 @@ public final class MemberComparison {
       besides.add("by their hashes; the keys can be named once the cluster has a quorum");
       return result(Proof.HASH_KV, answer, List.of(), besides);
     }
+    if (workDirectory.isEmpty()) {
+      return differingByRanges(reference, answer, besides);
+    }
     try (MemberSnapshotFile ours = copy(reference);
         MemberSnapshotFile theirs = copy(answer)) {
       long until =
@@ -238,9 +245,37 @@ public final class MemberComparison {
     }
   }
 
+  private static ComparisonResult differingByRanges(
+      Answer reference, Answer answer, List<String> besides) {
+    // Hashes of other revisions, or after other compactions, differ even if the data are the same.
+    boolean hashesProveIt =
+        reference.hash().revision() == answer.hash().revision()
+            && reference.hash().compactRevision() == answer.hash().compactRevision();
+    List<String> all = new ArrayList<>(besides);
+    long revision = Math.min(reference.hash().revision(), answer.hash().revision());
+    boolean apart = !besides.isEmpty();
+    try {
+      List<ByteString> keys =
+          RangeDifferences.keys(
+              new Cursor(reference.member(), apart ? reference.hash().revision() : revision),
+              new Cursor(answer.member(), apart ? answer.hash().revision() : revision),
+              MOST_KEYS);
+      if (keys.isEmpty() && hashesProveIt) {
+        all.add("by their hashes, but not in the current version of any key");
+      }
+      return result(Proof.RANGE, answer, keys, all);
+    } catch (LodestoneException e) {
+      if (!hashesProveIt && !apart) {
+        throw e;
+      }
+      all.add("by their hashes; the keys could not be read: " + e.getMessage());
+      return result(Proof.HASH_KV, answer, List.of(), all);
+    }
+  }
+
   private MemberSnapshotFile copy(Answer answer) throws IOException, InterruptedException {
     return MemberSnapshotFile.of(
-        answer.member(), answer.endpoint(), answer.hash().revision(), workDirectory);
+        answer.member(), answer.endpoint(), answer.hash().revision(), workDirectory.orElseThrow());
   }
 
   private static ComparisonResult result(

@@ -105,7 +105,7 @@ public final class ClusterReconciler extends ResourceReconciler<ClusterResource>
             resource,
             List.of(due, resource.getStatus().lastInspection),
             done -> ENDED,
-            () -> due.run(options, operator.spoolDirectory()));
+            () -> due.run(options));
     reply.value().ifPresent(done -> resource.getStatus().lastInspection = Optional.of(done));
     reply
         .value()

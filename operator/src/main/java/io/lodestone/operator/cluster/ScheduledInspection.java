@@ -11,7 +11,6 @@ import io.lodestone.operator.crd.EtcdClusterStatus.LastInspection;
 import io.lodestone.operator.crd.ResourceStatus;
 import io.lodestone.settings.Sizes;
 import io.lodestone.settings.Zones;
-import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
@@ -35,12 +34,12 @@ record ScheduledInspection(Schedule schedule, boolean consistency, long quotaByt
         .anyMatch(next -> next.toInstant().isBefore(Instant.now()));
   }
 
-  LastInspection run(ClientOptions options, Path spoolDirectory) throws InterruptedException {
+  LastInspection run(ClientOptions options) throws InterruptedException {
     ClusterInspections inspections =
         consistency
             ? ClusterInspections.withConsistency(quotaBytes, SourceHashPolicy.DEFAULT.maxBytes())
             : ClusterInspections.healthAndAlarms(quotaBytes);
-    InspectionRun run = inspections.run(options, spoolDirectory, Clock.systemUTC());
+    InspectionRun run = inspections.run(options, Clock.systemUTC());
     return new LastInspection(
         ResourceStatus.time(run.at()), texts(run, Verdict.PROBLEM), texts(run, Verdict.WARNING));
   }

@@ -17,7 +17,6 @@ public record OperatorContext(
     String identity,
     PodTemplates pods,
     Path secretsDirectory,
-    Path spoolDirectory,
     ExecutorService background) {
   public References references(LodestoneResource<?, ?> resource) {
     return new References(client, resource.namespace(), secretsDirectory);
