@@ -5,6 +5,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.revisions.files.PrivateFiles;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
@@ -144,7 +145,13 @@ public final class FileObjectStore implements ObjectStore {
     Path temporary = directory.resolve(UUID.randomUUID().toString());
     try (FileChannel channel =
         PrivateFiles.open(temporary, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-      bytes.writeTo(Channels.newOutputStream(channel));
+      // For one large write, the JDK would keep as much memory outside the heap for this thread.
+      OutputStream out = Channels.newOutputStream(channel);
+      for (int from = 0; from < bytes.size(); from += BoundedStream.PIECE_BYTES) {
+        bytes
+            .substring(from, Math.min(bytes.size(), from + BoundedStream.PIECE_BYTES))
+            .writeTo(out);
+      }
       channel.force(true);
       giveToOwner(temporary);
       return temporary;

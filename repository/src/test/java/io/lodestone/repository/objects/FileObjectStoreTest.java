@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
+import java.lang.management.BufferPoolMXBean;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,6 +28,24 @@ final class FileObjectStoreTest extends ObjectStoreContract {
     }
     assertThatThrownBy(() -> ObjectStores.check("file://host/a/b"))
         .hasMessageContaining("no kind of repository");
+  }
+
+  /** Commands have 32 MiB there, and a copy writes four parts of 8 MiB at once. */
+  @Test
+  void aLargeObjectLeavesNoLargeBufferOutsideTheHeap() throws Exception {
+    BufferPoolMXBean direct =
+        ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+            .filter(pool -> pool.getName().equals("direct"))
+            .findFirst()
+            .orElseThrow();
+    long before = direct.getMemoryUsed();
+
+    try (ObjectStore store = openStore()) {
+      store.create("large", ByteString.copyFrom(new byte[24 << 20]));
+      assertThat(store.size("large")).hasValue(24 << 20);
+    }
+
+    assertThat(direct.getMemoryUsed() - before).isLessThan(8 << 20);
   }
 
   /** Which only root can read. */
