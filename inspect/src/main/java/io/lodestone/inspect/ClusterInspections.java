@@ -5,10 +5,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.inspect.InspectionFinding.Kind;
-import java.nio.file.Path;
 import java.time.Clock;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -18,9 +15,6 @@ import java.util.OptionalLong;
  * consistency. Every failure becomes a finding, and a run always ends. Immutable.
  */
 public final class ClusterInspections {
-  /** A comparison would wait for ever for the snapshot of a member that has died meanwhile. */
-  private static final Duration COMPARISON_LIMIT = Duration.ofMinutes(10);
-
   private final long quotaBytes;
   private final OptionalLong maxHashBytes;
   private final Optional<KeyRange> readable;
@@ -55,27 +49,6 @@ public final class ClusterInspections {
    */
   public static ClusterInspections restrictedTo(KeyRange readable, long quotaBytes) {
     return new ClusterInspections(quotaBytes, OptionalLong.empty(), Optional.of(readable));
-  }
-
-  /**
-   * Runs health, alarms and consistency now. If members differ, their snapshots are compared, which
-   * takes about 50 MiB of heap.
-   *
-   * @param connection opened with {@code options}; the caller closes it
-   * @param maxHashBytes members are not compared if one has more in use
-   * @param work for the snapshots of members that differ
-   */
-  public static InspectionRun quick(
-      EtcdConnection connection,
-      ClientOptions options,
-      long quotaBytes,
-      long maxHashBytes,
-      Path work)
-      throws InterruptedException {
-    InspectionRunner runner = healthAndAlarms(quotaBytes).begin(connection);
-    Inspection consistency = new ConsistencyInspection(options, work, maxHashBytes);
-    runner.run(new TimeLimitedInspection(consistency, COMPARISON_LIMIT));
-    return runner.result(Instant.now());
   }
 
   /** Runs the inspections on a connection of their own. */

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import io.lodestone.client.ClientOptions;
-import io.lodestone.client.EtcdConnection;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.etcdfile.member.MemberDirectorySink;
@@ -130,12 +129,10 @@ final class DivergedMembersTest {
           .satisfies(line -> assertThat(line.seen()).contains("x1", "x2", "x3"));
 
       ClientOptions options = ClientOptions.of(endpoints.toArray(String[]::new));
-      try (EtcdConnection connection = EtcdConnection.open(options)) {
-        InspectionRun run =
-            ClusterInspections.quick(connection, options, 2L << 30, 1 << 20, folder);
-        assertThat(run.differingMembers()).hasValue(1);
-        assertThat(run.count(Verdict.PROBLEM)).isOne();
-      }
+      InspectionRun run =
+          ClusterInspections.withConsistency(2L << 30, 1 << 20).run(options, Clock.systemUTC());
+      assertThat(run.differingMembers()).hasValue(1);
+      assertThat(run.count(Verdict.PROBLEM)).isOne();
 
       assertTheOddOneIsNamed(withoutSnapshots(options), odd, "x1, x2, x3", "revision 4");
 
