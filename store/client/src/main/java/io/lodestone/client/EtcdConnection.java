@@ -39,6 +39,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -133,6 +134,20 @@ public final class EtcdConnection implements AutoCloseable {
   /** Sends a request that may be repeated, to member after member, for about two call timeouts. */
   public <Q extends Message, A extends Message> A read(MethodDescriptor<Q, A> method, Q request) {
     return anywhere(method, request, CallSafety.REPEATABLE, loggedIn);
+  }
+
+  /** Like {@link #read}; empty if the response has more than {@code maxAnswerBytes}. */
+  public <Q extends Message, A extends Message> Optional<A> readAtMost(
+      MethodDescriptor<Q, A> method, Q request, int maxAnswerBytes) {
+    Call<Q, A> call = new Call<>(method, request, options.callTimeout(), maxAnswerBytes);
+    try {
+      return Optional.of(anywhere(call, CallSafety.REPEATABLE, loggedIn));
+    } catch (LodestoneException e) {
+      if (CallFailures.isTooLong(e)) {
+        return Optional.empty();
+      }
+      throw e;
+    }
   }
 
   RangeResponse range(RangeRequest request) {

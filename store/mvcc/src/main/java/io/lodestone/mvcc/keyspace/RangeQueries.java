@@ -1,5 +1,6 @@
 package io.lodestone.mvcc.keyspace;
 
+import io.lodestone.api.CountPreference;
 import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.api.etcdserverpb.RangeRequest.SortOrder;
 import io.lodestone.api.etcdserverpb.RangeRequest.SortTarget;
@@ -41,6 +42,10 @@ public final class RangeQueries {
     KeyBounds bounds = KeyBounds.of(request.getKey(), request.getRangeEnd());
     if (request.getCountOnly()) {
       return EncodedRange.ofCount(keys.count(bounds));
+    }
+    if (CountPreference.skipsCount(request) && !isSorted(request) && !hasFilter(request)) {
+      keys.first(bounds, fetchLimit(request), output);
+      return output.keys.build(output.shown);
     }
     return output.keys.build(
         isSorted(request)

@@ -1,0 +1,113 @@
+package io.lodestone.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.base.CharMatcher;
+import com.google.common.io.ByteStreams;
+import com.google.common.primitives.Doubles;
+import io.lodestone.tls.CertificateNames;
+import io.lodestone.tls.InsecureTrustManager;
+import io.lodestone.tls.ReloadingKeyManager;
+import io.lodestone.tls.ReloadingTrustManager;
+import io.lodestone.tls.TlsContexts;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URL;
+import java.security.cert.X509Certificate;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.TrustManager;
+
+/**
+ * Reads a few numbers from {@code /metrics} on a member's client port, where etcd and stores serve
+ * them. Uses the TLS settings of other calls to that member. Thread-safe.
+ */
+public final class MetricsScraper {
+  private static final int LARGEST_PAGE_BYTES = 8 << 20;
+
+  private final ClientOptions options;
+
+  public MetricsScraper(ClientOptions options) {
+    this.options = options;
+  }
+
+  /**
+   * The sum over all labels of each of the metrics {@code names} that the member has. Blocks for
+   * about one call timeout at most.
+   */
+  public Map<String, Double> sums(Endpoint member, Set<String> names) throws IOException {
+    long deadline = System.nanoTime() + options.callTimeout().toNanos();
+    HttpURLConnection http = open(member);
+    Map<String, Double> sums = new HashMap<>();
+    try (BufferedReader page =
+        new BufferedReader(
+            new InputStreamReader(
+                ByteStreams.limit(http.getInputStream(), LARGEST_PAGE_BYTES), UTF_8))) {
+      for (String line = page.readLine(); line != null; line = page.readLine()) {
+        if (System.nanoTime() - deadline > 0) {
+          throw new IOException(member + " sends its metrics too slowly");
+        }
+        add(line, names, sums);
+      }
+    } finally {
+      http.disconnect();
+    }
+    return sums;
+  }
+
+  private static void add(String line, Set<String> names, Map<String, Double> sums) {
+    int nameEnd = CharMatcher.anyOf("{ ").indexIn(line);
+    if (nameEnd > 0 && names.contains(line.substring(0, nameEnd))) {
+      Optional.ofNullable(Doubles.tryParse(line.substring(line.lastIndexOf(' ') + 1)))
+          .ifPresent(value -> sums.merge(line.substring(0, nameEnd), value, Double::sum));
+    }
+  }
+
+  private HttpURLConnection open(Endpoint member) throws IOException {
+    URL url = new URL(member.tls() ? "https" : "http", member.host(), member.port(), "/metrics");
+    HttpURLConnection http = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
+    http.setConnectTimeout(Math.toIntExact(options.connectTimeout().toMillis()));
+    http.setReadTimeout(Math.toIntExact(options.callTimeout().toMillis()));
+    http.setInstanceFollowRedirects(false);
+    if (http instanceof HttpsURLConnection https) {
+      TlsOptions tls = options.tls();
+      https.setSSLSocketFactory(sslContext(tls).getSocketFactory());
+      if (tls.insecureSkipVerify() || tls.serverName().isPresent()) {
+        https.setHostnameVerifier((host, session) -> tls.insecureSkipVerify() || hasName(session));
+      }
+    }
+    return http;
+  }
+
+  private boolean hasName(SSLSession session) {
+    try {
+      return CertificateNames.include(
+          (X509Certificate) session.getPeerCertificates()[0],
+          options.tls().serverName().orElseThrow());
+    } catch (SSLPeerUnverifiedException e) {
+      return false; // the caller reports that the name does not fit
+    }
+  }
+
+  private static SSLContext sslContext(TlsOptions tls) {
+    TrustManager trust =
+        tls.insecureSkipVerify()
+            ? new InsecureTrustManager()
+            : tls.caFile()
+                .map(ReloadingTrustManager::new)
+                .orElseGet(ReloadingTrustManager::ofPlatform);
+    return TlsContexts.of(
+        tls.certificateFile()
+            .map(file -> new ReloadingKeyManager(file, tls.keyFile().orElseThrow())),
+        trust);
+  }
+}
