@@ -93,6 +93,14 @@ public final class Migration {
     }
   }
 
+  /** Like {@link #cutOver}, but fails if no other process runs the migration. */
+  public void requestCutover() throws IOException, InterruptedException {
+    if (!askAndWait(MigrationRequest.CUTOVER)) {
+      throw new LodestoneException(
+          "no process runs the migration", "start it with lodestone migrate run");
+    }
+  }
+
   /**
    * Aborts the migration; when this returns, the source accepts writes. Refused once the cutover
    * has begun.

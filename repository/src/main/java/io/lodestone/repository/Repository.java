@@ -168,6 +168,16 @@ public final class Repository implements AutoCloseable {
         : Optional.of(ResumePositionFinder.read(log, lineage, last.getAsLong()));
   }
 
+  /** The end of a lineage, from a few headers alone; empty if it has no base yet. */
+  public Optional<LogTail> tail(Lineage lineage) throws IOException {
+    return RepositoryDescriber.tail(log(lineage));
+  }
+
+  /** What can be restored of a lineage, ascending. Costs two requests for each base. */
+  public List<RepositoryDescription.Range> restorable(Lineage lineage) throws IOException {
+    return RepositoryDescriber.ranges(RecoveryPointIndex.read(log(lineage)).recoverable());
+  }
+
   public RepositorySource source(Lineage lineage) {
     return new RepositorySource(store, cipher, lineage);
   }

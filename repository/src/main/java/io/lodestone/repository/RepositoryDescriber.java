@@ -10,6 +10,7 @@ import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.format.BaseHeaderFields;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.EntryHeader;
+import io.lodestone.repository.format.LogState;
 import io.lodestone.repository.format.PartReference;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.StoredObject;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Summarizes the backup of one lineage: what can be restored, what is missing, and who writes.
@@ -57,7 +59,15 @@ final class RepositoryDescriber {
         bytes);
   }
 
-  private static List<Range> ranges(List<RecoverableRange> stretches) {
+  static Optional<LogTail> tail(EntryLog log) throws IOException {
+    OptionalLong last = log.lastSeq();
+    LogState end = last.isPresent() ? log.header(last.getAsLong()).state() : LogState.NOWHERE;
+    return end.hasBase()
+        ? Optional.of(new LogTail(end.revision(), end.at(), log.note()))
+        : Optional.empty();
+  }
+
+  static List<Range> ranges(List<RecoverableRange> stretches) {
     List<Range> ranges = new ArrayList<>();
     for (RecoverableRange stretch : stretches) {
       Range range =

@@ -1,5 +1,6 @@
 package io.lodestone.backup.config;
 
+import io.lodestone.client.ClientOptions;
 import io.lodestone.repository.format.ThisHost;
 import io.lodestone.settings.FilePaths;
 import io.lodestone.settings.InvalidConfigException;
@@ -7,7 +8,6 @@ import io.lodestone.settings.ListenAddress;
 import io.lodestone.settings.SettingsErrors;
 import io.lodestone.settings.SettingsGroup;
 import io.lodestone.settings.YamlFile;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,23 +62,50 @@ public final class AgentConfigFile {
     if (root.names().isEmpty()) {
       root.mistake("the file is empty", "write settings as \"name: value\"");
     }
-    Optional<String> agentId = root.text("agent-id");
-    Optional<InetSocketAddress> listen = root.value("listen", ListenAddress::parse);
-    Optional<Path> spool = root.value("spool-directory", FilePaths::parse);
+    if (root.group("clusters").names().isEmpty()) {
+      root.mistake("clusters", "there is no cluster", "name at least one below 'clusters'");
+    }
     List<ClusterSettings> clusters = new ArrayList<>();
     int ofClusters = addClusters(root, mistakes, clusters);
-    root.checkNames();
+    AgentConfig config = config(root, clusters);
     Optional<InvalidConfigException> refused = mistakes.refusal();
     if (refused.isPresent() && (clusters.isEmpty() || mistakes.count() > ofClusters)) {
       throw refused.get();
     }
-    return new Usable(
+    return new Usable(config, refused);
+  }
+
+  /**
+   * Reads the agent's part of a file for another program, which reads the section {@code console}.
+   * There need not be any cluster. Mistakes are added to {@code mistakes}.
+   */
+  public AgentConfig read(SettingsGroup root, SettingsErrors mistakes) {
+    List<ClusterSettings> clusters = new ArrayList<>();
+    addClusters(root, mistakes, clusters);
+    return config(root, clusters);
+  }
+
+  /** Reads a section that has the settings of a cluster's {@code source}. */
+  public Optional<ClientOptions> source(SettingsGroup section) {
+    return new ClusterSettingsReader(new SecretReader(environment)).source(section);
+  }
+
+  /** Reads the secret that {@code name-file} or {@code name-env} refers to. */
+  public Optional<String> secret(SettingsGroup section, String name) {
+    return new SecretReader(environment).find(section, name);
+  }
+
+  private static AgentConfig config(SettingsGroup root, List<ClusterSettings> clusters) {
+    AgentConfig config =
         new AgentConfig(
-            agentId.orElseGet(AgentConfigFile::ownName),
-            listen,
-            spool.orElse(Path.of(System.getProperty("java.io.tmpdir"))),
-            clusters),
-        refused);
+            root.text("agent-id").orElseGet(AgentConfigFile::ownName),
+            root.value("listen", ListenAddress::parse),
+            root.value("spool-directory", FilePaths::parse)
+                .orElse(Path.of(System.getProperty("java.io.tmpdir"))),
+            clusters);
+    boolean unused = root.has("console"); // a known name, whose content is not the agent's
+    root.checkNames();
+    return config;
   }
 
   /**
@@ -90,9 +117,6 @@ public final class AgentConfigFile {
     ClusterSettingsReader reader = new ClusterSettingsReader(new SecretReader(environment));
     SettingsGroup defaults = root.group("defaults");
     Map<String, SettingsGroup> groups = root.group("clusters").groups(defaults);
-    if (groups.isEmpty()) {
-      root.mistake("clusters", "there is no cluster", "name at least one below 'clusters'");
-    }
     int ofClusters = 0;
     for (Map.Entry<String, SettingsGroup> group : groups.entrySet()) {
       int before = mistakes.count();
@@ -106,7 +130,8 @@ public final class AgentConfigFile {
     return ofClusters;
   }
 
-  private static void checkName(String name, SettingsGroup cluster) {
+  /** Notes a mistake if {@code name} cannot be that of a cluster. */
+  public static void checkName(String name, SettingsGroup cluster) {
     if (!NAME.matcher(name).matches()) {
       cluster.mistake(
           "'" + name + "' cannot be the name of a cluster",
