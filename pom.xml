@@ -36,6 +36,7 @@
     <module>inspect</module>
     <module>backup-agent</module>
     <module>operator</module>
+    <module>console</module>
     <module>cli</module>
     <module>operator/e2e</module>
     <module>bench</module>

@@ -67,6 +67,8 @@ final class ArchitectureTest {
         .definedBy("io.lodestone.migrate..")
         .layer("inspect")
         .definedBy("io.lodestone.inspect..")
+        .layer("console")
+        .definedBy("io.lodestone.console..")
         .layer("operator")
         .definedBy("io.lodestone.operator..")
         .layer("cli")
@@ -79,20 +81,22 @@ final class ArchitectureTest {
         .mayNotAccessAnyLayer()
         .whereLayer("workload")
         .mayOnlyBeAccessedByLayers("cli")
+        .whereLayer("console")
+        .mayOnlyBeAccessedByLayers("cli")
         .whereLayer("operator")
         .mayOnlyBeAccessedByLayers("cli")
         .whereLayer("replica")
-        .mayOnlyBeAccessedByLayers("operator", "cli")
+        .mayOnlyBeAccessedByLayers("operator", "console", "cli")
         .whereLayer("inspect")
-        .mayOnlyBeAccessedByLayers("backup", "operator", "cli")
+        .mayOnlyBeAccessedByLayers("backup", "operator", "console", "cli")
         .whereLayer("kubernetes")
-        .mayOnlyBeAccessedByLayers("inspect", "cli")
+        .mayOnlyBeAccessedByLayers("inspect", "console", "cli")
         .whereLayer("migrate")
-        .mayOnlyBeAccessedByLayers("inspect", "operator", "cli")
+        .mayOnlyBeAccessedByLayers("inspect", "operator", "console", "cli")
         .whereLayer("backup")
-        .mayOnlyBeAccessedByLayers("operator", "cli")
+        .mayOnlyBeAccessedByLayers("operator", "console", "cli")
         .whereLayer("restore")
-        .mayOnlyBeAccessedByLayers("backup", "operator", "cli")
+        .mayOnlyBeAccessedByLayers("backup", "operator", "console", "cli")
         .whereLayer("server")
         .mayOnlyBeAccessedByLayers("replica", "operator", "cli")
         .whereLayer("raft")
@@ -108,9 +112,10 @@ final class ArchitectureTest {
             "backup",
             "replica",
             "operator",
+            "console",
             "cli")
         .whereLayer("tls")
-        .mayOnlyBeAccessedByLayers("client", "repository", "kubernetes", "server")
+        .mayOnlyBeAccessedByLayers("client", "repository", "kubernetes", "server", "console")
         .whereLayer("mvcc")
         .mayOnlyBeAccessedByLayers("server", "restore", "replica", "cli")
         .whereLayer("etcdfile")
@@ -118,9 +123,10 @@ final class ArchitectureTest {
             "server", "restore", "backup", "replica", "migrate", "operator", "cli")
         .whereLayer("client")
         .mayOnlyBeAccessedByLayers(
-            "restore", "backup", "replica", "migrate", "inspect", "operator", "cli")
+            "restore", "backup", "replica", "migrate", "inspect", "operator", "console", "cli")
         .whereLayer("repository")
-        .mayOnlyBeAccessedByLayers("kubernetes", "restore", "backup", "inspect", "operator", "cli")
+        .mayOnlyBeAccessedByLayers(
+            "kubernetes", "restore", "backup", "inspect", "operator", "console", "cli")
         .check(HOUSE);
   }
 
@@ -181,6 +187,17 @@ final class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("io.grpc.netty..", "io.netty..")
+        .check(HOUSE);
+  }
+
+  @Test
+  void theWebServerStaysInTheConsolesWebPackage() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("io.lodestone.console.web..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("io.javalin..", "org.eclipse.jetty..", "gg.jte..")
         .check(HOUSE);
   }
 

@@ -4,10 +4,13 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import java.io.IOException;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
 /** Implements {@code demo}, which runs the {@link Demo}. */
@@ -21,8 +24,8 @@ import picocli.CommandLine.Spec;
       "etcd is installed, a cluster of three loses all its disks and comes back from files and from a local S3 server.",
       "Uses loopback and a temporary folder."
     },
-    footerHeading = "%nExample:%n",
-    footer = "  lodestone demo")
+    footerHeading = "%nExamples:%n",
+    footer = {"  lodestone demo", "  lodestone demo --console"})
 final class DemoCommand implements Callable<Integer> {
   /** The stores run in this process, and their log would mix with the demo's output. */
   private static final Logger LOG = (Logger) LoggerFactory.getLogger("io.lodestone");
@@ -31,11 +34,26 @@ final class DemoCommand implements Callable<Integer> {
 
   @Mixin private final OutputOption output = new OutputOption();
 
+  @ParentCommand private Lodestone program;
+
+  @Option(
+      names = "--console",
+      description =
+          "instead: serve the console with clusters under writes, their backups, a replica and a"
+              + " migration, until it is stopped (Ctrl+C)")
+  private boolean console;
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     Level before = LOG.getLevel();
     LOG.setLevel(Level.WARN);
     try {
+      if (console) {
+        CountDownLatch stopped = new CountDownLatch(1);
+        program.shutdown().onStop(stopped::countDown);
+        ConsoleDemo.run(command.commandLine().getErr(), new ConsoleLinkPrinter(output), stopped);
+        return ExitCodes.DONE;
+      }
       Report report = Demo.run(command.commandLine().getErr());
       output.print(report);
       return report.isTrue("equal") ? ExitCodes.DONE : ExitCodes.DAMAGE;

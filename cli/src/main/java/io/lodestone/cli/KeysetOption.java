@@ -20,6 +20,11 @@ final class KeysetOption {
               + " for a variable that holds it; default: the address in LODESTONE_KEYSET, else none")
   private Optional<String> address = Optional.empty();
 
+  /** The address that the option names; empty if it is left to the environment. */
+  Optional<String> address() {
+    return address;
+  }
+
   ContentCipher cipher() throws IOException {
     if (address.isPresent()) {
       return Keysets.open(address.get(), System::getenv);

@@ -25,6 +25,7 @@ import picocli.CommandLine.RunLast;
     footerHeading = "%nExamples:%n",
     footer = {
       "  lodestone demo",
+      "  lodestone console",
       "  lodestone store --data-dir /var/lib/lodestone",
       "  lodestone backup run --endpoints 10.0.0.1:2379 --repository s3://backups/prod",
       "  lodestone backup describe --repository s3://backups/prod",

@@ -32,13 +32,21 @@ import picocli.CommandLine.ParentCommand;
 final class MigrateRunCommand implements Callable<Integer> {
   @ParentCommand private MigrateCommand parent;
 
-  @Mixin private final MigrationSettings settings = new MigrationSettings();
+  @Mixin private final MigrationSettings settings;
   @Mixin private final OutputOption output = new OutputOption();
 
   @Option(
       names = "--cutover-when-steady",
       description = "continue with the cutover without being asked")
   private boolean cutover;
+
+  MigrateRunCommand() {
+    this(new MigrationSettings());
+  }
+
+  MigrateRunCommand(MigrationSettings settings) {
+    this.settings = settings;
+  }
 
   @Override
   public Integer call() throws IOException, InterruptedException {

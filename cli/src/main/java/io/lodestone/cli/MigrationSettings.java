@@ -13,6 +13,7 @@ import io.lodestone.revisions.RevisionSink;
 import io.lodestone.revisions.StoreImportOptions;
 import io.lodestone.revisions.files.PrivateFiles;
 import io.lodestone.server.DataDirectorySink;
+import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
+import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -173,6 +175,24 @@ final class MigrationSettings {
       description =
           "where migrate run serves /metrics for Prometheus; port 0 takes any; default: nowhere")
   private Optional<InetSocketAddress> listen = Optional.empty();
+
+  /** Reads a settings file as {@code migrate run --config} does. */
+  static MigrationOptions read(Path file) {
+    MigrationSettings settings = new MigrationSettings();
+    CommandLine line = new CommandLine(new MigrateRunCommand(settings));
+    line.setCaseInsensitiveEnumValuesAllowed(true).setExpandAtFiles(false);
+    Converters.register(line, line.getErr());
+    try {
+      line.parseArgs("--config", file.toString());
+      return settings.toOptions(false);
+    } catch (ParameterException | IOException e) {
+      if (e.getCause() instanceof InvalidConfigException mistakes) {
+        throw mistakes;
+      }
+      throw new InvalidConfigException(
+          e.getMessage(), "try it with: lodestone migrate plan --config " + file, e);
+    }
+  }
 
   /** Serves the migration's metrics if that is requested. */
   Optional<MetricsServer> openMetricsPort() {

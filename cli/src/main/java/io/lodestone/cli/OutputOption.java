@@ -109,6 +109,10 @@ final class OutputOption {
     out().println(line);
   }
 
+  void flush() {
+    out().flush();
+  }
+
   private PrintWriter out() {
     return command.commandLine().getOut();
   }

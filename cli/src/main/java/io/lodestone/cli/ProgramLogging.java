@@ -61,6 +61,8 @@ public final class ProgramLogging extends ContextAwareBase implements Configurat
     logging
         .getLogger("io.fabric8.kubernetes.client.dsl.internal.VersionUsageUtils")
         .setLevel(Level.ERROR);
+    // The console reports a port in use, and a request that fails, in its own words.
+    logging.getLogger("io.javalin").setLevel(Level.OFF);
     CHANNELS.setLevel(java.util.logging.Level.SEVERE);
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }

@@ -101,7 +101,7 @@ final class CommandsTest {
   }
 
   static List<String> groups() {
-    return List.of("", "backup", "inspect", "migrate", "replica", "restore");
+    return List.of("", "backup", "console", "inspect", "migrate", "replica", "restore");
   }
 
   /** The program itself where {@code name} is empty. */

@@ -1,0 +1,33 @@
+package io.lodestone.console.action;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** One change that a user has asked for, with its parameters. */
+public interface Action {
+  /** What will be done, such as {@code Defragment m1}. */
+  String title();
+
+  /** The key, prefix, object or member that the audit log names. */
+  String subject();
+
+  /** What must hold before the action may run. Quick, since it is checked again at the start. */
+  List<Condition> conditions() throws IOException;
+
+  /** What the action will do and cost. Changes nothing, but may read a whole backup. */
+  ActionPlan plan() throws IOException, InterruptedException;
+
+  /**
+   * Does it, and says what was done. Fails with a reason and a hint.
+   *
+   * @param progress takes a few words now and then
+   */
+  String run(Consumer<String> progress) throws IOException, InterruptedException;
+
+  /** The revision of the one key that the action replaces; empty if it is not about one key. */
+  default Optional<Long> replacedRevision() {
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,91 @@
+package io.lodestone.console.action;
+
+import io.lodestone.api.etcdserverpb.CompactionRequest;
+import io.lodestone.api.etcdserverpb.CompactionResponse;
+import io.lodestone.api.etcdserverpb.KVGrpc;
+import io.lodestone.client.CompactionProbe;
+import io.lodestone.console.monitor.BackupHealth;
+import io.lodestone.console.monitor.Cluster;
+import io.lodestone.console.monitor.MigrationProgress;
+import io.lodestone.console.text.Formats;
+import io.lodestone.console.text.ShellCommand;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Drops the cluster's history before a revision. */
+record CompactAction(Cluster cluster, long revision) implements Action {
+  @Override
+  public String title() {
+    return "Compact at revision " + Formats.number(revision);
+  }
+
+  @Override
+  public String subject() {
+    return "revision " + revision;
+  }
+
+  @Override
+  public List<Condition> conditions() {
+    List<Condition> conditions = new ArrayList<>(List.of(Condition.hasLeader(cluster)));
+    conditions.add(
+        new Condition(
+            revision > 0 && revision <= cluster.connection().revision(),
+            "The cluster has reached this revision",
+            "choose an earlier one"));
+    cluster
+        .backupHealth()
+        .flatMap(BackupHealth::tail)
+        .ifPresent(
+            tail ->
+                conditions.add(
+                    new Condition(
+                        tail.revision() >= revision,
+                        "The backup has all revisions up to it",
+                        "it ends at "
+                            + Formats.number(tail.revision())
+                            + ": compact there, or let the agent catch up")));
+    cluster
+        .health()
+        .migration()
+        .flatMap(MigrationProgress::replay)
+        .ifPresent(
+            replay ->
+                conditions.add(
+                    new Condition(
+                        replay.sourceRevision() - replay.lagRevisions() >= revision,
+                        "The migration has copied all revisions up to it",
+                        "let it catch up")));
+    return conditions;
+  }
+
+  @Override
+  public ActionPlan plan() throws InterruptedException {
+    long compacted = Math.max(1, new CompactionProbe(cluster.connection()).compactRevision());
+    return ActionPlan.of(
+            "The cluster forgets the history of "
+                + Formats.count(Math.max(0, revision - compacted), "revision")
+                + " for good. It reaches back to revision "
+                + Formats.number(compacted)
+                + " now.",
+            "Reads and watches of earlier revisions then fail, and their clients must list their keys again.",
+            "Writes are slower while the old versions are deleted. The files shrink only by a defragmentation.")
+        .withCommand(
+            CommandLines.withCluster(
+                new ShellCommand("etcdctl compact").words(Long.toString(revision)), cluster));
+  }
+
+  /** Does not wait until the rows are deleted, which may take longer than a call may. */
+  @Override
+  public String run(Consumer<String> progress) {
+    CompactionResponse unused =
+        cluster
+            .connection()
+            .write(
+                KVGrpc.getCompactMethod(),
+                CompactionRequest.newBuilder().setRevision(revision).build());
+    return "The history begins at revision "
+        + Formats.number(revision)
+        + ". The members delete the old versions in the background.";
+  }
+}

@@ -1,0 +1,28 @@
+package io.lodestone.console.action;
+
+import io.lodestone.console.monitor.Cluster;
+import java.util.stream.Stream;
+
+/**
+ * Something that must hold for an action.
+ *
+ * @param hint what to do if it does not
+ */
+public record Condition(boolean met, String text, String hint) {
+  static Condition hasLeader(Cluster cluster) {
+    return new Condition(
+        cluster.health().hasLeader(),
+        "The cluster has a leader",
+        "start the members that are down");
+  }
+
+  /** An unmet condition if the keys are an API server's, and else none. */
+  static Stream<Condition> notOfKubernetes(boolean owned) {
+    return Stream.of(
+            new Condition(
+                false,
+                "No key of a Kubernetes API server is written",
+                "change its objects with kubectl, and bring them back by type or one by one"))
+        .filter(unmet -> owned);
+  }
+}

@@ -1,0 +1,96 @@
+package io.lodestone.console.action;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.console.config.ClusterConfig.MigrationConfig;
+import io.lodestone.console.monitor.Cluster;
+import io.lodestone.console.monitor.MigrationProgress;
+import io.lodestone.console.request.RequestException;
+import io.lodestone.console.text.Formats;
+import io.lodestone.console.text.ShellCommand;
+import io.lodestone.migrate.Migration;
+import io.lodestone.migrate.MigrationListener;
+import io.lodestone.migrate.MigrationOptions;
+import io.lodestone.migrate.journal.Phase;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Asks the process that runs the cluster's migration for the cutover. The console never does it
+ * itself, so that its own end cannot leave writers waiting.
+ */
+public record CutoverAction(Cluster cluster) implements Action {
+  static MigrationConfig migration(Cluster cluster) {
+    return cluster
+        .config()
+        .migration()
+        .orElseThrow(
+            () ->
+                RequestException.notFound(
+                    cluster.name() + " has no migration that the console knows of",
+                    "name its settings file as 'migration'"));
+  }
+
+  static MigrationProgress progress(Cluster cluster) {
+    return MigrationProgress.read(migration(cluster).options(), cluster.clock().instant());
+  }
+
+  @Override
+  public String title() {
+    return "Cut over";
+  }
+
+  @Override
+  public String subject() {
+    return String.join(",", progress(cluster).destination());
+  }
+
+  @Override
+  public List<Condition> conditions() {
+    MigrationProgress now = progress(cluster);
+    return List.of(
+        new Condition(
+            now.replay().isPresent(),
+            "A process replays the source's changes",
+            "start it with 'lodestone migrate run'"),
+        new Condition(
+            now.phase().equals(Optional.of(Phase.STEADY)),
+            "The destination has caught up",
+            "wait for the phase steady"),
+        Condition.hasLeader(cluster));
+  }
+
+  @Override
+  public ActionPlan plan() {
+    MigrationOptions options = migration(cluster).options();
+    return ActionPlan.of(
+            "Both clusters are compared while clients still write. If that rehearsal fails, nothing changes.",
+            "Then writes are stopped (fence: "
+                + Formats.words(options.fence())
+                + "), the last ones are replayed, and both sides are proved equal. Writers usually wait for less than a second.",
+            options.hooks().cutover().isPresent()
+                ? "The cutover command then sends the clients to the destination."
+                : "There is no cutover command: you have to send the clients to the destination.",
+            options.keepWayBack()
+                ? "Later writes are copied back, so a rollback loses nothing."
+                : "keep-rollback is not set: after the destination's first write, the only way back is a merge.")
+        .withCommand(
+            new ShellCommand("lodestone migrate cutover")
+                .words("--config", migration(cluster).file().toString()));
+  }
+
+  @Override
+  public String run(Consumer<String> progress) throws IOException, InterruptedException {
+    new Migration(migration(cluster).options(), MigrationListener.SILENT).requestCutover();
+    MigrationProgress after = progress(cluster);
+    if (!after.cutOver()) {
+      throw new LodestoneException(
+          "the migration's process has ended before the cutover",
+          "start it again with 'lodestone migrate run'");
+    }
+    return "The destination is in use. Writers waited "
+        + Formats.number(after.writersWaitedMillis().orElse(0))
+        + " ms.";
+  }
+}

@@ -1,0 +1,73 @@
+package io.lodestone.console.action;
+
+import io.lodestone.client.Endpoint;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.console.monitor.Cluster;
+import io.lodestone.console.monitor.MemberHealth;
+import io.lodestone.console.monitor.MemberHealth.MemberState;
+import io.lodestone.console.text.Formats;
+import io.lodestone.console.text.ShellCommand;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Gives one member's free pages back to its disk. */
+record DefragmentAction(Cluster cluster, MemberHealth member) implements Action {
+  /** A cautious guess at how fast a member rewrites the data in use. */
+  private static final double BYTES_PER_SECOND = 50 << 20;
+
+  @Override
+  public String title() {
+    return "Defragment " + member.name();
+  }
+
+  @Override
+  public String subject() {
+    return member.name();
+  }
+
+  @Override
+  public List<Condition> conditions() {
+    return List.of(
+        Condition.hasLeader(cluster),
+        new Condition(
+            cluster.health().members().stream()
+                .noneMatch(other -> other.state() == MemberState.UNREACHABLE),
+            "All other members answer",
+            "heal the cluster first: with one more member away, it may lose its quorum"));
+  }
+
+  @Override
+  public ActionPlan plan() {
+    return ActionPlan.of(
+            "Frees about "
+                + Formats.bytes((double) (member.sizeBytes() - member.inUseBytes()))
+                + " of "
+                + Formats.bytes((double) member.sizeBytes())
+                + ", and what a compaction has dropped since the last write.",
+            "The member answers no requests meanwhile: about "
+                + Formats.seconds(Math.max(1, member.inUseBytes() / BYTES_PER_SECOND))
+                + " on a disk that writes 50 MiB a second.",
+            "Its disk needs room for another "
+                + Formats.bytes((double) member.inUseBytes())
+                + " until it is done.",
+            member.state() == MemberState.LEADER
+                ? "It is the leader. If there are other members, move the leadership first."
+                : "Its clients can use the other members.")
+        .withCommand(
+            CommandLines.withEndpoints(
+                new ShellCommand("etcdctl defrag"), cluster, member.endpoint()));
+  }
+
+  @Override
+  public String run(Consumer<String> progress) {
+    Endpoint endpoint = Endpoint.parse(member.endpoint());
+    try (EtcdConnection alone = cluster.connection().alone(endpoint)) {
+      alone.defragment(endpoint);
+      return "Its database had "
+          + Formats.bytes((double) member.sizeBytes())
+          + ", and has "
+          + Formats.bytes((double) alone.status(endpoint).getDbSize())
+          + " now.";
+    }
+  }
+}

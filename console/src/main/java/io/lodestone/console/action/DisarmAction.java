@@ -1,0 +1,78 @@
+package io.lodestone.console.action;
+
+import io.lodestone.api.KeyText;
+import io.lodestone.api.etcdserverpb.AlarmMember;
+import io.lodestone.api.etcdserverpb.AlarmRequest;
+import io.lodestone.api.etcdserverpb.AlarmResponse;
+import io.lodestone.api.etcdserverpb.AlarmType;
+import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
+import io.lodestone.console.monitor.Cluster;
+import io.lodestone.console.monitor.ClusterHealth;
+import io.lodestone.console.monitor.MigrationProgress;
+import io.lodestone.console.text.Formats;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Clears all alarms of one type, so that the cluster accepts writes again. */
+record DisarmAction(Cluster cluster, String alarm) implements Action {
+  @Override
+  public String title() {
+    return "Disarm " + KeyText.visible(alarm);
+  }
+
+  @Override
+  public String subject() {
+    return KeyText.visible(alarm);
+  }
+
+  @Override
+  public List<Condition> conditions() {
+    ClusterHealth health = cluster.health();
+    return List.of(
+        Condition.hasLeader(cluster),
+        new Condition(
+            health.alarms().contains(alarm), "The alarm is raised", "there is nothing to do"),
+        isNoSpace()
+            ? new Condition(
+                health.answering().stream()
+                    .allMatch(member -> member.sizeBytes() < member.quotaBytes()),
+                "Every member is below its quota",
+                "compact, then defragment each member; or raise --quota-backend-bytes")
+            : new Condition(
+                health.migration().filter(MigrationProgress::fenced).isEmpty(),
+                "The alarm is not the fence of this cluster's migration",
+                "roll the migration back instead"));
+  }
+
+  private boolean isNoSpace() {
+    return alarm.equals(AlarmType.NOSPACE.name());
+  }
+
+  @Override
+  public ActionPlan plan() {
+    return ActionPlan.of(
+        "The cluster accepts writes again.",
+        isNoSpace()
+            ? "The alarm comes back as soon as a member reaches its quota."
+            : "Members that differ stay different, and clients get answers that depend on the member. Inspect the cluster first. If a migration has raised this alarm, writes go to a cluster that was left.");
+  }
+
+  @Override
+  public String run(Consumer<String> progress) {
+    AlarmRequest list = AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.GET).build();
+    List<AlarmMember> raised =
+        cluster.connection().read(MaintenanceGrpc.getAlarmMethod(), list).getAlarmsList().stream()
+            .filter(member -> member.getAlarm().name().equals(alarm))
+            .toList();
+    for (AlarmMember member : raised) {
+      AlarmRequest clear =
+          AlarmRequest.newBuilder()
+              .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
+              .setMemberID(member.getMemberID())
+              .setAlarm(member.getAlarm())
+              .build();
+      AlarmResponse unused = cluster.connection().write(MaintenanceGrpc.getAlarmMethod(), clear);
+    }
+    return "Cleared " + Formats.count(raised.size(), "alarm") + ".";
+  }
+}

@@ -1,0 +1,49 @@
+package io.lodestone.console.action;
+
+import io.lodestone.console.request.Failure;
+import io.lodestone.console.text.Link;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The state of an action that was started. Immutable.
+ *
+ * @param text its progress while it runs, and its result when it is done
+ */
+public record Job(
+    String id,
+    String cluster,
+    String action,
+    String title,
+    String subject,
+    String user,
+    Instant startedAt,
+    State state,
+    String text,
+    Optional<Failure> failure) {
+  /** How far a job is. */
+  public enum State {
+    RUNNING,
+    DONE,
+    FAILED
+  }
+
+  /** The page that shows what the action has changed. */
+  public Link resultPage() {
+    String base = "/clusters/" + cluster;
+    return switch (action) {
+      case "put-key", "delete-key", "restore-key" -> Link.to(base + "/key").with("key", subject);
+      case "restore-prefix" ->
+          Link.to(base + "/keys").with("prefix", subject.substring(0, subject.length() - 1));
+      case "restore-objects" -> Link.to(base + "/keys");
+      case "verify", "drill", "mark", "unmark" -> Link.to(base + "/backups");
+      case "inspect" -> Link.to(base + "/inspections");
+      case "cutover", "rollback" -> Link.to(base + "/migration");
+      default -> Link.to(base);
+    };
+  }
+
+  Job with(State next, String nextText, Optional<Failure> cause) {
+    return new Job(id, cluster, action, title, subject, user, startedAt, next, nextText, cause);
+  }
+}

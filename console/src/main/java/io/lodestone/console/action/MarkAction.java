@@ -1,0 +1,62 @@
+package io.lodestone.console.action;
+
+import io.lodestone.console.keys.Moment;
+import io.lodestone.console.monitor.Cluster;
+import io.lodestone.console.text.Formats;
+import io.lodestone.repository.Mark;
+import io.lodestone.repository.RestorePlan;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Keeps a revision of a backup whatever the retention says, or leaves it to retention again. */
+record MarkAction(Cluster cluster, Moment moment, boolean keeps) implements Action {
+  static Action marking(Cluster cluster, Moment moment) {
+    return new MarkAction(cluster, moment, true);
+  }
+
+  static Action unmarking(Cluster cluster, Moment moment) {
+    return new MarkAction(cluster, moment, false);
+  }
+
+  @Override
+  public String title() {
+    return (keeps ? "Mark " : "Unmark ") + moment.label();
+  }
+
+  @Override
+  public String subject() {
+    return moment.lineage() + " at " + moment.revision();
+  }
+
+  @Override
+  public List<Condition> conditions() {
+    return List.of();
+  }
+
+  @Override
+  public ActionPlan plan() throws IOException {
+    RestorePlan plan = cluster.repository().source(moment.lineage()).at(moment.revision()).plan();
+    String held = "its base and the changes up to it, " + Formats.bytes((double) plan.bytes());
+    return ActionPlan.of(
+            keeps
+                ? "Retention keeps " + held + ", until the mark is removed."
+                : "The next expiry may delete " + held + ".")
+        .withCommand(
+            keeps
+                ? CommandLines.onRepository("backup mark", cluster, moment.lineage())
+                    .option("--keep", moment.revision())
+                : CommandLines.onRepository("backup unmark", cluster, moment.lineage())
+                    .words(Long.toString(moment.revision())));
+  }
+
+  @Override
+  public String run(Consumer<String> progress) throws IOException {
+    if (!keeps) {
+      cluster.repository().unmark(moment.lineage(), moment.revision());
+      return "The mark is removed.";
+    }
+    Mark mark = cluster.repository().mark(moment.lineage(), moment.revision(), cluster.clock());
+    return "Revision " + Formats.number(mark.revision()) + " is kept.";
+  }
+}

@@ -1,0 +1,60 @@
+package io.lodestone.console.action;
+
+import io.lodestone.console.monitor.Cluster;
+import io.lodestone.console.monitor.MigrationProgress;
+import io.lodestone.console.text.ShellCommand;
+import io.lodestone.migrate.Migration;
+import io.lodestone.migrate.MigrationListener;
+import io.lodestone.migrate.MigrationOptions;
+import io.lodestone.migrate.journal.MigrationOutcome;
+import io.lodestone.migrate.journal.Phase;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Takes the cutover of the cluster's migration back, as {@code migrate rollback} does. */
+public record RollbackAction(Cluster cluster) implements Action {
+  @Override
+  public String title() {
+    return "Roll back";
+  }
+
+  @Override
+  public String subject() {
+    return String.join(",", CutoverAction.progress(cluster).destination());
+  }
+
+  @Override
+  public List<Condition> conditions() {
+    MigrationProgress now = CutoverAction.progress(cluster);
+    return List.of(
+        new Condition(
+            now.cutOver() && !now.outcome().equals(Optional.of(MigrationOutcome.ROLLED_BACK)),
+            "Clients were sent to the destination",
+            "there is no cutover to undo"),
+        Condition.hasLeader(cluster));
+  }
+
+  @Override
+  public ActionPlan plan() {
+    MigrationOptions options = CutoverAction.migration(cluster).options();
+    return ActionPlan.of(
+            "Writes on the destination are stopped, and this cluster accepts them again.",
+            CutoverAction.progress(cluster).phase().equals(Optional.of(Phase.REVERSE_SYNC))
+                ? "The destination's writes are replayed here first, and both sides are compared."
+                : "Nothing has copied the destination's writes back. If there are any, this is refused: run the command with --merge.",
+            options.hooks().rollback().isPresent()
+                ? "The console then runs the rollback command, which sends the clients back."
+                : "There is no rollback command: you have to send the clients back.")
+        .withCommand(
+            new ShellCommand("lodestone migrate rollback")
+                .words("--config", CutoverAction.migration(cluster).file().toString()));
+  }
+
+  @Override
+  public String run(Consumer<String> progress) throws IOException, InterruptedException {
+    new Migration(CutoverAction.migration(cluster).options(), MigrationListener.SILENT).rollback();
+    return "This cluster is in use again.";
+  }
+}

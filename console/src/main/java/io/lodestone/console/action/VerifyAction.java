@@ -1,0 +1,66 @@
+package io.lodestone.console.action;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.console.monitor.Cluster;
+import io.lodestone.console.text.Formats;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.RepositoryDescription;
+import io.lodestone.repository.VerifyReport;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Reads and checks every object of a backup. */
+record VerifyAction(Cluster cluster, Lineage lineage) implements Action {
+  @Override
+  public String title() {
+    return "Verify the backup";
+  }
+
+  @Override
+  public String subject() {
+    return lineage.toString();
+  }
+
+  @Override
+  public List<Condition> conditions() {
+    return List.of();
+  }
+
+  @Override
+  public ActionPlan plan() throws IOException {
+    RepositoryDescription.LineageDescription backup = cluster.repository().describe(lineage);
+    return ActionPlan.of(
+            "Reads "
+                + Formats.count(backup.objects(), "object")
+                + " with "
+                + Formats.bytes((double) backup.storedBytes())
+                + " from the repository, and checks their hashes and their chain.",
+            "Changes nothing, and asks the cluster nothing.")
+        .withCommand(CommandLines.onRepository("backup verify", cluster));
+  }
+
+  @Override
+  public String run(Consumer<String> progress) throws IOException, InterruptedException {
+    VerifyReport report =
+        cluster
+            .repository()
+            .verify(lineage, (objects, bytes) -> progress.accept(read(objects, bytes) + " read"));
+    if (!report.isIntact()) {
+      VerifyReport.Problem first = report.problems().get(0);
+      throw new LodestoneException(
+          "damage in "
+              + Formats.count(report.problems().size(), "place")
+              + ", first in "
+              + first.object()
+              + ": "
+              + first.message(),
+          "'lodestone backup verify' names them all; a new base makes what follows restorable");
+    }
+    return "Intact: " + read(report.objects(), report.bytes()) + ".";
+  }
+
+  private static String read(long objects, long bytes) {
+    return Formats.count(objects, "object") + " with " + Formats.bytes((double) bytes);
+  }
+}

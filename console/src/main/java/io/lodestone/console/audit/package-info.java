@@ -1,0 +1,2 @@
+/** The audit log: who has changed what through the console, and from which revision. */
+package io.lodestone.console.audit;

@@ -1,0 +1,166 @@
+package io.lodestone.console.auth;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.source.ImmutableJWKSet;
+import com.nimbusds.jose.proc.BadJOSEException;
+import com.nimbusds.jose.proc.JWSVerificationKeySelector;
+import com.nimbusds.oauth2.sdk.AuthorizationGrant;
+import com.nimbusds.oauth2.sdk.GeneralException;
+import com.nimbusds.oauth2.sdk.TokenRequest;
+import com.nimbusds.oauth2.sdk.TokenResponse;
+import com.nimbusds.oauth2.sdk.auth.ClientSecretBasic;
+import com.nimbusds.oauth2.sdk.auth.Secret;
+import com.nimbusds.oauth2.sdk.http.HTTPRequest;
+import com.nimbusds.oauth2.sdk.http.HTTPResponse;
+import com.nimbusds.oauth2.sdk.id.ClientID;
+import com.nimbusds.oauth2.sdk.id.Issuer;
+import com.nimbusds.openid.connect.sdk.Nonce;
+import com.nimbusds.openid.connect.sdk.OIDCTokenResponse;
+import com.nimbusds.openid.connect.sdk.OIDCTokenResponseParser;
+import com.nimbusds.openid.connect.sdk.UserInfoRequest;
+import com.nimbusds.openid.connect.sdk.op.OIDCProviderMetadata;
+import com.nimbusds.openid.connect.sdk.token.OIDCTokens;
+import com.nimbusds.openid.connect.sdk.validators.IDTokenValidator;
+import io.lodestone.console.config.OidcConfig;
+import io.lodestone.console.request.RequestException;
+import io.lodestone.tls.ReloadingTrustManager;
+import io.lodestone.tls.TlsContexts;
+import java.io.IOException;
+import java.net.URI;
+import java.text.ParseException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import javax.net.ssl.SSLSocketFactory;
+
+/**
+ * Makes the console's requests to an OpenID Connect provider. Reads the provider's keys anew for
+ * each login, so that they may change at any time. Thread-safe.
+ */
+final class OidcProvider {
+  private static final int TIMEOUT_MILLIS = 5000;
+
+  private final OidcConfig config;
+  private final ClientID client;
+  private final SSLSocketFactory sockets;
+  private final Cache<String, OIDCProviderMetadata> discovered =
+      CacheBuilder.newBuilder().expireAfterWrite(Duration.ofMinutes(10)).build();
+
+  OidcProvider(OidcConfig config) {
+    this.config = config;
+    this.client = new ClientID(config.clientId());
+    this.sockets =
+        TlsContexts.of(
+                Optional.empty(),
+                config
+                    .caFile()
+                    .map(ReloadingTrustManager::new)
+                    .orElseGet(ReloadingTrustManager::ofPlatform))
+            .getSocketFactory();
+  }
+
+  URI authorizationEndpoint() {
+    try {
+      return metadata().getAuthorizationEndpointURI();
+    } catch (IOException | GeneralException e) {
+      throw failure(e);
+    }
+  }
+
+  /**
+   * Redeems a code, and returns the claims of the validated ID token. Adds those of the UserInfo
+   * endpoint if the token lacks the claim for roles.
+   */
+  Map<String, Object> claims(AuthorizationGrant grant, Nonce nonce) {
+    try {
+      OIDCProviderMetadata provider = metadata();
+      OIDCTokens tokens = redeem(provider, grant);
+      Map<String, Object> claims =
+          validator(provider).validate(tokens.getIDToken(), nonce).toJSONObject();
+      if (claims.containsKey(config.rolesClaim()) || provider.getUserInfoEndpointURI() == null) {
+        return claims;
+      }
+      HTTPResponse answer =
+          send(
+              new UserInfoRequest(provider.getUserInfoEndpointURI(), tokens.getAccessToken())
+                  .toHTTPRequest());
+      answer.ensureStatusCode(HTTPResponse.SC_OK);
+      Map<String, Object> info = answer.getBodyAsJSONObject();
+      if (claims.get("sub").equals(info.get("sub"))) {
+        claims.putAll(info);
+      }
+      return claims;
+    } catch (IOException | GeneralException | ParseException | BadJOSEException | JOSEException e) {
+      throw failure(e);
+    }
+  }
+
+  private OIDCTokens redeem(OIDCProviderMetadata provider, AuthorizationGrant grant)
+      throws IOException, GeneralException {
+    URI endpoint = provider.getTokenEndpointURI();
+    TokenRequest request =
+        config
+            .clientSecret()
+            .map(
+                secret ->
+                    new TokenRequest(
+                        endpoint, new ClientSecretBasic(client, new Secret(secret)), grant, null))
+            .orElseGet(() -> new TokenRequest(endpoint, client, grant, null));
+    TokenResponse answer = OIDCTokenResponseParser.parse(send(request.toHTTPRequest()));
+    if (!(answer instanceof OIDCTokenResponse success)) {
+      throw new GeneralException(
+          "it has refused the code: " + answer.toErrorResponse().getErrorObject().getCode());
+    }
+    if (success.getOIDCTokens().getIDToken() == null) {
+      throw new GeneralException("it has sent no ID token");
+    }
+    return success.getOIDCTokens();
+  }
+
+  private IDTokenValidator validator(OIDCProviderMetadata provider)
+      throws IOException, ParseException {
+    JWKSet keys =
+        JWKSet.parse(
+            String.valueOf(
+                send(new HTTPRequest(HTTPRequest.Method.GET, provider.getJWKSetURI())).getBody()));
+    return new IDTokenValidator(
+        provider.getIssuer(),
+        client,
+        new JWSVerificationKeySelector<>(
+            Set.copyOf(JWSAlgorithm.Family.SIGNATURE), new ImmutableJWKSet<>(keys)),
+        null);
+  }
+
+  private OIDCProviderMetadata metadata() throws IOException, GeneralException {
+    String issuer = config.issuer().toString();
+    OIDCProviderMetadata known = discovered.getIfPresent(issuer);
+    if (known == null) {
+      known = OIDCProviderMetadata.resolve(new Issuer(issuer), this::configure);
+      discovered.put(issuer, known);
+    }
+    return known;
+  }
+
+  private HTTPResponse send(HTTPRequest request) throws IOException {
+    configure(request);
+    return request.send();
+  }
+
+  private void configure(HTTPRequest request) {
+    request.setConnectTimeout(TIMEOUT_MILLIS);
+    request.setReadTimeout(TIMEOUT_MILLIS);
+    request.setSSLSocketFactory(sockets);
+  }
+
+  private RequestException failure(Exception cause) {
+    return new RequestException(
+        502,
+        "the login at " + config.issuer() + " has failed: " + cause.getMessage(),
+        "try again; if it stays, check the provider and the settings below 'oidc'");
+  }
+}

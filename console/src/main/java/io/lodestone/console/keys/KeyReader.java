@@ -1,0 +1,115 @@
+package io.lodestone.console.keys;
+
+import com.google.common.collect.Iterables;
+import com.google.protobuf.ByteString;
+import io.lodestone.api.ErrorCode;
+import io.lodestone.api.StoreException;
+import io.lodestone.api.etcdserverpb.KVGrpc;
+import io.lodestone.api.etcdserverpb.RangeRequest;
+import io.lodestone.api.mvccpb.KeyValue;
+import io.lodestone.client.tree.TreeLevel;
+import io.lodestone.console.monitor.BackupHealth;
+import io.lodestone.console.monitor.Cluster;
+import io.lodestone.console.request.Parameters;
+import io.lodestone.repository.BackupContents;
+import io.lodestone.repository.Lineage;
+import io.lodestone.revisions.RevisionRecord;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads levels of the tree and single keys, of the present or of a moment. Thread-safe. */
+public final class KeyReader implements AutoCloseable {
+  private static final int PAGE = 100;
+
+  private final Path spoolDirectory;
+  private final BackupTrees backupTrees;
+
+  public KeyReader(Path spoolDirectory) {
+    this.spoolDirectory = spoolDirectory;
+    this.backupTrees = new BackupTrees(spoolDirectory);
+  }
+
+  /** The page of entries below {@code prefix} that begins at {@code from}. */
+  public TreeLevel level(
+      Cluster cluster, Optional<Moment> moment, ByteString prefix, ByteString from)
+      throws IOException {
+    return moment.isPresent()
+        ? backupTrees.level(cluster, moment.get(), prefix, from, PAGE)
+        : cluster.tree().level(cluster.connection(), prefix, from, PAGE);
+  }
+
+  /** The key; empty if it does not exist. */
+  public Optional<KeyValue> get(Cluster cluster, Optional<Moment> moment, ByteString key)
+      throws IOException {
+    return moment.isPresent()
+        ? contents(cluster, moment.get().lineage())
+            .get(key, moment.get().revision())
+            .map(RevisionRecord::keyValue)
+        : live(cluster, key, 0);
+  }
+
+  /** The key as a member has it at a revision, 0 for its newest. Needs no quorum. */
+  public static Optional<KeyValue> live(Cluster cluster, ByteString key, long revision) {
+    RangeRequest request =
+        RangeRequest.newBuilder().setKey(key).setRevision(revision).setSerializable(true).build();
+    return cluster.connection().read(KVGrpc.getRangeMethod(), request).getKvsList().stream()
+        .findFirst();
+  }
+
+  /**
+   * The key at a revision: from the cluster's own history if that has it, and else from the backup.
+   * The parameter {@code lineage} names another history than the cluster's.
+   */
+  public Optional<KeyValue> atRevision(
+      Cluster cluster, Parameters parameters, ByteString key, long revision) throws IOException {
+    if (revision == 0) {
+      return Optional.empty();
+    }
+    if (isOfRunningCluster(cluster, parameters)) {
+      try {
+        return live(cluster, key, revision);
+      } catch (StoreException e) {
+        if (cluster.config().backup().isEmpty()
+            || (e.code() != ErrorCode.COMPACTED && e.code() != ErrorCode.FUTURE_REVISION)) {
+          throw e;
+        }
+      }
+    }
+    // A base may have a version that is older than its first restorable revision.
+    BackupContents contents = contents(cluster, cluster.lineage(parameters));
+    List<Optional<KeyValue>> exact = new ArrayList<>();
+    contents.history(
+        key,
+        revision - 1,
+        revision,
+        (version, row) -> exact.add(Optional.of(row).filter(any -> !version.deleted())));
+    return exact.isEmpty()
+        ? contents.get(key, revision).map(RevisionRecord::keyValue)
+        : Iterables.getLast(exact);
+  }
+
+  /** Whether the revisions in a request are those of the cluster as it runs now. */
+  static boolean isOfRunningCluster(Cluster cluster, Parameters parameters) {
+    Optional<String> present =
+        cluster.backupHealth().flatMap(BackupHealth::lineage).map(Lineage::toString);
+    boolean otherLineage =
+        parameters.text("lineage").isPresent() && !parameters.text("lineage").equals(present);
+    return !otherLineage && !(cluster.health().isDown() && cluster.config().backup().isPresent());
+  }
+
+  public BackupContents contents(Cluster cluster, Lineage lineage) throws IOException {
+    return cluster.repository().withReadCache().contents(lineage, spoolDirectory);
+  }
+
+  public Path spoolDirectory() {
+    return spoolDirectory;
+  }
+
+  @Override
+  public void close() {
+    backupTrees.close();
+  }
+}

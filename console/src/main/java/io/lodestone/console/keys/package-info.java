@@ -1,0 +1,7 @@
+/**
+ * Reads keys for pages: from the running cluster, or from its backup at a {@link
+ * io.lodestone.console.keys.Moment}. Start at {@link io.lodestone.console.keys.KeyReader}. Runs on
+ * the threads of requests. A value reaches a page only through {@link
+ * io.lodestone.console.keys.ValueFormatter}, which masks Secrets.
+ */
+package io.lodestone.console.keys;

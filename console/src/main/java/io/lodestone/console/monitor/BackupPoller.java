@@ -1,0 +1,204 @@
+package io.lodestone.console.monitor;
+
+import com.google.common.collect.Iterables;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.console.config.ClusterConfig.BackupConfig;
+import io.lodestone.console.monitor.ClusterHealth.Sighting;
+import io.lodestone.console.monitor.MetricHistory.Metric;
+import io.lodestone.console.request.Failure;
+import io.lodestone.console.request.RequestException;
+import io.lodestone.console.text.Formats;
+import io.lodestone.inspect.InspectionHistory;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LogTail;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositoryDescription.Range;
+import io.lodestone.repository.objects.ObjectStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Polls the repository of one cluster. A poll reads the end of the log. Every {@value
+ * #POLLS_PER_REFRESH}th also reads the restorable ranges, the proof and the last inspection. {@link
+ * #poll} is confined to one thread at a time; the rest is thread-safe.
+ */
+final class BackupPoller {
+  private static final int POLLS_PER_REFRESH = 12;
+
+  /** A poll that takes longer counts as failed, although the object store's client still waits. */
+  private static final Duration LONGEST_POLL = Duration.ofSeconds(20);
+
+  private final BackupConfig config;
+  private final boolean shared;
+  private final HealthPoller cluster;
+  private final MetricHistory history;
+  private final Clock clock;
+  private final AtomicBoolean stale = new AtomicBoolean();
+  private volatile Optional<Repository> repository = Optional.empty();
+  private volatile BackupHealth health = BackupHealth.UNKNOWN;
+  private volatile Optional<Instant> pollingSince = Optional.empty();
+  private long polls;
+
+  /** The last time at which the cluster was seen with no revision that the backup lacks. */
+  private Instant lastComplete = Instant.EPOCH;
+
+  /**
+   * @param shared whether other clusters of the console have the same repository
+   */
+  BackupPoller(
+      BackupConfig config,
+      boolean shared,
+      HealthPoller cluster,
+      MetricHistory history,
+      Clock clock) {
+    this.config = config;
+    this.shared = shared;
+    this.cluster = cluster;
+    this.history = history;
+    this.clock = clock;
+  }
+
+  BackupHealth health() {
+    Instant now = clock.instant();
+    return pollingSince
+        .filter(since -> since.plus(LONGEST_POLL).isBefore(now))
+        .map(
+            since ->
+                health.failed(
+                    now,
+                    new Failure(
+                        503,
+                        "the repository has not answered for "
+                            + Formats.seconds((double) Duration.between(since, now).toSeconds()),
+                        "check the object store and the network")))
+        .orElse(health);
+  }
+
+  Repository repository() {
+    Optional<Failure> failure = health().failure();
+    if (failure.isPresent() && (repository.isEmpty() || failure.get().isAbsence())) {
+      throw RequestException.unavailable(failure.get().message(), failure.get().hint());
+    }
+    return repository.orElseThrow(
+        () ->
+            RequestException.unavailable(
+                "the repository is being opened", "try again in a moment"));
+  }
+
+  Lineage lineage() {
+    Repository unused = repository();
+    return health
+        .lineage()
+        .orElseThrow(
+            () ->
+                RequestException.notFound(
+                    "the repository has no backup of this cluster",
+                    "start an agent, or choose another lineage under Backups"));
+  }
+
+  void invalidate() {
+    stale.set(true);
+  }
+
+  void poll() {
+    pollingSince = Optional.of(clock.instant());
+    try {
+      health = read(open(), cluster.health());
+      health
+          .recoveryPointSeconds()
+          .ifPresent(seconds -> history.add(Metric.BACKUP_LAG, clock.instant(), seconds));
+    } catch (IOException | UncheckedIOException | LodestoneException e) {
+      health = health.failed(clock.instant(), Failure.of(e));
+    } finally {
+      pollingSince = Optional.empty();
+    }
+  }
+
+  private Repository open() throws IOException {
+    if (repository.isEmpty()) {
+      ObjectStore store = config.repository().open();
+      try {
+        repository = Optional.of(Repository.open(store, config.repository().cipher()));
+      } finally {
+        if (repository.isEmpty()) {
+          store.close();
+        }
+      }
+    }
+    return repository.get();
+  }
+
+  private BackupHealth read(Repository opened, ClusterHealth members) throws IOException {
+    Optional<Long> id =
+        members.lastSeen().map(seen -> Lineage.history(seen.clusterId(), config.prefix()));
+    boolean refresh =
+        stale.getAndSet(false)
+            || polls++ % POLLS_PER_REFRESH == 0
+            || health.failure().isPresent()
+            || health.tail().isEmpty()
+            || (id.isPresent() && !id.equals(health.lineage().map(Lineage::clusterId)));
+    Optional<Lineage> lineage = refresh ? findLineage(opened, id) : health.lineage();
+    Optional<LogTail> tail = lineage.isPresent() ? opened.tail(lineage.get()) : Optional.empty();
+    if (tail.isEmpty()) {
+      return BackupHealth.empty(
+          members.members().isEmpty() ? Optional.empty() : Optional.of(clock.instant()));
+    }
+    return new BackupHealth(
+        Optional.of(clock.instant()),
+        lineage,
+        tail,
+        members
+            .lastSeen()
+            .filter(seen -> !members.isDown())
+            .map(seen -> recoveryPoint(seen, tail.get())),
+        upTo(tail.get(), refresh ? opened.restorable(lineage.get()) : health.restorable()),
+        refresh ? opened.lastProof(lineage.get()) : health.proof(),
+        refresh
+            ? new InspectionHistory(opened).newest(lineage.get(), 1).stream().findFirst()
+            : health.inspection(),
+        Optional.empty());
+  }
+
+  /** A cluster that was never seen is taken for the only one in a repository of its own. */
+  private Optional<Lineage> findLineage(Repository opened, Optional<Long> id) throws IOException {
+    if (id.isPresent()) {
+      return opened.newest(id.get());
+    }
+    List<Lineage> all = shared ? List.of() : opened.lineages();
+    return all.stream().map(Lineage::clusterId).distinct().count() == 1
+        ? Optional.of(Iterables.getLast(all))
+        : Optional.empty();
+  }
+
+  /** The time since the last moment that the backup is known to cover. */
+  private double recoveryPoint(Sighting seen, LogTail tail) {
+    if (tail.revision() >= seen.revision()) {
+      lastComplete = seen.at();
+    }
+    Instant covered = Collections.max(List.of(tail.at(), lastComplete));
+    return tail.revision() == seen.revision()
+        ? 0
+        : Math.max(0, Duration.between(covered, clock.instant()).toMillis() / 1000.0);
+  }
+
+  private static List<Range> upTo(LogTail tail, List<Range> ranges) {
+    List<Range> extended = new ArrayList<>(ranges);
+    if (!ranges.isEmpty() && Iterables.getLast(ranges).to().isBefore(tail.at())) {
+      Range last = extended.remove(ranges.size() - 1);
+      extended.add(new Range(last.firstRevision(), tail.revision(), last.from(), tail.at()));
+    }
+    return extended;
+  }
+
+  void close() {
+    repository.ifPresent(Repository::close);
+  }
+}

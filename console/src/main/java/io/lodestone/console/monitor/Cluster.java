@@ -1,0 +1,217 @@
+package io.lodestone.console.monitor;
+
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.tree.KeyTree;
+import io.lodestone.console.config.ClusterConfig;
+import io.lodestone.console.config.ClusterConfig.BackupConfig;
+import io.lodestone.console.request.Parameters;
+import io.lodestone.console.request.RequestException;
+import io.lodestone.inspect.InspectionRun;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Repository;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One cluster of the console: its connection, its backup, and their last known state. Thread-safe.
+ */
+public final class Cluster {
+  private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
+  private static final int MOST_REQUESTS = 6;
+  private static final Duration WAIT_FOR_TURN = Duration.ofSeconds(2);
+
+  private final ClusterConfig config;
+  private final Clock clock;
+  private final MetricHistory history = new MetricHistory();
+  private final KeyTree tree = new KeyTree();
+  private final Semaphore requests = new Semaphore(MOST_REQUESTS, true);
+  private final HealthPoller members;
+  private final Optional<BackupPoller> backup;
+  private final List<Poll> polls = new ArrayList<>();
+  private volatile Optional<InspectionRun> ownInspection = Optional.empty();
+
+  Cluster(ClusterConfig config, boolean sharesRepository, Clock clock) {
+    this.config = config;
+    this.clock = clock;
+    this.members = new HealthPoller(config, history, clock);
+    this.backup =
+        config
+            .backup()
+            .map(settings -> new BackupPoller(settings, sharesRepository, members, history, clock));
+    polls.add(new Poll(members::poll));
+    backup.ifPresent(poller -> polls.add(new Poll(poller::poll)));
+  }
+
+  void startPolling(ScheduledExecutorService threads, Duration interval) {
+    for (Poll poll : polls) {
+      Future<?> unused =
+          threads.scheduleWithFixedDelay(poll, 0, interval.toMillis(), TimeUnit.MILLISECONDS);
+    }
+  }
+
+  public String name() {
+    return config.name();
+  }
+
+  public ClusterConfig config() {
+    return config;
+  }
+
+  public Clock clock() {
+    return clock;
+  }
+
+  public ClusterHealth health() {
+    return members.health();
+  }
+
+  /** Empty if the cluster has no repository. */
+  public Optional<BackupHealth> backupHealth() {
+    return backup.map(BackupPoller::health);
+  }
+
+  /**
+   * The members as {@code --initial-cluster} takes them; empty if the cluster has never answered.
+   */
+  public Optional<String> initialCluster() {
+    return members.listed().stream()
+        .filter(member -> !member.getName().isEmpty() && !member.getIsLearner())
+        .flatMap(
+            member -> member.getPeerURLsList().stream().map(url -> member.getName() + "=" + url))
+        .sorted()
+        .reduce((one, other) -> one + "," + other);
+  }
+
+  public MetricHistory history() {
+    return history;
+  }
+
+  public KeyTree tree() {
+    return tree;
+  }
+
+  public ClusterSummary summary() {
+    return ClusterSummary.of(this);
+  }
+
+  /** Takes the findings of an inspection that the console has made. */
+  public void inspected(InspectionRun run) {
+    ownInspection = Optional.of(run);
+  }
+
+  /** The newest inspection, be it the console's or one in the repository. */
+  public Optional<InspectionRun> lastInspection() {
+    return Stream.concat(
+            ownInspection.stream(), backupHealth().flatMap(BackupHealth::inspection).stream())
+        .max(Comparator.comparing(InspectionRun::at));
+  }
+
+  /** The shared connection. Fails at once if no member has answered the last poll. */
+  public EtcdConnection connection() {
+    if (health().isDown()) {
+      throw RequestException.unavailable(
+          "no member of " + name() + " answers",
+          backup.isPresent()
+              ? "its keys can still be read from the backup: choose a moment"
+              : "start its members, or check the endpoints");
+    }
+    return members.connection();
+  }
+
+  /** The shared repository. Fails at once if it has not answered the last poll. */
+  public Repository repository() throws IOException {
+    return backup.orElseThrow(this::notBackedUp).repository();
+  }
+
+  public BackupConfig backupConfig() {
+    return config.backup().orElseThrow(this::notBackedUp);
+  }
+
+  /** The lineage that the parameter {@code lineage} names, or else the cluster's present one. */
+  public Lineage lineage(Parameters parameters) throws IOException {
+    Optional<String> named = parameters.text("lineage");
+    if (named.isEmpty()) {
+      return backup.orElseThrow(this::notBackedUp).lineage();
+    }
+    return repository().lineages().stream()
+        .filter(lineage -> lineage.toString().equals(named.get()))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                RequestException.notFound(
+                    "the repository has no lineage '" + named.get() + "'",
+                    "choose one under Backups"));
+  }
+
+  private RequestException notBackedUp() {
+    return RequestException.notFound(
+        name() + " has no backup that the console knows of",
+        "start the console with --repository, or with the settings of an agent");
+  }
+
+  /** Polls everything again on this thread, since an action may have changed it. */
+  public void refresh() {
+    members.invalidate();
+    backup.ifPresent(BackupPoller::invalidate);
+    polls.forEach(Poll::run);
+  }
+
+  /**
+   * Runs work that waits for this cluster. Only a few do so at once, so that threads stay free for
+   * others.
+   */
+  public <T> T withTurn(Callable<T> work) throws Exception {
+    if (!requests.tryAcquire(WAIT_FOR_TURN.toMillis(), TimeUnit.MILLISECONDS)) {
+      throw RequestException.unavailable(
+          MOST_REQUESTS + " requests are still waiting for " + name() + " or its repository",
+          "try again in a moment");
+    }
+    try {
+      return work.call();
+    } finally {
+      requests.release();
+    }
+  }
+
+  void close() {
+    members.close();
+    backup.ifPresent(BackupPoller::close);
+  }
+
+  /** Runs a poll, unless another thread is doing so. */
+  private final class Poll implements Runnable {
+    private final Runnable poll;
+    private final Semaphore idle = new Semaphore(1);
+
+    Poll(Runnable poll) {
+      this.poll = poll;
+    }
+
+    @Override
+    public void run() {
+      if (!idle.tryAcquire()) {
+        return;
+      }
+      try {
+        poll.run();
+      } catch (RuntimeException e) { // it would end the schedule without a word
+        LOG.atError().setCause(e).addKeyValue("cluster", name()).log("a poll has failed");
+      } finally {
+        idle.release();
+      }
+    }
+  }
+}

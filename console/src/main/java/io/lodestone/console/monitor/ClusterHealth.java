@@ -1,0 +1,69 @@
+package io.lodestone.console.monitor;
+
+import io.lodestone.console.monitor.MemberHealth.MemberState;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The result of the last poll of a cluster. Immutable.
+ *
+ * @param members empty before the first poll has ended
+ * @param lastSeen the last poll that any member has answered
+ */
+public record ClusterHealth(
+    List<MemberHealth> members,
+    Optional<Sighting> lastSeen,
+    Optional<Double> writesPerSecond,
+    List<ReplicaHealth> replicas,
+    Optional<MigrationProgress> migration) {
+  static final ClusterHealth UNKNOWN =
+      new ClusterHealth(List.of(), Optional.empty(), Optional.empty(), List.of(), Optional.empty());
+
+  public ClusterHealth {
+    members = List.copyOf(members);
+    replicas = List.copyOf(replicas);
+  }
+
+  /** The newest revision that a cluster had at some time. */
+  public record Sighting(long clusterId, long revision, Instant at) {}
+
+  /** The last revision that was seen; 0 if none was. */
+  public long revision() {
+    return lastSeen.map(Sighting::revision).orElse(0L);
+  }
+
+  public List<MemberHealth> answering() {
+    return members.stream().filter(MemberHealth::answers).toList();
+  }
+
+  public boolean isDown() {
+    return !members.isEmpty() && answering().isEmpty();
+  }
+
+  public Optional<MemberHealth> leader() {
+    return members.stream().filter(member -> member.state() == MemberState.LEADER).findFirst();
+  }
+
+  /** Whether a member knows a leader, which need not be among the endpoints. */
+  public boolean hasLeader() {
+    return answering().stream().anyMatch(member -> member.state() != MemberState.NO_LEADER);
+  }
+
+  public List<String> alarms() {
+    return members.stream()
+        .flatMap(member -> member.alarms().stream())
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  /** The member that is nearest to its quota. */
+  public Optional<MemberHealth> fullest() {
+    return answering().stream()
+        .max(
+            Comparator.comparingDouble(
+                member -> (double) member.sizeBytes() / member.quotaBytes()));
+  }
+}

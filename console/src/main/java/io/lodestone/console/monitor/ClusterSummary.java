@@ -1,0 +1,62 @@
+package io.lodestone.console.monitor;
+
+import io.lodestone.inspect.InspectionFinding.Verdict;
+import io.lodestone.repository.DrillProof;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One cluster's line in the fleet. Immutable.
+ *
+ * @param verdict that of the worst concern; empty until the first poll has ended
+ * @param sizeBytes the database of the member that is nearest to its quota
+ * @param recoveryPointSeconds the seconds of writes that would be lost now, at most
+ * @param provedAt when a restore was last proved
+ * @param migration the phase or the outcome of its migration
+ */
+public record ClusterSummary(
+    String name,
+    Optional<Verdict> verdict,
+    List<Concern> concerns,
+    int members,
+    int answering,
+    Optional<String> leader,
+    long revision,
+    long sizeBytes,
+    long quotaBytes,
+    Optional<Double> writesPerSecond,
+    List<String> alarms,
+    Optional<Double> recoveryPointSeconds,
+    Optional<Instant> provedAt,
+    Optional<String> migration) {
+
+  static ClusterSummary of(Cluster cluster) {
+    ClusterHealth health = cluster.health();
+    Optional<BackupHealth> backup = cluster.backupHealth();
+    List<Concern> concerns = Concern.of(cluster, health, backup);
+    Verdict worst = concerns.isEmpty() ? Verdict.FINE : concerns.get(0).verdict();
+    return new ClusterSummary(
+        cluster.name(),
+        health.members().isEmpty() ? Optional.empty() : Optional.of(worst),
+        concerns,
+        health.members().size(),
+        health.answering().size(),
+        health.leader().map(MemberHealth::name),
+        health.revision(),
+        health.fullest().map(MemberHealth::sizeBytes).orElse(0L),
+        health.fullest().map(MemberHealth::quotaBytes).orElse(0L),
+        health.writesPerSecond(),
+        health.alarms(),
+        backup.flatMap(BackupHealth::recoveryPointSeconds),
+        backup.flatMap(BackupHealth::proof).map(DrillProof::provedAt),
+        health.migration().map(MigrationProgress::label));
+  }
+
+  /** Sorts the cluster with the most urgent concern first. */
+  int urgency() {
+    return concerns.isEmpty()
+        ? Integer.MAX_VALUE
+        : List.of(Concern.Kind.values()).indexOf(concerns.get(0).kind());
+  }
+}

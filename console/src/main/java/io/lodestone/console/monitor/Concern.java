@@ -1,0 +1,136 @@
+package io.lodestone.console.monitor;
+
+import io.lodestone.api.etcdserverpb.AlarmType;
+import io.lodestone.console.monitor.MemberHealth.MemberState;
+import io.lodestone.console.text.Formats;
+import io.lodestone.inspect.InspectionFinding.Verdict;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Something about a cluster that needs attention. Immutable. */
+public record Concern(Kind kind, Verdict verdict, String text) {
+  private static final double NEAR_QUOTA = 0.8;
+  private static final double FAR_BEHIND_SECONDS = 60;
+  private static final Duration OLD_PROOF = Duration.ofDays(8);
+
+  /** The kinds of concerns, the most urgent first. */
+  public enum Kind {
+    DOWN(Verdict.PROBLEM),
+    NO_LEADER(Verdict.PROBLEM),
+    ALARM(Verdict.PROBLEM),
+    MEMBER_DOWN(Verdict.PROBLEM),
+    BACKUP_FAILS(Verdict.PROBLEM),
+    BACKUP_BEHIND(Verdict.PROBLEM),
+    INSPECTION(Verdict.PROBLEM),
+    MIGRATION(Verdict.WARNING),
+    NEAR_QUOTA(Verdict.WARNING),
+    NO_AGENT(Verdict.WARNING),
+    REPLICA_DOWN(Verdict.WARNING),
+    NOT_BACKED_UP(Verdict.WARNING),
+    NOT_PROVED(Verdict.WARNING);
+
+    private final Verdict verdict;
+
+    Kind(Verdict verdict) {
+      this.verdict = verdict;
+    }
+
+    /** The name of the page that tells more; empty if that is the cluster's overview. */
+    public String page() {
+      return switch (this) {
+        case DOWN, NO_LEADER, ALARM, MEMBER_DOWN -> "";
+        case BACKUP_FAILS, BACKUP_BEHIND, NO_AGENT, NOT_BACKED_UP, NOT_PROVED -> "backups";
+        case INSPECTION -> "inspections";
+        case MIGRATION -> "migration";
+        case NEAR_QUOTA -> "usage";
+        case REPLICA_DOWN -> "replicas";
+      };
+    }
+
+    private Optional<Concern> when(boolean holds, String text) {
+      return holds ? Optional.of(new Concern(this, verdict, text)) : Optional.empty();
+    }
+  }
+
+  /** All concerns of a cluster, the most urgent first. */
+  static List<Concern> of(Cluster cluster, ClusterHealth health, Optional<BackupHealth> backup) {
+    long problems = cluster.lastInspection().map(run -> run.count(Verdict.PROBLEM)).orElse(0L);
+    Optional<Concern> inspected =
+        Kind.INSPECTION.when(
+            problems > 0, "the last inspection found " + Formats.count(problems, "problem"));
+    Stream<Optional<Concern>> ofBackup =
+        backup
+            .map(known -> ofBackup(known, cluster))
+            .orElseGet(() -> Stream.of(Kind.NOT_BACKED_UP.when(true, "no backup is set up")));
+    return Stream.of(ofMembers(health), ofBackup, Stream.of(inspected))
+        .flatMap(part -> part)
+        .flatMap(Optional::stream)
+        .sorted(Comparator.comparing(Concern::kind))
+        .toList();
+  }
+
+  private static Stream<Optional<Concern>> ofMembers(ClusterHealth cluster) {
+    boolean answers = !cluster.answering().isEmpty();
+    List<String> silent =
+        cluster.members().stream()
+            .filter(member -> member.state() == MemberState.UNREACHABLE)
+            .map(MemberHealth::name)
+            .toList();
+    boolean fenced = cluster.migration().filter(MigrationProgress::fenced).isPresent();
+    List<String> alarms =
+        cluster.alarms().stream()
+            .filter(alarm -> !(fenced && alarm.equals(AlarmType.CORRUPT.name())))
+            .toList();
+    double full =
+        cluster
+            .fullest()
+            .map(member -> (double) member.sizeBytes() / member.quotaBytes())
+            .orElse(0.0);
+    return Stream.of(
+        Kind.DOWN.when(cluster.isDown(), "no member answers"),
+        Kind.NO_LEADER.when(answers && !cluster.hasLeader(), "there is no leader"),
+        Kind.ALARM.when(
+            !alarms.isEmpty(), "alarm " + String.join(" and ", alarms) + ": writes are refused"),
+        Kind.MEMBER_DOWN.when(
+            answers && !silent.isEmpty(), "no answer from " + String.join(", ", silent)),
+        Kind.MIGRATION.when(fenced, "a migration has stopped its writes"),
+        Kind.MIGRATION.when(
+            cluster.migration().flatMap(MigrationProgress::failure).isPresent(),
+            "its migration has failed"),
+        Kind.NEAR_QUOTA.when(
+            full >= NEAR_QUOTA, Math.round(100 * full) + " % of the quota are used"),
+        Kind.REPLICA_DOWN.when(
+            cluster.replicas().stream().anyMatch(replica -> replica.failure().isPresent()),
+            "a replica does not answer"));
+  }
+
+  private static Stream<Optional<Concern>> ofBackup(BackupHealth backup, Cluster cluster) {
+    if (backup.failure().isPresent()) {
+      return Stream.of(Kind.BACKUP_FAILS.when(true, "the repository cannot be read"));
+    }
+    if (backup.tail().isEmpty()) {
+      return Stream.of(
+          Kind.BACKUP_FAILS.when(backup.polledAt().isPresent(), "no backup of it was found"));
+    }
+    boolean drillable = cluster.config().rootPrefix().isEmpty();
+    Instant now = cluster.clock().instant();
+    double behind = backup.recoveryPointSeconds().orElse(0.0);
+    return Stream.of(
+        Kind.BACKUP_BEHIND.when(
+            behind > FAR_BEHIND_SECONDS, "the backup is " + Formats.seconds(behind) + " behind"),
+        Kind.NO_AGENT.when(backup.writer().isEmpty(), "no agent writes the backup"),
+        Kind.NOT_PROVED.when(
+            drillable
+                && backup
+                    .proof()
+                    .filter(proof -> proof.provedAt().plus(OLD_PROOF).isAfter(now))
+                    .isEmpty(),
+            backup.proof().isEmpty()
+                ? "no restore was proved yet"
+                : "the last proved restore is old"));
+  }
+}

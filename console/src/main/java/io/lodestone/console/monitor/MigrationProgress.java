@@ -1,0 +1,138 @@
+package io.lodestone.console.monitor;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.client.Endpoint;
+import io.lodestone.console.request.Failure;
+import io.lodestone.console.text.Formats;
+import io.lodestone.migrate.MigrationDirectory;
+import io.lodestone.migrate.MigrationOptions;
+import io.lodestone.migrate.MigrationReport;
+import io.lodestone.migrate.MigrationReport.PhaseTime;
+import io.lodestone.migrate.MigrationStatus;
+import io.lodestone.migrate.journal.MigrationOutcome;
+import io.lodestone.migrate.journal.MigrationState;
+import io.lodestone.migrate.journal.Phase;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * The state of a migration, from the journal and the status in its directory. Immutable.
+ *
+ * @param phase empty if it has not begun
+ * @param phases as they were entered; a phase may come several times
+ * @param fenced whether writes on the source are stopped
+ * @param cutOver whether clients may have written to the destination
+ * @param replay how the destination follows; empty unless a process has reported it just now
+ * @param rehearsedMillis how long the comparison took that was made while clients still wrote
+ * @param proof how both sides were proved equal at the cutover
+ */
+public record MigrationProgress(
+    List<String> destination,
+    Optional<Phase> phase,
+    Optional<MigrationOutcome> outcome,
+    List<PhaseTime> phases,
+    boolean fenced,
+    boolean cutOver,
+    Optional<Replay> replay,
+    OptionalLong rehearsedMillis,
+    Optional<String> proof,
+    OptionalLong writersWaitedMillis,
+    Optional<Failure> failure) {
+  /** A process that replays writes its status more often than this. */
+  private static final Duration FRESH = Duration.ofSeconds(10);
+
+  /**
+   * How the destination follows the source.
+   *
+   * @param secondsToCatchUp empty if it never does at these rates
+   */
+  public record Replay(
+      long sourceRevision,
+      long lagRevisions,
+      double writtenPerSecond,
+      double replayedPerSecond,
+      OptionalLong secondsToCatchUp) {}
+
+  /** Reads the directory. If that fails, the result has the failure. */
+  public static MigrationProgress read(MigrationOptions options, Instant now) {
+    MigrationDirectory directory = new MigrationDirectory(options.directory());
+    try {
+      MigrationReport report = MigrationReport.of(directory.entriesIfBegun());
+      Optional<Replay> replay =
+          directory
+              .status()
+              .filter(status -> status.at().plus(FRESH).isAfter(now) && !report.state().opened())
+              .filter(
+                  status -> report.lastFailure().isEmpty() && report.state().outcome().isEmpty())
+              .map(MigrationProgress::replay);
+      Optional<Failure> failure =
+          report
+              .lastFailure()
+              .map(
+                  message ->
+                      Failure.of(
+                          new LodestoneException(
+                              message, "remove the cause, and run 'lodestone migrate run' again")));
+      return of(options, report, replay, failure);
+    } catch (IOException | LodestoneException e) {
+      return of(
+          options, MigrationReport.of(List.of()), Optional.empty(), Optional.of(Failure.of(e)));
+    }
+  }
+
+  private static Replay replay(MigrationStatus status) {
+    return new Replay(
+        status.sourceRevision(),
+        status.lagRevisions(),
+        status.writtenPerSecond(),
+        status.replayedPerSecond(),
+        status.secondsToCatchUp());
+  }
+
+  private static MigrationProgress of(
+      MigrationOptions options,
+      MigrationReport report,
+      Optional<Replay> replay,
+      Optional<Failure> failure) {
+    MigrationState state = report.state();
+    return new MigrationProgress(
+        options.destination().endpoints().stream().map(Endpoint::toString).toList(),
+        state.phase(),
+        state.outcome(),
+        report.phases(),
+        state.fenced(),
+        state.opened(),
+        replay,
+        report.rehearsedMillis(),
+        report.proof(),
+        report.writersWaitedMillis(),
+        failure);
+  }
+
+  /** When the destination will have caught up, in words. */
+  public String estimate() {
+    if (replay.isEmpty()) {
+      return Formats.UNKNOWN;
+    }
+    OptionalLong seconds = replay.get().secondsToCatchUp();
+    if (phase.equals(Optional.of(Phase.STEADY))
+        && replay.get().lagRevisions() <= replay.get().writtenPerSecond()) {
+      return "it keeps up";
+    }
+    return seconds.isPresent()
+        ? Formats.seconds((double) seconds.getAsLong())
+        : "never, at these rates";
+  }
+
+  /** The state in one or two words. */
+  public String label() {
+    if (failure.isPresent()) {
+      return "failed";
+    }
+    return outcome.map(Formats::words).or(() -> phase.map(Formats::words)).orElse("not begun");
+  }
+}

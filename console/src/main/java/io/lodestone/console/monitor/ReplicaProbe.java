@@ -1,0 +1,68 @@
+package io.lodestone.console.monitor;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.api.etcdserverpb.StatusResponse;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.client.Endpoint;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.console.monitor.ClusterHealth.Sighting;
+import io.lodestone.console.request.Failure;
+import io.lodestone.replica.LastVerification;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Polls one replica. Confined to the poll's thread. */
+final class ReplicaProbe {
+  /** Polls wait no longer for a replica, since the members' poll waits with them. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+  private final Endpoint endpoint;
+  private final ClientOptions options;
+  private volatile EtcdConnection connection;
+
+  ReplicaProbe(ClientOptions source, Endpoint endpoint) {
+    this.endpoint = endpoint;
+    this.options = source.withEndpoints(List.of(endpoint)).withTimeouts(TIMEOUT, TIMEOUT);
+    this.connection = EtcdConnection.open(options);
+  }
+
+  /**
+   * @param source what the source had just before
+   */
+  ReplicaHealth ask(Optional<Sighting> source) {
+    try {
+      StatusResponse status = connection.status(endpoint);
+      long revision = status.getHeader().getRevision();
+      Optional<LastVerification> proof = LastVerification.of(connection);
+      return new ReplicaHealth(
+          endpoint.toString(),
+          revision,
+          source.map(seen -> Math.max(0, seen.revision() - revision)).orElse(0L),
+          status.getDbSize(),
+          source.map(seen -> seen.clusterId() == status.getHeader().getClusterId()).orElse(true),
+          proof.map(LastVerification::revision),
+          proof.map(LastVerification::at),
+          Optional.empty());
+    } catch (LodestoneException e) {
+      Failure failure = Failure.of(e);
+      if (!failure.isAbsence()) { // it may copy another cluster now, which this connection refuses
+        close();
+        connection = EtcdConnection.open(options);
+      }
+      return new ReplicaHealth(
+          endpoint.toString(),
+          0,
+          0,
+          0,
+          true,
+          Optional.empty(),
+          Optional.empty(),
+          Optional.of(failure));
+    }
+  }
+
+  void close() {
+    connection.close();
+  }
+}

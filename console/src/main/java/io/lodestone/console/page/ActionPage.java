@@ -1,0 +1,74 @@
+package io.lodestone.console.page;
+
+import io.lodestone.console.action.Action;
+import io.lodestone.console.action.ActionPlan;
+import io.lodestone.console.action.Condition;
+import io.lodestone.console.action.Job;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What an action will do and cost, before it is started.
+ *
+ * @param parameters start exactly this action; a moment is pinned to its revision
+ */
+public record ActionPage(
+    String action,
+    String title,
+    String subject,
+    List<Condition> conditions,
+    ActionPlan plan,
+    Map<String, String> parameters) {
+  /** Most actions are over by then, so that their page shows the result at once. */
+  private static final Duration WAIT_FOR_END = Duration.ofSeconds(2);
+
+  public static ActionPage load(PageRequest request, String name)
+      throws IOException, InterruptedException {
+    Action action = action(request, name);
+    Map<String, String> pinned = new LinkedHashMap<>(request.parameters().values());
+    request
+        .moment()
+        .ifPresent(
+            moment ->
+                pinned.putAll(
+                    Map.of(
+                        "at",
+                        Long.toString(moment.revision()),
+                        "lineage",
+                        moment.lineage().toString())));
+    return new ActionPage(
+        name, action.title(), action.subject(), action.conditions(), action.plan(), pinned);
+  }
+
+  public static Job start(PageRequest request, String name)
+      throws IOException, InterruptedException {
+    return request
+        .services()
+        .jobs()
+        .start(name, action(request, name), request.cluster(), request.caller(), WAIT_FOR_END);
+  }
+
+  private static Action action(PageRequest request, String name) throws IOException {
+    request.requireOperator();
+    return request.services().actions().create(name, request.cluster(), request.parameters());
+  }
+
+  public boolean allowed() {
+    return conditions.stream().allMatch(Condition::met);
+  }
+
+  /** The switches that the action has, by parameter. */
+  public List<Map.Entry<String, String>> options() {
+    Map.Entry<String, String> overwrite =
+        Map.entry("overwrite", "Also overwrite what has changed since");
+    return switch (action) {
+      case "restore-prefix" ->
+          List.of(overwrite, Map.entry("deleteExtra", "Also delete keys that were created since"));
+      case "restore-objects" -> List.of(overwrite);
+      default -> List.of();
+    };
+  }
+}

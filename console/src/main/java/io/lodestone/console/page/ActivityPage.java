@@ -1,0 +1,40 @@
+package io.lodestone.console.page;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import io.lodestone.console.action.Job;
+import io.lodestone.console.audit.AuditEntry;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The actions that run, and the end of the audit log, the newest first. */
+public record ActivityPage(List<Job> running, List<AuditEntry> audit) {
+  private static final int MOST_ENTRIES = 200;
+
+  public static ActivityPage load(PageRequest request) throws IOException {
+    return new ActivityPage(
+        request.services().jobs().running(), request.services().audit().newest(MOST_ENTRIES));
+  }
+
+  /**
+   * The entries without the starts of actions that have ended. A start alone was broken off, or
+   * runs.
+   */
+  public List<AuditEntry> shown() {
+    Multiset<AuditEntry> ended = HashMultiset.create();
+    List<AuditEntry> shown = new ArrayList<>();
+    for (AuditEntry entry : audit) {
+      AuditEntry action = entry.ended(Instant.EPOCH, "", "");
+      boolean start = entry.result().equals(AuditEntry.STARTED);
+      if (!start) {
+        ended.add(action);
+      }
+      if (!start || !ended.remove(action)) {
+        shown.add(entry);
+      }
+    }
+    return shown;
+  }
+}

@@ -1,0 +1,148 @@
+package io.lodestone.console.page;
+
+import io.lodestone.api.RedactedAddresses;
+import io.lodestone.console.monitor.BackupHealth;
+import io.lodestone.console.monitor.Cluster;
+import io.lodestone.console.text.Formats;
+import io.lodestone.repository.ExpiryPlan;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Mark;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositoryDescription;
+import io.lodestone.repository.RepositoryDescription.BaseDescription;
+import io.lodestone.repository.RepositoryDescription.LineageDescription;
+import io.lodestone.repository.RetentionPolicy;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a cluster's repository holds.
+ *
+ * @param repository its address; empty if the cluster has none
+ * @param backup empty if the repository has no lineage of this cluster, and no other was chosen
+ */
+public record BackupsPage(
+    Optional<String> repository, List<Lineage> lineages, Optional<Backup> backup) {
+  /**
+   * One lineage.
+   *
+   * @param restorable these revisions can be restored
+   * @param gaps these were compacted before they were captured
+   * @param expired these were deleted by retention
+   * @param writer the agent that writes now
+   */
+  public record Backup(
+      Lineage lineage,
+      List<Span> restorable,
+      List<Span> gaps,
+      List<Span> expired,
+      List<Base> bases,
+      List<Mark> marks,
+      Optional<Proof> proof,
+      Optional<String> writer,
+      long objects,
+      long storedBytes,
+      Optional<Retention> retention) {
+    public Timeline timeline() {
+      return new Timeline(restorable, bases);
+    }
+  }
+
+  /** The revisions from the first to the last, and their times. */
+  public record Span(long firstRevision, long lastRevision, Instant from, Instant to) {
+    static Span of(RepositoryDescription.Range range) {
+      return new Span(range.firstRevision(), range.lastRevision(), range.from(), range.to());
+    }
+  }
+
+  /**
+   * One base.
+   *
+   * @param expiresNext whether the next expiry deletes it
+   */
+  public record Base(
+      long revision, Instant capturedAt, String reason, long storedBytes, boolean expiresNext) {}
+
+  /**
+   * The last successful drill.
+   *
+   * @param sourceHash whether the restored data had the cluster's own hash
+   */
+  public record Proof(long revision, Instant provedAt, boolean sourceHash, double seconds) {}
+
+  /**
+   * What an expiry would do now.
+   *
+   * @param objects how many it would delete; the next component is their size
+   */
+  public record Retention(String keep, long objects, long bytes) {}
+
+  public static BackupsPage load(PageRequest request) throws IOException {
+    Cluster cluster = request.cluster();
+    if (cluster.config().backup().isEmpty()) {
+      return new BackupsPage(Optional.empty(), List.of(), Optional.empty());
+    }
+    Optional<String> address =
+        Optional.of(RedactedAddresses.text(cluster.backupConfig().repository().address()));
+    List<Lineage> lineages = cluster.repository().lineages();
+    boolean known =
+        request.parameters().text("lineage").isPresent()
+            || cluster.backupHealth().flatMap(BackupHealth::lineage).isPresent();
+    return new BackupsPage(
+        address,
+        lineages,
+        known
+            ? Optional.of(backup(cluster, cluster.lineage(request.parameters())))
+            : Optional.empty());
+  }
+
+  private static Backup backup(Cluster cluster, Lineage lineage) throws IOException {
+    Repository repository = cluster.repository();
+    Instant now = cluster.clock().instant();
+    LineageDescription described = repository.describe(lineage);
+    Optional<RetentionPolicy> keep = cluster.backupConfig().keep();
+    Optional<ExpiryPlan> expiry =
+        keep.isPresent()
+            ? Optional.of(repository.planExpiry(lineage, keep.get(), now))
+            : Optional.empty();
+    return new Backup(
+        lineage,
+        described.ranges().stream().map(Span::of).toList(),
+        described.gaps().stream()
+            .map(
+                gap -> new Span(gap.firstRevision(), gap.lastRevision(), gap.after(), gap.before()))
+            .toList(),
+        described.expired().stream()
+            .map(
+                gone ->
+                    new Span(
+                        gone.firstRevision(), gone.lastRevision(), gone.after(), gone.before()))
+            .toList(),
+        described.bases().stream().map(base -> base(base, expiry)).toList(),
+        repository.marks(lineage),
+        repository
+            .lastProof(lineage)
+            .map(
+                proof ->
+                    new Proof(proof.revision(), proof.provedAt(), proof.source(), proof.seconds())),
+        BackupHealth.activeWriter(described.writer(), now),
+        described.objects(),
+        described.storedBytes(),
+        expiry.map(plan -> new Retention(keep.orElseThrow().text(), plan.objects(), plan.bytes())));
+  }
+
+  private static Base base(BaseDescription base, Optional<ExpiryPlan> expiry) {
+    boolean expiresNext =
+        expiry.stream()
+            .flatMap(plan -> plan.stale().stream())
+            .anyMatch(stale -> stale.firstSeq() <= base.seq() && base.seq() <= stale.lastSeq());
+    return new Base(
+        base.revision(),
+        base.capturedAt(),
+        Formats.words(base.reason()),
+        base.storedBytes(),
+        expiresNext);
+  }
+}

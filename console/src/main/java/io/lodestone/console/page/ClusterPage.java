@@ -1,0 +1,52 @@
+package io.lodestone.console.page;
+
+import io.lodestone.console.monitor.BackupHealth;
+import io.lodestone.console.monitor.Cluster;
+import io.lodestone.console.monitor.ClusterSummary;
+import io.lodestone.console.monitor.MemberHealth;
+import io.lodestone.console.monitor.MetricHistory.Metric;
+import io.lodestone.console.request.Failure;
+import io.lodestone.settings.Durations;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * One cluster's members and charts, from the last polls.
+ *
+ * @param id the cluster id in hex; empty if no member has ever answered
+ */
+public record ClusterPage(
+    Optional<String> id,
+    ClusterSummary summary,
+    List<MemberHealth> members,
+    Optional<Failure> backupFailure,
+    List<Chart> charts) {
+  /** The lengths of the charts that the page offers. */
+  public static final List<String> WINDOWS = List.of("15m", "1h", "6h");
+
+  public static ClusterPage load(PageRequest request) {
+    Cluster cluster = request.cluster();
+    Duration window =
+        request.parameters().value("window", Durations::positive).orElse(Duration.ofHours(1));
+    Instant now = cluster.clock().instant();
+    List<Chart> charts =
+        Stream.of(Metric.values())
+            .filter(metric -> metric != Metric.BACKUP_LAG || cluster.config().backup().isPresent())
+            .map(metric -> Chart.of(metric, cluster.history(), now.minus(window), now))
+            .toList();
+    return new ClusterPage(
+        cluster.health().lastSeen().map(seen -> Long.toHexString(seen.clusterId())),
+        cluster.summary(),
+        cluster.health().members(),
+        cluster.backupHealth().flatMap(BackupHealth::failure),
+        charts);
+  }
+
+  /** A revision to offer for a compaction, which leaves watchers a thousand revisions. */
+  public long suggestedCompaction() {
+    return Math.max(1, summary.revision() - 1000);
+  }
+}

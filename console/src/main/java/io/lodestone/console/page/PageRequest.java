@@ -1,0 +1,112 @@
+package io.lodestone.console.page;
+
+import com.google.protobuf.ByteString;
+import io.lodestone.api.KeyText;
+import io.lodestone.console.action.Jobs.Caller;
+import io.lodestone.console.audit.AuditEntry;
+import io.lodestone.console.auth.Identity;
+import io.lodestone.console.keys.Moment;
+import io.lodestone.console.keys.ValueFormatter;
+import io.lodestone.console.monitor.Cluster;
+import io.lodestone.console.request.Parameters;
+import io.lodestone.console.request.RequestException;
+import java.io.IOException;
+import java.util.Optional;
+
+/** One request of a user who has logged in. Confined to the request's thread. */
+public final class PageRequest {
+  private final ConsoleServices services;
+  private final Optional<Cluster> cluster;
+  private final Parameters parameters;
+  private final Identity user;
+  private final String address;
+  private Optional<Moment> moment = Optional.empty();
+
+  /**
+   * @param address where the request comes from
+   */
+  public PageRequest(
+      ConsoleServices services,
+      Optional<Cluster> cluster,
+      Parameters parameters,
+      Identity user,
+      String address) {
+    this.services = services;
+    this.cluster = cluster;
+    this.parameters = parameters;
+    this.user = user;
+    this.address = address;
+  }
+
+  ConsoleServices services() {
+    return services;
+  }
+
+  public Cluster cluster() {
+    return cluster.orElseThrow();
+  }
+
+  public Parameters parameters() {
+    return parameters;
+  }
+
+  Caller caller() {
+    return new Caller(user.name(), address);
+  }
+
+  /** The parameter {@code prefix}; without it, all that the console shows of the cluster. */
+  public ByteString prefix() {
+    ByteString prefix = parameters.bytes("prefix");
+    ByteString root = cluster().config().rootPrefix();
+    return root.startsWith(prefix) ? root : prefix;
+  }
+
+  /** The moment in the parameter {@code at}; empty for the present. */
+  Optional<Moment> moment() throws IOException {
+    if (moment.isEmpty()) {
+      moment = Moment.of(cluster(), parameters, "at");
+    }
+    return moment;
+  }
+
+  /** The moment that the page has asked for, if any. */
+  public Optional<Moment> resolvedMoment() {
+    return moment;
+  }
+
+  void requireOperator() {
+    if (!user.mayChange()) {
+      throw RequestException.forbidden(
+          user.name() + " is a viewer, and this is for operators", "ask an operator");
+    }
+  }
+
+  /** Masks Secrets, unless an operator has set the parameter {@code reveal}. */
+  ValueFormatter formatter(ByteString key) {
+    ValueFormatter masking = new ValueFormatter(cluster().config().kubernetes());
+    if (!parameters.flag("reveal")) {
+      return masking;
+    }
+    recordReveal(key);
+    return masking.revealingSecrets();
+  }
+
+  /** Lets an operator see a Secret's data, once the audit log says so. */
+  void recordReveal(ByteString key) {
+    requireOperator();
+    long revision = moment.map(Moment::revision).orElse(cluster().health().revision());
+    services
+        .audit()
+        .append(
+            new AuditEntry(
+                cluster().clock().instant(),
+                user.name(),
+                address,
+                cluster().name(),
+                "reveal",
+                KeyText.of(key),
+                revision,
+                AuditEntry.DONE,
+                ""));
+  }
+}

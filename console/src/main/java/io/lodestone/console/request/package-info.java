@@ -1,0 +1,2 @@
+/** What a request asks for, and why one fails, apart from any web server. Immutable. */
+package io.lodestone.console.request;

@@ -1,0 +1,140 @@
+package io.lodestone.console.web;
+
+import io.javalin.http.Context;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.console.auth.Identity;
+import io.lodestone.console.auth.Sessions;
+import io.lodestone.console.keys.Moment;
+import io.lodestone.console.monitor.BackupHealth;
+import io.lodestone.console.monitor.Cluster;
+import io.lodestone.console.monitor.ClusterSummary;
+import io.lodestone.console.monitor.Fleet;
+import io.lodestone.console.page.PageRequest;
+import io.lodestone.console.page.Timeline;
+import io.lodestone.console.text.Link;
+import io.lodestone.repository.Lineage;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What surrounds every page: the user, the navigation, and the chosen moment. Templates make all
+ * their links through it. Confined to the request's thread.
+ */
+public final class Frame {
+  private static final Logger LOG = LoggerFactory.getLogger(Frame.class);
+
+  private final Context http;
+  private final Fleet fleet;
+  private final Assets assets;
+  private final Optional<PageRequest> request;
+  private final Instant now = Instant.now();
+
+  Frame(Context http, Fleet fleet, Assets assets) {
+    this.http = http;
+    this.fleet = fleet;
+    this.assets = assets;
+    this.request = Exchanges.clusterRequest(http);
+  }
+
+  public Instant now() {
+    return now;
+  }
+
+  public String asset(String name) {
+    return assets.href(name);
+  }
+
+  /** {@code light}, {@code dark}, or {@code auto} for the system's choice. */
+  public String theme() {
+    return Optional.ofNullable(http.cookie("lodestone-theme"))
+        .filter(Set.of("light", "dark")::contains)
+        .orElse("auto");
+  }
+
+  public Optional<Identity> user() {
+    return Exchanges.user(http);
+  }
+
+  public boolean mayChange() {
+    return user().filter(Identity::mayChange).isPresent();
+  }
+
+  public String csrfToken() {
+    return Exchanges.session(http).map(Sessions.Session::csrfToken).orElse("");
+  }
+
+  public List<String> clusterNames() {
+    return fleet.names();
+  }
+
+  /** Empty if the page is not about one cluster. */
+  public Optional<ClusterSummary> cluster() {
+    return request.map(known -> known.cluster().summary());
+  }
+
+  public boolean hasRepository() {
+    return request.flatMap(known -> known.cluster().config().backup()).isPresent();
+  }
+
+  /** A parameter of this request, as it was typed. */
+  public String parameter(String name) {
+    return request.map(known -> known.parameters().raw(name)).orElse("");
+  }
+
+  public Optional<Moment> moment() {
+    return request.flatMap(PageRequest::resolvedMoment);
+  }
+
+  /** This page with its parameters. */
+  public Link here() {
+    Link here =
+        new Link(http.path(), request.map(known -> known.parameters().values()).orElse(Map.of()));
+    return moment().map(moment -> here.with("at", moment.parameter())).orElse(here);
+  }
+
+  /** A page of this cluster, of the same lineage. The overview has an empty name. */
+  public Link to(String page) {
+    String cluster = "/clusters/" + request.orElseThrow().cluster().name();
+    return Link.to(page.isEmpty() ? cluster : cluster + "/" + page)
+        .with("lineage", parameter("lineage"));
+  }
+
+  /** The same at the chosen moment. */
+  public Link then(String page) {
+    return to(page).with("at", moment().map(Moment::parameter).orElse(""));
+  }
+
+  public Link action(String name) {
+    return to("actions/" + name);
+  }
+
+  /**
+   * The moments that the slider offers; empty if there are none, or the repository cannot be read.
+   */
+  public Optional<Timeline> timeline() {
+    Optional<BackupHealth> backup = request.flatMap(known -> known.cluster().backupHealth());
+    if (backup.isEmpty()
+        || parameter("lineage").isEmpty()
+        || backup
+            .get()
+            .lineage()
+            .map(Lineage::toString)
+            .equals(Optional.of(parameter("lineage")))) {
+      return backup.flatMap(known -> Timeline.of(known.restorable()));
+    }
+    try {
+      Cluster cluster = request.orElseThrow().cluster();
+      return Timeline.of(
+          cluster.repository().restorable(cluster.lineage(request.get().parameters())));
+    } catch (IOException | LodestoneException e) {
+      LOG.atDebug().setCause(e).log("no slider for this lineage; the page itself reports why");
+      return Optional.empty();
+    }
+  }
+}

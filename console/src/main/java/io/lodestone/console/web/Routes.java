@@ -1,0 +1,214 @@
+package io.lodestone.console.web;
+
+import com.google.protobuf.ByteString;
+import io.javalin.config.RoutesConfig;
+import io.javalin.http.Context;
+import io.javalin.http.Handler;
+import io.javalin.http.HttpResponseException;
+import io.javalin.http.HttpStatus;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.console.action.Job;
+import io.lodestone.console.auth.LinkLogin;
+import io.lodestone.console.auth.PasswordLogin;
+import io.lodestone.console.config.ConsoleConfig;
+import io.lodestone.console.monitor.Cluster;
+import io.lodestone.console.page.ActionPage;
+import io.lodestone.console.page.ActivityPage;
+import io.lodestone.console.page.BackupsPage;
+import io.lodestone.console.page.ChangesPage;
+import io.lodestone.console.page.ClusterPage;
+import io.lodestone.console.page.ComparePage;
+import io.lodestone.console.page.ConsoleServices;
+import io.lodestone.console.page.EditPage;
+import io.lodestone.console.page.FleetPage;
+import io.lodestone.console.page.HistoryPage;
+import io.lodestone.console.page.InspectionsPage;
+import io.lodestone.console.page.KeyPage;
+import io.lodestone.console.page.KeysPage;
+import io.lodestone.console.page.LeasesPage;
+import io.lodestone.console.page.MigrationPage;
+import io.lodestone.console.page.PageRequest;
+import io.lodestone.console.page.ReplicasPage;
+import io.lodestone.console.page.RestorePage;
+import io.lodestone.console.page.UsagePage;
+import io.lodestone.console.page.UsersPage;
+import io.lodestone.console.page.WatchPage;
+import io.lodestone.console.request.Failure;
+import io.lodestone.console.text.Link;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+
+/** All paths of the console. Each page is served as HTML, and below {@value #API} as JSON. */
+public final class Routes {
+  static final String API = "/api/v1";
+
+  private static final String CLUSTER = "/clusters/{cluster}";
+  private static final String ACTION = CLUSTER + "/actions/{action}";
+
+  private final ConsoleServices services;
+  private final AccessControl access;
+  private final LoginRoutes login;
+  private final Responder responder;
+  private final Assets assets = new Assets();
+  private final WatchStream watches = new WatchStream();
+
+  /** Makes a page's content. */
+  private interface Loader {
+    Object load(PageRequest request) throws Exception;
+  }
+
+  /** Answers a request of a user who has logged in. */
+  private interface PageHandler {
+    void handle(Context http, PageRequest request) throws Exception;
+  }
+
+  public Routes(ConsoleConfig config, ConsoleServices services, LinkLogin links) {
+    PasswordLogin passwords = new PasswordLogin(config.login().users());
+    this.services = services;
+    this.access = new AccessControl(config, passwords);
+    this.responder = new Responder(services.fleet(), assets);
+    this.login = new LoginRoutes(config, access, responder, links, passwords);
+  }
+
+  void addTo(RoutesConfig routes) {
+    routes.before(access::check);
+    routes.exception(Exception.class, responder::fail);
+    routes.exception(HttpResponseException.class, responder::fail);
+    routes.exception(AccessControl.LoginRequired.class, login::demand);
+    routes.get("/healthz", http -> http.result("ok\n"));
+    routes.get("/assets/{version}/{name}", assets::serve);
+    login.addTo(routes);
+    addPolledPages(routes);
+    addReadingPages(routes);
+    addChanges(routes);
+    routes.get(CLUSTER + "/value", withTurn(this::download));
+    routes.get(API + CLUSTER + "/value", withTurn(this::download));
+    routes.get(
+        API + CLUSTER + "/events",
+        http -> watches.serve(http, request(http), () -> access.isStillValid(http)));
+  }
+
+  /** These pages show what is in memory, and never wait for a cluster. */
+  private void addPolledPages(RoutesConfig routes) {
+    routes.get("/", direct(show("fleet", FleetPage::load)));
+    get(routes, "/clusters", direct(show("fleet", FleetPage::load)));
+    get(routes, CLUSTER, direct(show("cluster", ClusterPage::load)));
+    get(routes, CLUSTER + "/migration", direct(show("migration", MigrationPage::load)));
+    get(routes, CLUSTER + "/replicas", direct(show("replicas", ReplicasPage::load)));
+    routes.get(CLUSTER + "/watch", direct(show("watch", WatchPage::load)));
+    get(routes, "/activity", direct(show("activity", ActivityPage::load)));
+    get(
+        routes,
+        "/jobs/{id}",
+        http -> responder.show(http, "job", services.jobs().find(http.pathParam("id"))));
+  }
+
+  /** These pages ask a cluster or its repository. */
+  private void addReadingPages(RoutesConfig routes) {
+    Map<String, Loader> pages =
+        Map.ofEntries(
+            Map.entry("inspections", InspectionsPage::load),
+            Map.entry("users", UsersPage::load),
+            Map.entry("leases", LeasesPage::load),
+            Map.entry("keys", KeysPage::load),
+            Map.entry("key", KeyPage::load),
+            Map.entry("history", HistoryPage::load),
+            Map.entry("compare", ComparePage::load),
+            Map.entry("changes", ChangesPage::load),
+            Map.entry("usage", UsagePage::load),
+            Map.entry("backups", BackupsPage::load),
+            Map.entry("restore", RestorePage::load));
+    pages.forEach(
+        (name, loader) -> get(routes, CLUSTER + "/" + name, withTurn(show(name, loader))));
+  }
+
+  private void addChanges(RoutesConfig routes) {
+    routes.get(CLUSTER + "/edit", withTurn(show("edit", EditPage::load)));
+    routes.post(CLUSTER + "/edit", withTurn(this::saveForm));
+    routes.post(
+        API + CLUSTER + "/key",
+        withTurn((http, request) -> responder.json(http, EditPage.save(request))));
+    get(
+        routes,
+        ACTION,
+        withTurn(
+            (http, request) ->
+                responder.show(
+                    http, "action", ActionPage.load(request, http.pathParam("action")))));
+    routes.post(
+        ACTION,
+        withTurn(
+            (http, request) ->
+                http.redirect("/jobs/" + start(http, request).id(), HttpStatus.SEE_OTHER)));
+    routes.post(
+        API + ACTION,
+        withTurn(
+            (http, request) ->
+                responder.json(http.status(HttpStatus.ACCEPTED), start(http, request))));
+  }
+
+  private static Job start(Context http, PageRequest request)
+      throws IOException, InterruptedException {
+    return ActionPage.start(request, http.pathParam("action"));
+  }
+
+  private void saveForm(Context http, PageRequest request)
+      throws IOException, InterruptedException {
+    try {
+      Job job = EditPage.save(request);
+      Link saved = Link.to("/clusters/" + job.cluster() + "/key").with("key", job.subject());
+      http.redirect(
+          job.state() == Job.State.DONE ? saved.href() : "/jobs/" + job.id(), HttpStatus.SEE_OTHER);
+    } catch (LodestoneException e) {
+      Failure failure = Failure.of(e);
+      responder.show(http.status(failure.status()), "edit", EditPage.after(failure, request));
+    }
+  }
+
+  private void download(Context http, PageRequest request) throws IOException {
+    ByteString value = KeyPage.download(request);
+    http.contentType("application/octet-stream")
+        .header("Content-Disposition", "attachment; filename=value.bin")
+        .result(value.newInput());
+  }
+
+  private static void get(RoutesConfig routes, String path, Handler handler) {
+    routes.get(path, handler);
+    routes.get(API + path, handler);
+  }
+
+  private PageHandler show(String template, Loader loader) {
+    return (http, request) -> responder.show(http, template, loader.load(request));
+  }
+
+  private Handler direct(PageHandler handler) {
+    return http -> handler.handle(http, request(http));
+  }
+
+  private Handler withTurn(PageHandler handler) {
+    return direct(
+        (http, request) ->
+            request
+                .cluster()
+                .withTurn(
+                    () -> {
+                      handler.handle(http, request);
+                      return http;
+                    }));
+  }
+
+  private PageRequest request(Context http) {
+    Optional<Cluster> cluster =
+        Optional.ofNullable(http.pathParamMap().get("cluster")).map(services.fleet()::cluster);
+    PageRequest request =
+        new PageRequest(
+            services,
+            cluster,
+            Exchanges.parameters(http),
+            Exchanges.user(http).orElseThrow(),
+            http.ip());
+    cluster.ifPresent(known -> Exchanges.setClusterRequest(http, request));
+    return request;
+  }
+}

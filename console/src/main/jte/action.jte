@@ -1,0 +1,57 @@
+@import io.lodestone.console.page.ActionPage
+@import io.lodestone.console.request.Parameters
+@import io.lodestone.console.text.Formats
+@import io.lodestone.console.text.Link
+@import io.lodestone.console.web.Frame
+@param Frame frame
+@param ActionPage page
+@template.part.layout(frame = frame, title = page.title(), section = "", slider = "none", content = @`
+  <div class="narrow">
+    <h1>${page.title()}</h1>
+    <p class="lead data muted"><bdi>${Formats.shortened(page.subject(), 160)}</bdi></p>
+    <section class="card" aria-labelledby="effects-title">
+      <h2 id="effects-title">What it does, and what it costs</h2>
+      <div class="padded stack">
+        <ul class="effects">
+          @for(String effect : page.plan().effects())
+            <li>${effect}</li>
+          @endfor
+        </ul>
+        @if(!page.options().isEmpty())
+          <form class="row" action="${frame.here().path()}" data-submits>
+            @template.part.hidden(values = new Link("", page.parameters()).without("overwrite").without("deleteExtra").parameters())
+            @for(var option : page.options())
+              <label><input id="option-${option.getKey()}" type="checkbox" name="${option.getKey()}" value="true" checked="${new Parameters(page.parameters()).flag(option.getKey())}"> ${option.getValue()}</label>
+            @endfor
+            <noscript><button>Plan again</button></noscript>
+          </form>
+        @endif
+        @if(!page.conditions().isEmpty())
+          @template.part.conditions(conditions = page.conditions())
+        @endif
+        <form class="row" method="post" action="${frame.here().path()}">
+          @template.part.hidden(values = new Link("", page.parameters()).with("csrf", frame.csrfToken()).parameters())
+          <button class="primary" disabled="${!page.allowed()}">${page.title().startsWith("Bring back") ? "Bring back" : page.title()}</button>
+          <a class="button" href="${frame.to("").href()}" data-back>Cancel</a>
+        </form>
+      </div>
+    </section>
+    @if(page.plan().diff().isPresent())
+      <section class="card" aria-labelledby="diff-title"><h2 id="diff-title">From now to afterwards</h2>@template.part.diff(diff = page.plan().diff().get())</section>
+    @endif
+    @if(!page.plan().items().isEmpty())
+      <section class="card" aria-labelledby="items-title">
+        <h2 id="items-title">What will happen to each</h2>
+        <ul class="tree changes">
+          @for(var item : page.plan().items())
+            <li><div><span class="badge ${item.result()}">${item.result()}</span> <span><bdi class="data">${item.name()}</bdi>@if(!item.note().isEmpty())<span class="hint muted">${item.note()}</span>@endif</span></div></li>
+          @endfor
+        </ul>
+      </section>
+    @endif
+    @if(page.plan().command().isPresent())
+      <h2>The same in a shell</h2>
+      @template.part.command(text = page.plan().command().get())
+    @endif
+  </div>
+`)

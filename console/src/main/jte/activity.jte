@@ -1,0 +1,35 @@
+@import io.lodestone.api.KeyText
+@import io.lodestone.console.page.ActivityPage
+@import io.lodestone.console.text.Formats
+@import io.lodestone.console.web.Frame
+@param Frame frame
+@param ActivityPage page
+@template.part.layout(frame = frame, title = "Activity", section = "activity", content = @`
+  <div class="heading"><h1>Activity</h1></div>
+  <div id="activity" data-live>
+    <div>
+      @for(var job : page.running())
+        <p class="notice running"><a href="/jobs/${job.id()}">${job.title()}</a> <span>${job.cluster()} · ${job.text()}</span></p>
+      @endfor
+    </div>
+    @if(page.audit().isEmpty())
+      <div class="card empty"><h2>Nothing was changed through the console yet</h2><p>Every change shows here, with who made it and from which revision. Begin with a <a href="/">cluster</a>.</p></div>
+    @else
+      <div class="card"><table class="stacks">
+        <thead><tr><th>Action</th><th>Time</th><th>User</th><th>Cluster</th><th class="number">From revision</th><th>Result</th></tr></thead>
+        <tbody>
+          @for(var entry : page.shown())
+            <tr>
+              <th scope="row">${entry.action()} <bdi class="sub data muted">${Formats.shortened(KeyText.visible(entry.subject()), 80)}</bdi></th>
+              <td data-label="Time">@template.part.time(frame = frame, at = entry.at())</td>
+              <td data-label="User"><bdi>${KeyText.visible(entry.user())}</bdi></td>
+              <td data-label="Cluster">${entry.cluster()}</td>
+              <td data-label="From revision" class="number">${Formats.number(entry.revision())}</td>
+              <td class="wide prose"><span class="badge ${entry.result()}">${entry.result()}</span> <span class="muted">${KeyText.visible(entry.detail())}</span></td>
+            </tr>
+          @endfor
+        </tbody>
+      </table></div>
+    @endif
+  </div>
+`)

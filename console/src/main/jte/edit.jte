@@ -1,0 +1,32 @@
+@import io.lodestone.console.keys.ValueEncoding
+@import io.lodestone.console.page.EditPage
+@import io.lodestone.console.text.Formats
+@import io.lodestone.console.web.Frame
+@import java.util.Map
+@param Frame frame
+@param EditPage page
+@template.part.layout(frame = frame, title = page.revision() == 0 ? "New key" : "Edit", section = "keys", slider = "none", content = @`
+  <div class="heading"><h1>${page.revision() == 0 ? "New key" : "Edit"}</h1></div>
+  @if(page.conflict().isPresent())
+    <div class="notice warning" role="alert"><b>Somebody else has written this key meanwhile, so nothing was saved.</b> <span>Saving again changes their value like this:</span></div>
+    <div class="card">@template.part.diff(diff = page.conflict().get())</div>
+  @elseif(page.failure().isPresent())
+    @template.part.failure(failure = page.failure().get())
+  @endif
+  <form class="card padded stack" method="post" action="${frame.to("edit").path()}">
+    @template.part.hidden(values = Map.of("csrf", frame.csrfToken(), "revision", Long.toString(page.revision())))
+    <label class="field">Key <input class="data" name="key" value="${page.key()}" readonly="${page.revision() > 0}" required autocomplete="off" autocapitalize="off" spellcheck="false"></label>
+    <%-- Browsers drop a line break at the beginning of a text area. --%>
+    <div class="field"><label for="value">Value</label><textarea id="value" class="data" name="value" rows="16" autocapitalize="off" spellcheck="false">${"\n" + page.value()}</textarea></div>
+    <fieldset class="row">
+      <legend class="unseen">How the value is typed</legend>
+      <label><input type="radio" name="encoding" value="text" checked="${page.encoding() == ValueEncoding.TEXT}"> Text</label>
+      <label><input type="radio" name="encoding" value="escaped" checked="${page.encoding() == ValueEncoding.ESCAPED}"> Escaped, with <code>\n</code> and <code>\xHH</code></label>
+    </fieldset>
+    <p class="row">
+      <button class="primary">Save</button>
+      <a class="button" href="${(page.revision() == 0 ? frame.to("keys").with("prefix", frame.parameter("prefix")) : frame.to("key").with("key", page.key())).href()}">Cancel</a>
+      <span class="muted">${page.revision() == 0 ? "It is saved only if the key does not exist." : "It is saved only if the key is still as of revision " + Formats.number(page.revision()) + "."}</span>
+    </p>
+  </form>
+`)

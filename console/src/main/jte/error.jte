@@ -1,0 +1,14 @@
+@import io.lodestone.console.request.Failure
+@import io.lodestone.console.web.Frame
+@param Frame frame
+@param Failure page
+@template.part.layout(frame = frame, title = "This did not work", section = "", slider = frame.here().path().matches(".*/(keys?|changes|restore)") ? "here" : "", content = @`
+  <h1>This did not work</h1>
+  @template.part.failure(failure = page)
+  <p class="row">
+    @if(frame.cluster().isPresent())
+      <a class="button" href="${frame.to("").without("lineage").href()}">Overview of ${frame.cluster().get().name()}</a>
+    @endif
+    <a class="button" href="/">All clusters</a>
+  </p>
+`)

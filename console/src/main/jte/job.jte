@@ -1,0 +1,22 @@
+@import io.lodestone.api.KeyText
+@import io.lodestone.console.action.Job
+@import io.lodestone.console.text.Formats
+@import io.lodestone.console.web.Frame
+@param Frame frame
+@param Job page
+@template.part.layout(frame = frame, title = page.title(), section = "activity", content = @`
+  <div class="narrow">
+    <h1>${page.title()}</h1>
+    <p class="lead muted">${page.cluster()} · <bdi class="data">${Formats.shortened(page.subject(), 160)}</bdi> · <bdi>${KeyText.visible(page.user())}</bdi> · ${Formats.time(page.startedAt())}</p>
+    <div id="job" role="status" data-live="${page.state() == Job.State.RUNNING ? "fast" : null}">
+      @if(page.failure().isPresent())
+        @template.part.failure(failure = page.failure().get())
+      @elseif(page.state() == Job.State.DONE)
+        <p class="notice fine"><b>Done.</b> <span>${page.text()}</span></p>
+      @else
+        <p class="notice running"><b>Running…</b> <span>${page.text().isEmpty() ? "You may leave this page." : page.text()}</span></p>
+      @endif
+    </div>
+    <p class="row"><a class="button primary" href="${page.resultPage().href()}">Continue</a> <a class="button" href="/activity">Activity</a></p>
+  </div>
+`)

@@ -1,0 +1,40 @@
+@import io.lodestone.console.page.KeysPage
+@import io.lodestone.console.text.Formats
+@import io.lodestone.console.web.Frame
+@param Frame frame
+@param KeysPage page
+@template.part.layout(frame = frame, title = "Keys", section = "keys", slider = "here", content = @`
+  <div class="heading">
+    <h1>Keys</h1>
+    <p class="row">
+      @if(frame.moment().isPresent())
+        <a class="button" href="${frame.then("changes").with("prefix", page.prefix()).href()}">Changes since</a>
+        @template.part.bringBack(frame = frame, prefix = page.prefix(), kubernetes = page.kubernetes())
+      @else
+        <a class="button" href="${frame.to("watch").with("prefix", page.prefix()).href()}">Watch</a>
+        @if(frame.mayChange() && !page.kubernetes())
+          <a class="button primary" href="${frame.to("edit").with("prefix", page.prefix()).href()}">New key</a>
+        @endif
+      @endif
+    </p>
+  </div>
+  @template.part.prefixForm(target = frame.then("keys"), prefix = page.prefix(), button = "Search")
+  <div class="card">
+    <div class="bar-top">@template.part.crumbs(path = page.prefix(), target = frame.then("keys"))<span class="muted">revision ${Formats.number(page.revision())}</span></div>
+    @if(page.entries().isEmpty())
+      <div class="empty">
+        <h2>${page.prefix().isEmpty() ? "There are no keys" : "No key begins like this"}${frame.moment().isPresent() ? " at this moment" : ""}</h2>
+        <p>${frame.hasRepository() ? "If there were some, drag the slider to the time when they existed." : page.prefix().isEmpty() ? "Keys show here as soon as a client writes them." : "Try a shorter prefix. Upper and lower case differ."}</p>
+      </div>
+    @else
+      <ul class="tree">
+        @for(var entry : page.entries())
+          <li><a class="${entry.folder() ? "folder" : "leaf"}" href="${(entry.folder() ? frame.then("keys").with("prefix", entry.path()) : frame.then("key").with("key", entry.path())).href()}"><bdi class="data">${page.name(entry)}</bdi>@if(!entry.folder())<span class="muted"><span class="unseen">changed at revision </span>${Formats.number(entry.modRevision())}</span>@endif</a></li>
+        @endfor
+      </ul>
+    @endif
+    @if(page.next().isPresent())
+      <p class="foot"><a class="button" href="${frame.here().with("from", page.next().get()).href()}">More keys</a></p>
+    @endif
+  </div>
+`)

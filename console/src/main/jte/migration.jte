@@ -1,0 +1,65 @@
+@import io.lodestone.console.page.MigrationPage
+@import io.lodestone.console.text.Formats
+@import io.lodestone.console.web.Frame
+@import java.util.List
+@import java.util.Map
+@param Frame frame
+@param MigrationPage page
+@template.part.layout(frame = frame, title = "Migration", section = "migration", content = @`
+  @if(page.migration().isEmpty())
+    <div class="heading"><h1>Migration</h1></div>
+    <div class="card empty">
+      <h2>No migration is set up</h2>
+      <p>A migration moves this cluster to a new one while clients write. Start it with <code>lodestone migrate run --config FILE</code> on this machine, and name that file in the console's settings:</p>
+      @template.part.command(text = "console:\n  clusters:\n    " + frame.cluster().get().name() + ": {migration: /etc/lodestone/migration.yaml}")
+    </div>
+  @else
+    !{var migration = page.migration().get();}
+    <div id="migration" data-live>
+      <div class="heading">
+        <h1>Migration <span class="badge ${migration.failure().isPresent() ? "problem" : "accent"}">${migration.label()}</span></h1>
+        <p class="muted">to <span class="data">${String.join(", ", migration.destination())}</span></p>
+      </div>
+      <div>
+        @if(migration.failure().isPresent())
+          @template.part.failure(failure = migration.failure().get())
+        @endif
+      </div>
+      <dl class="card facts">
+        <div><dt>Lag</dt><dd>${migration.replay().map(replay -> Formats.count(replay.lagRevisions(), "revision")).orElse(Formats.UNKNOWN)}</dd></div>
+        <div><dt>Written, replayed</dt><dd>${migration.replay().map(replay -> Formats.decimal(replay.writtenPerSecond()) + ", " + Formats.decimal(replay.replayedPerSecond()) + " /s").orElse(Formats.UNKNOWN)}</dd></div>
+        <div><dt>Caught up in</dt><dd>${migration.estimate()}</dd></div>
+        <div><dt>Rehearsal</dt><dd>${migration.rehearsedMillis().isPresent() ? "equal, in " + Formats.number(migration.rehearsedMillis().getAsLong()) + " ms" : "at the cutover"}</dd></div>
+        <div><dt>Proof</dt><dd>${migration.proof().map(proof -> proof.equals("HASH_KV") ? "equal by HashKV" : "equal by digest").orElse(Formats.UNKNOWN)}</dd></div>
+        <div><dt>Writers waited</dt><dd>${migration.writersWaitedMillis().isPresent() ? Formats.number(migration.writersWaitedMillis().getAsLong()) + " ms" : Formats.UNKNOWN}</dd></div>
+      </dl>
+      <div class="columns">
+        <section class="card" aria-labelledby="phases-title">
+          <h2 id="phases-title">Phases</h2>
+          <ol class="phases padded">
+            @for(var step : page.steps())
+              <li class="${step.state()}" aria-current="${step.state().equals("current") ? "step" : null}"><span>${Formats.words(step.phase())}</span> <span class="muted">${step.state().equals("done") ? Formats.seconds(Math.max(1, step.millis()) / 1000.0) : step.state().equals("current") ? "now" : ""}</span></li>
+            @endfor
+          </ol>
+        </section>
+        <div>
+          @for(var action : List.of(Map.entry("cutover", page.cutover()), Map.entry("rollback", page.rollback())))
+            <section class="card" aria-labelledby="${action.getKey()}-title">
+              <h2 id="${action.getKey()}-title">${action.getKey().equals("cutover") ? "Cutover" : "Rollback"}</h2>
+              <div class="padded stack">
+                @if(action.getKey().equals("cutover") && migration.cutOver())
+                  <p>The cutover is done.</p>
+                @else
+                  @template.part.conditions(conditions = action.getValue())
+                @endif
+                @if(frame.mayChange() && action.getValue().stream().allMatch(condition -> condition.met()))
+                  <p><a class="button primary" href="${frame.action(action.getKey()).href()}">${action.getKey().equals("cutover") ? "Cut over…" : "Roll back…"}</a></p>
+                @endif
+              </div>
+            </section>
+          @endfor
+        </div>
+      </div>
+    </div>
+  @endif
+`)

@@ -1,0 +1,2 @@
+@param String text
+<div class="command"><pre>${text}</pre><button type="button" class="copy" hidden>Copy</button></div>

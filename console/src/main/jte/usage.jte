@@ -1,0 +1,50 @@
+@import io.lodestone.api.KeyText
+@import io.lodestone.console.page.UsagePage
+@import io.lodestone.console.text.Formats
+@import io.lodestone.console.web.Frame
+@param Frame frame
+@param UsagePage page
+@template.part.layout(frame = frame, title = "Usage", section = "usage", content = @`
+  <div class="heading"><h1>Usage</h1></div>
+  <form class="row search" action="${frame.to("usage").path()}">
+    <input id="prefix" class="data" name="prefix" aria-label="Prefix of keys" placeholder="All keys, or those that begin with…" autocomplete="off" autocapitalize="off" spellcheck="false" value="${KeyText.of(page.prefix())}">
+    <button name="measure" value="size">Measure sizes</button>
+    <button name="measure" value="writes">Count writes</button>
+  </form>
+  @if(page.size().isPresent())
+    !{var size = page.size().get();}
+    <p class="notice ${size.complete() ? "" : "warning"}">${Formats.count(size.keys(), "key")} with ${Formats.bytes((double) size.bytes())} at revision ${Formats.number(size.revision())}.${size.complete() ? "" : " The time ran out, so these are only the first keys: measure a longer prefix."}</p>
+    <div class="columns">
+      @template.part.shares(title = "Largest prefixes", unit = "Size", rows = @`
+        @for(var share : size.prefixes())
+          @template.part.share(link = frame.to("keys").with("prefix", share.name()), name = share.name(), share = (double) share.bytes() / size.bytes(), amount = Formats.bytes((double) share.bytes()) + ", " + Formats.count(share.keys(), "key"))
+        @endfor
+      `)
+      @template.part.shares(title = "Largest values", unit = "Size", rows = @`
+        @for(var share : size.largest())
+          @template.part.share(link = frame.to("key").with("key", share.name()), name = share.name(), share = (double) share.bytes() / size.largest().get(0).bytes(), amount = Formats.bytes((double) share.bytes()))
+        @endfor
+      `)
+    </div>
+  @elseif(page.writes().isPresent())
+    !{var writes = page.writes().get();}
+    <p class="notice">${Formats.count(writes.writes(), "write")} in ${Formats.seconds(writes.seconds())}.</p>
+    <div class="columns">
+      @template.part.shares(title = "Most written prefixes", unit = "Writes", rows = @`
+        @for(var count : writes.prefixes())
+          @template.part.share(link = frame.to("watch").with("prefix", count.name()), name = count.name(), share = (double) count.writes() / writes.writes(), amount = Formats.number(count.writes()))
+        @endfor
+      `)
+      @template.part.shares(title = "Most written keys", unit = "Writes", rows = @`
+        @for(var count : writes.keys())
+          @template.part.share(link = frame.to("key").with("key", count.name()), name = count.name(), share = (double) count.writes() / writes.keys().get(0).writes(), amount = Formats.number(count.writes()))
+        @endfor
+      `)
+    </div>
+  @else
+    <div class="card empty">
+      <h2>Where are the bytes, and who writes?</h2>
+      <p>Measuring sizes reads the keys in small pages, for ${UsagePage.SCAN_BUDGET.toSeconds()} seconds at most. Counting writes watches them for ${UsagePage.WATCH_LENGTH.toSeconds()} seconds. Neither needs a backup.</p>
+    </div>
+  @endif
+`)

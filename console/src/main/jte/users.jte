@@ -1,0 +1,44 @@
+@import io.lodestone.console.page.UsersPage
+@import io.lodestone.console.web.Frame
+@param Frame frame
+@param UsersPage page
+@template.part.layout(frame = frame, title = "Users and roles", section = "users", content = @`
+  <div class="heading"><h1>Users and roles</h1></div>
+  @if(page.users().isEmpty() && page.roles().isEmpty())
+    <div class="card empty">
+      <h2>The cluster has no users</h2>
+      <p>Whoever can connect to it may read and write every key. To change that, begin with:</p>
+      @template.part.command(text = "etcdctl user add root\netcdctl user grant-role root root\netcdctl auth enable")
+    </div>
+  @else
+    @if(page.truncated())
+      <p class="notice warning">There are more than these. List them all with etcdctl.</p>
+    @endif
+    <section class="card" aria-labelledby="users-title">
+      <h2 id="users-title">Users</h2>
+      <table>
+        <thead><tr><th>Name</th><th>Roles</th></tr></thead>
+        <tbody>
+          @for(var user : page.users())
+            <tr><th scope="row" class="data"><bdi>${user.name()}</bdi></th><td class="data">@for(String role : user.roles())<bdi class="badge">${role}</bdi> @else<span class="muted">none</span>@endfor</td></tr>
+          @endfor
+        </tbody>
+      </table>
+    </section>
+    <section class="card" aria-labelledby="roles-title">
+      <h2 id="roles-title">Roles</h2>
+      <table class="stacks">
+        <thead><tr><th>Name</th><th>Permissions</th><th>Held by</th></tr></thead>
+        <tbody>
+          @for(var role : page.roles())
+            <tr>
+              <th scope="row" class="data"><bdi>${role.name()}</bdi></th>
+              <td data-label="Permissions" class="wide">@for(var grant : role.permissions())<div><span class="badge">${grant.access()}</span> <bdi class="data">${grant.keys()}</bdi></div>@else<span class="muted">none</span>@endfor</td>
+              <td data-label="Held by" class="wide data">@for(String user : role.users())<bdi>${user}</bdi> @else<span class="muted">nobody</span>@endfor</td>
+            </tr>
+          @endfor
+        </tbody>
+      </table>
+    </section>
+  @endif
+`)

@@ -1,0 +1,168 @@
+// Keeps pages live, and makes the slider and the watch work. Everything else works without it.
+// Users' data only ever become text nodes.
+'use strict';
+
+const $ = (selector) => document.querySelector(selector);
+const $$ = (selector) => [...document.querySelectorAll(selector)];
+const isPaused = () => document.hidden || $('#pause').ariaPressed === 'true';
+
+function element(tag, className, ...children) {
+  const made = Object.assign(document.createElement(tag), {className});
+  made.append(...children);
+  return made;
+}
+
+// Changes only what differs, so that focus and selection stay.
+function morph(old, fresh) {
+  if (old.isEqualNode(fresh)) return;
+  if (old.nodeType !== Node.ELEMENT_NODE || old.nodeName !== fresh.nodeName || old.id !== fresh.id) {
+    old.replaceWith(fresh);
+    return;
+  }
+  for (const name of old.getAttributeNames()) if (!fresh.hasAttribute(name)) old.removeAttribute(name);
+  for (const {name, value} of fresh.attributes) old.setAttribute(name, value);
+  const children = [...fresh.childNodes];
+  children.forEach((child, i) => (old.childNodes[i] ? morph(old.childNodes[i], child) : old.append(child)));
+  while (old.childNodes.length > children.length) old.lastChild.remove();
+}
+
+async function refresh() {
+  const response = await fetch(location.href, {signal: AbortSignal.timeout(20000)});
+  if (response.redirected || response.status === 404) return location.reload(); // the login or the job has ended
+  if (!response.ok) throw new Error(response.statusText);
+  const page = new DOMParser().parseFromString(await response.text(), 'text/html');
+  const focused = document.activeElement.getAttribute('href');
+  for (const region of $$('[data-live]')) morph(region, page.getElementById(region.id));
+  if (focused && document.activeElement === document.body) $$('main a').find((a) => a.getAttribute('href') === focused)?.focus();
+  showCopyButtons();
+}
+
+async function keepLive() {
+  for (let region; (region = $('main [data-live]')); ) {
+    $('#pause').hidden = false;
+    await new Promise((wake) => setTimeout(wake, region.dataset.live === 'fast' ? 700 : 2500));
+    if (isPaused()) continue;
+    $('#offline').hidden = await refresh().then(() => true, () => false);
+  }
+  $('#pause').hidden = !$('#watch');
+}
+
+// Submits a form, and gives the focus back to the control on the next page.
+function submitFrom(control) {
+  sessionStorage.setItem('focus', control.id);
+  control.form.requestSubmit();
+}
+
+function setUpSlider(slider) {
+  let timer;
+  slider.addEventListener('input', () => {
+    clearTimeout(timer);
+    const time = new Date(1000 * slider.value).toISOString().replace(/T(.*)\..*/, ' $1 UTC');
+    $('#moment-at').value = slider.value === slider.max ? '' : time;
+    slider.ariaValueText = $('#moment-label').value = $('#moment-at').value || 'now';
+  });
+  slider.addEventListener('change', () => {
+    clearTimeout(timer);
+    timer = setTimeout(() => submitFrom(slider), 400);
+  });
+}
+
+function setUpWatch(list) {
+  const MOST_ROWS = 200;
+  const state = (text) => ($('#watch-state').textContent = text);
+  const events = new EventSource(list.dataset.events);
+  let seen = 0;
+  let unshown = 0;
+  events.addEventListener('watching', () => state('Watching'));
+  events.addEventListener('compacted', () => list.prepend(element('li', '', element('div', 'muted', 'Changes are missing here: the cluster has compacted them.'))));
+  events.addEventListener('failure', (event) => state(`Trying again: ${JSON.parse(event.data).message}`));
+  events.addEventListener('error', async () => {
+    if (events.readyState !== EventSource.CLOSED) {
+      if ($('#watch-state').textContent === 'Watching') state('Connecting again…');
+    } else if ((await fetch('/api/v1/session')).status === 401) {
+      location.reload();
+    } else {
+      state('Too many watches are open. Close one, and load this page again.');
+    }
+  });
+  events.addEventListener('message', (event) => {
+    const {changes, skipped} = JSON.parse(event.data);
+    const shown = $('#pause').ariaPressed === 'true' ? [] : changes;
+    seen += changes.length + skipped;
+    unshown += changes.length + skipped - shown.length;
+    for (const change of shown) list.prepend(changeRow(list, change));
+    while (list.children.length > MOST_ROWS) list.lastChild.remove();
+    $('#watch-count').textContent = `${seen.toLocaleString('en')} seen${unshown ? `, ${unshown.toLocaleString('en')} not shown` : ''}`;
+  });
+  addEventListener('pagehide', () => events.close());
+}
+
+function changeRow(list, change) {
+  const key = change.key.length > 160 ? `${change.key.slice(0, 159)}…` : change.key;
+  const link = element('a', '',
+      element('span', `badge ${change.deleted ? 'deleted' : 'changed'}`, change.deleted ? 'delete' : 'put'),
+      element('span', 'data', element('bdi', '', key), element('bdi', 'sub muted', change.preview)),
+      element('span', 'muted', change.revision.toLocaleString('en')));
+  link.href = `${list.dataset.key}?${new URLSearchParams({key: change.key, version: change.revision})}`;
+  return element('li', '', link);
+}
+
+function showReadout(event) {
+  const chart = event.target.closest?.('[data-readouts]');
+  if (!chart) return;
+  const reading = chart.parentElement.querySelector('.reading');
+  const box = chart.getBoundingClientRect();
+  const x = (chart.viewBox.baseVal.width * (event.clientX - box.left)) / box.width;
+  const samples = chart.dataset.readouts.split(';').map((sample) => sample.split('|'));
+  const [at, value, time] = samples.reduce((a, b) => (Math.abs(a[0] - x) < Math.abs(b[0] - x) ? a : b));
+  const over = event.type === 'pointermove';
+  chart.querySelector('.cursor').setAttribute('d', over ? `M${at},0V100` : '');
+  reading.textContent = over ? `${value} at ${time}` : samples.at(-1)[1];
+}
+
+function switchTheme() {
+  const root = document.documentElement;
+  const dark = root.dataset.theme === 'auto' ? matchMedia('(prefers-color-scheme: dark)').matches : root.dataset.theme === 'dark';
+  root.dataset.theme = dark ? 'light' : 'dark';
+  document.cookie = `lodestone-theme=${root.dataset.theme}; Path=/; Max-Age=31536000; SameSite=Lax`;
+}
+
+function showCopyButtons() {
+  for (const button of $$('.copy')) button.hidden = !navigator.clipboard;
+}
+
+document.addEventListener('click', async (event) => {
+  const control = event.target.closest('button, a');
+  if (control?.id === 'theme') switchTheme();
+  if (control?.id === 'pause') control.ariaPressed = control.ariaPressed !== 'true';
+  if (control?.matches('[data-back]') && history.length > 1) {
+    event.preventDefault();
+    history.back();
+  }
+  if (control?.matches('.copy')) {
+    await navigator.clipboard.writeText(control.previousElementSibling.textContent);
+    control.textContent = 'Copied';
+  }
+});
+document.addEventListener('change', (event) => event.target.form?.matches('[data-submits]') && submitFrom(event.target));
+document.addEventListener('pointermove', showReadout);
+document.addEventListener('pointerout', showReadout);
+document.addEventListener('keydown', (event) => {
+  if (event.key === '/' && $('#prefix') && !event.target.matches('input, textarea')) {
+    event.preventDefault();
+    $('#prefix').focus();
+  }
+});
+addEventListener('beforeunload', () => document.activeElement.matches('[download]') || document.body.classList.add('loading'));
+addEventListener('pageshow', () => document.body.classList.remove('loading'));
+
+if ($('#theme')) {
+  $('#theme').hidden = false;
+  $('.tabs [aria-current]')?.closest('ul').scrollTo($('.tabs [aria-current]').offsetLeft - 120, 0);
+  document.getElementById(sessionStorage.getItem('focus'))?.focus();
+  sessionStorage.removeItem('focus');
+  showCopyButtons();
+  if ($('#moment-slider')) setUpSlider($('#moment-slider'));
+  if ($('#watch')) setUpWatch($('#watch'));
+  keepLive();
+}

@@ -1,0 +1,237 @@
+package io.lodestone.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lodestone.peers.EtcdCluster;
+import io.lodestone.peers.FlakyTcpProxy;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The JSON routes, which are stable: a field that is renamed or lost fails here. */
+@Tag("once")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class ApiTest {
+  private static final String PROD = "/clusters/prod";
+  private static final Path DOCUMENT = Path.of("../docs/console-api.md");
+
+  private Stage stage;
+  private Script api;
+  private Client etcd;
+  private FlakyTcpProxy slowLine;
+  private long first;
+
+  @BeforeAll
+  void start(@TempDir Path folder) throws Exception {
+    stage = new Stage(folder);
+    EtcdCluster cluster = stage.etcd("etcd", 1, "--bcrypt-cost=4");
+    cluster.etcdctl("role", "add", "readers");
+    cluster.etcdctl("role", "grant-permission", "readers", "read", "a", "c");
+    cluster.etcdctl("user", "add", "web:secret");
+    String endpoint = cluster.member(0).endpoint();
+    etcd = stage.client(endpoint);
+    slowLine = FlakyTcpProxy.to(endpoint);
+    stage.closeLater(slowLine::close);
+    stage.settings(
+        """
+        clusters:
+          prod: {source: {endpoints: %s}, repository: 'file:FOLDER/backups', keep: 2 bases, schedules: {expire: 0 0 4 * * ?}, flush-interval: 100ms}
+        console:
+          clusters:
+            prod: {replicas: [%s]}
+            slow: {source: {endpoints: %s, command-timeout: 20s}}
+        """,
+        endpoint, endpoint, slowLine.endpoint());
+    stage.agent();
+    first = etcd.put("/a/key", "1");
+    stage.awaitBackup("backups", first);
+    etcd.putWithLease("/a/key", "2");
+    stage.awaitBackup("backups", etcd.connection().revision());
+    stage.console();
+    api = Script.loggedIn(stage.link());
+    await()
+        .atMost(Stage.PATIENCE)
+        .until(() -> api.json(PROD).at("/summary/recoveryPointSeconds").isNumber());
+  }
+
+  @AfterAll
+  void stop() throws IOException {
+    stage.close();
+  }
+
+  private JsonNode run(String action, Map<String, String> form) throws Exception {
+    HttpResponse<String> started = api.post("/api/v1" + PROD + "/actions/" + action, form);
+    assertThat(started.statusCode()).as(started.body()).isEqualTo(202);
+    String job = "/jobs/" + Script.parse(started).path("id").asText();
+    return await()
+        .atMost(Stage.PATIENCE)
+        .until(() -> api.json(job), found -> !found.path("state").asText().equals("running"));
+  }
+
+  @Test
+  void theRoutesHaveTheFieldsThatAreDocumented() throws Exception {
+    Map<String, JsonNode> answers = new LinkedHashMap<>();
+    answers.put("/jobs/ID", run("inspect", Map.of()));
+    assertThat(run("drill", Map.of()).path("state").asText()).isEqualTo("done");
+    assertThat(run("mark", Map.of("at", Long.toString(first))).path("state").asText())
+        .isEqualTo("done");
+    for (String path : List.of("/session", "/clusters", "/activity")) {
+      answers.put(path, api.json(path));
+    }
+    answers.put("/clusters/NAME", api.json(PROD));
+    for (String path :
+        List.of(
+            "inspections",
+            "users",
+            "leases",
+            "replicas",
+            "keys",
+            "key?key=/a/key",
+            "history?key=/a/key",
+            "compare?key=/a/key&from=" + first,
+            "changes?at=" + first,
+            "usage?measure=size",
+            "backups",
+            "restore")) {
+      answers.put("…/" + path.replaceFirst("\\?.*", ""), api.json(PROD + "/" + path));
+    }
+
+    List<String> rows = Files.readAllLines(DOCUMENT);
+    answers.forEach(
+        (route, answer) -> {
+          String row =
+              rows.stream()
+                  .filter(line -> line.startsWith("| `" + route + "` |"))
+                  .findFirst()
+                  .orElseThrow(() -> new AssertionError(route));
+          String fields = row.substring(row.lastIndexOf(" | "));
+          Set<String> documented =
+              Pattern.compile("`(\\w+)`")
+                  .matcher(fields)
+                  .results()
+                  .map(name -> name.group(1))
+                  .collect(Collectors.toSet());
+          assertThat(names(answer, new TreeSet<>()))
+              .as(route)
+              .containsExactlyInAnyOrderElementsOf(documented);
+        });
+  }
+
+  /**
+   * The names of all fields, except those within parts that the document describes once for all.
+   */
+  private static Set<String> names(JsonNode node, Set<String> found) {
+    node.propertyStream().forEach(field -> found.add(field.getKey()));
+    if (node.isArray()) {
+      node.forEach(item -> names(item, found));
+    }
+    node.propertyStream()
+        .filter(field -> !Set.of("summary", "failure").contains(field.getKey()))
+        .forEach(field -> names(field.getValue(), found));
+    return found;
+  }
+
+  @Test
+  void aPutHoldsOnlyForTheRevisionThatWasSeen() throws Exception {
+    Map<String, String> form =
+        Map.of("key", "\\xff", "value", "\\x00\\r\\n", "encoding", "escaped", "revision", "0");
+
+    assertThat(api.post("/api/v1" + PROD + "/key", form).statusCode()).isEqualTo(200);
+    HttpResponse<String> again = api.post("/api/v1" + PROD + "/key", form);
+
+    assertThat(again.statusCode()).isEqualTo(409);
+    assertThat(Script.parse(again).at("/error/hint").asText()).contains("somebody has changed it");
+    assertThat(api.get("/api/v1" + PROD + "/value?key=%5Cxff").body()).isEqualTo("\0\r\n");
+  }
+
+  @Test
+  void aValueThatIsTooLargeForEtcdIsRefusedWithItsReason() throws Exception {
+    HttpResponse<String> answer =
+        api.post(
+            "/api/v1" + PROD + "/key",
+            Map.of("key", "large", "value", "x".repeat(1_600_000), "revision", "0"));
+
+    assertThat(answer.statusCode()).isEqualTo(422);
+    assertThat(answer.body()).contains("request is too large");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "key,400,key is missing",
+    "key?key=a&format=xml,400,use one of yaml",
+    "key?key=a&version=-1,400,version",
+    "keys?at=0,422,revision 0",
+    "keys?at=-5,400,at",
+    "keys?at=1&lineage=nonsense,404,no lineage",
+    "history?key=a&before=x,400,before",
+    "leases?from=1e3,400,from",
+    "actions/explode,404,no action",
+    "actions/defragment?member=1,404,no member",
+    "actions/cutover,404,no migration",
+    "actions/restore-prefix?prefix=/nothing/&at=2,422,/nothing/"
+  })
+  void aWrongRequestNamesItsCause(String path, int status, String cause) throws Exception {
+    HttpResponse<String> answer = api.get("/api/v1" + PROD + "/" + path);
+
+    assertThat(answer.statusCode()).as(answer.body()).isEqualTo(status);
+    assertThat(answer.body()).contains(cause, "\"hint\"");
+  }
+
+  @Test
+  void aCompactionBeyondTheClusterOrItsBackupIsRefused() throws Exception {
+    JsonNode plan = api.json(PROD + "/actions/compact?revision=1000000");
+
+    assertThat(plan.path("conditions").findValuesAsText("met"))
+        .containsExactly("true", "false", "false");
+    assertThat(
+            api.post("/api/v1" + PROD + "/actions/compact", Map.of("revision", "1000000"))
+                .statusCode())
+        .isEqualTo(409);
+  }
+
+  @Test
+  void aClusterThatHangsTakesOnlyAFewThreadsAndDelaysNoOtherPage() throws Exception {
+    api.json("/clusters/slow/keys");
+    slowLine.silence();
+    ExecutorService people = Executors.newCachedThreadPool();
+    List<Future<Integer>> requests =
+        IntStream.range(0, 10)
+            .mapToObj(i -> people.submit(() -> api.get("/api/v1/clusters/slow/keys").statusCode()))
+            .toList();
+    try {
+      await()
+          .atMost(Stage.PATIENCE)
+          .until(() -> requests.stream().filter(Future::isDone).count() == 4);
+
+      api.json(PROD + "/keys");
+      api.json("/clusters/slow");
+
+      assertThat(requests).filteredOn(request -> !request.isDone()).hasSize(6);
+    } finally {
+      slowLine.heal();
+      people.shutdown();
+    }
+  }
+}

@@ -1,0 +1,370 @@
+package io.lodestone.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.lodestone.api.StoreException;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.migrate.FenceKind;
+import io.lodestone.migrate.Migration;
+import io.lodestone.migrate.MigrationListener;
+import io.lodestone.migrate.MigrationOptions;
+import io.lodestone.peers.EtcdCluster;
+import io.lodestone.peers.FreePorts;
+import io.lodestone.replica.Replica;
+import io.lodestone.replica.ReplicaMode;
+import io.lodestone.replica.ReplicaOptions;
+import io.lodestone.server.EmbeddedCluster;
+import io.lodestone.server.config.StoreConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The fleet, and the care of clusters of stock etcd and of stores. */
+@Tag("once")
+@EnabledIf(Chromium.IS_INSTALLED)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class ClustersInBrowserTest {
+  @AutoClose private final Chromium chromium = new Chromium();
+
+  @Test
+  void aConsoleWithoutClustersTellsTheNextStep(@TempDir Path folder) throws Exception {
+    try (Stage stage = new Stage(folder)) {
+      stage.settings("console: {session-lifetime: 1h}");
+      stage.console();
+      try (Visitor visitor = chromium.visit(stage.link())) {
+        visitor.sees("No clusters yet", "lodestone console --endpoints").inspect("fleet-0");
+      }
+    }
+  }
+
+  @Test
+  void fiftyClustersFitOnePage(@TempDir Path folder) throws Exception {
+    try (Stage stage = new Stage(folder)) {
+      String running = stage.store("store").endpoint();
+      String gone = "127.0.0.1:" + FreePorts.take();
+      stage.settings(
+          "console: {clusters: {%s}}",
+          IntStream.range(0, 50)
+              .mapToObj(
+                  i ->
+                      "eu-central-"
+                          + i
+                          + (i == 7 ? "-with-a-name-as-long-as-names-may-be-0123456789" : "")
+                          + ": {source: {endpoints: "
+                          + (i % 20 == 9 ? gone : running)
+                          + "}}")
+              .collect(Collectors.joining(",")));
+      stage.console();
+      try (Visitor visitor = chromium.visit(stage.link())) {
+        visitor.sees("3 with problems", "47 with warnings").inspect("fleet-50");
+      }
+    }
+  }
+
+  @Test
+  void aClusterThatGoesAwayComesFirstAndIsReadFromItsBackupUntilItIsBack(@TempDir Path folder)
+      throws Exception {
+    try (Stage stage = new Stage(folder)) {
+      EtcdCluster etcd = stage.etcd("etcd", 1);
+      stage.settings(
+          """
+          clusters:
+            prod: {source: {endpoints: %s}, repository: 'file:FOLDER/backups', schedules: {inspect: '* * * * * ?'}}
+          console:
+            clusters:
+              edge: {source: {endpoints: %s}}
+              lab: {source: {endpoints: %s}}
+          """,
+          etcd.member(0).endpoint(), stage.store("edge").endpoint(), stage.store("lab").endpoint());
+      stage.agent();
+      stage.awaitBackup("backups", stage.client(etcd.member(0).endpoint()).put("precious", "kept"));
+      stage.console();
+      try (Visitor visitor = chromium.visit(stage.link())) {
+        visitor.sees("3 with warnings", "nothing", "everything");
+        assertThat(visitor.page().locator("tbody th a").allInnerTexts())
+            .containsExactly("edge", "lab", "prod");
+
+        etcd.member(0).kill();
+        visitor.sees("no member answers").inspect("fleet-3");
+        assertThat(visitor.page().locator("tbody th a").allInnerTexts())
+            .containsExactly("prod", "edge", "lab");
+        visitor.follow("prod").sees("unreachable").inspect("cluster-down");
+        visitor
+            .follow("Keys")
+            .sees("No member of prod answers")
+            .follow("Restore")
+            .follow("look at its keys")
+            .choose("precious")
+            .sees("kept");
+        await()
+            .atMost(Stage.PATIENCE)
+            .pollInSameThread()
+            .until(
+                () ->
+                    visitor.follow("Inspections").page().locator(".run[open] .dot.problem").count()
+                        > 0);
+        visitor.sees("none of the members").inspect("inspections").follow("Clusters");
+
+        etcd.member(0).start();
+        visitor.seesNo("no member answers").follow("prod").follow("Keys").sees("precious");
+      }
+    }
+  }
+
+  @Test
+  void theLeaderIsMovedAndAFullEtcdIsCompactedDefragmentedAndDisarmed(@TempDir Path folder)
+      throws Exception {
+    try (Stage stage = new Stage(folder)) {
+      EtcdCluster etcd = stage.etcd("etcd", 3, "--quota-backend-bytes=4194304");
+      Client client = stage.client(etcd.endpoints().toArray(String[]::new));
+      stage.settings("console: {clusters: {prod: {source: {endpoints: %s}}}}", etcd.endpoints());
+      stage.console();
+      try (Visitor visitor = chromium.visit(stage.link())) {
+        visitor.follow("prod").sees("leader", "follower", "of 4 MiB");
+        moveLeader(visitor, client);
+        assertThatThrownBy(
+                () -> IntStream.range(0, 1000).forEach(i -> client.put("key", "x".repeat(100_000))))
+            .hasMessageContaining("space exceeded");
+        visitor.sees("Alarm NOSPACE").seesNo("No measurements yet").inspect("cluster");
+
+        visitor
+            .follow("Disarm NOSPACE…")
+            .sees("Every member is below its quota")
+            .follow("Cancel")
+            .sees("Members");
+        String revision = Long.toString(client.connection().revision());
+        visitor
+            .type("Forget the history before revision", revision)
+            .press("Compact…")
+            .sees("for good")
+            .confirm("Compact at revision " + revision);
+        for (int member = 0; member < 3; member++) {
+          visitor.follow("Continue").page().getByText("Defragment…").nth(member).click();
+          visitor.sees("answers no requests meanwhile").confirm("Defragment m" + (member + 1));
+        }
+        visitor
+            .follow("Continue")
+            .seesNo("of the quota are used")
+            .follow("Disarm NOSPACE…")
+            .inspect("action")
+            .confirm("Disarm NOSPACE");
+
+        client.put("key", "accepted again");
+        visitor
+            .follow("Continue")
+            .seesNo("Alarm NOSPACE")
+            .follow("Inspections")
+            .follow("Inspect now…")
+            .confirm("Inspect prod")
+            .sees("Found 0 problems");
+        visitor.follow("Continue").sees("consistency", "answers linearizable reads");
+      }
+    }
+  }
+
+  private static void moveLeader(Visitor visitor, Client client) {
+    visitor.follow("Make leader…").sees("Writes pause");
+    String title = visitor.page().locator("h1").innerText();
+    visitor.confirm(title).follow("Continue");
+    long leader = client.connection().status(client.connection().endpoints().get(0)).getLeader();
+    assertThat(client.connection().memberList())
+        .filteredOn(member -> member.getID() == leader)
+        .singleElement()
+        .satisfies(
+            member -> assertThat(title).isEqualTo("Make " + member.getName() + " the leader"));
+  }
+
+  @Test
+  void aClusterOfStoresIsCaredForAlikeAndByKeyboardAlone(@TempDir Path folder) throws Exception {
+    try (EmbeddedCluster stores = EmbeddedCluster.of(3).folder(folder.resolve("stores")).start();
+        Stage stage = new Stage(folder)) {
+      Client client = stage.client(stores.endpoints());
+      await()
+          .atMost(Stage.PATIENCE)
+          .ignoreExceptions()
+          .until(() -> client.put("/app/key", "value") > 0);
+      stage.settings(
+          "console: {clusters: {ours: {source: {endpoints: %s}}}}", List.of(stores.endpoints()));
+      stage.console();
+      try (Visitor visitor = chromium.visit(stage.link())) {
+        moveLeader(visitor.follow("ours"), client);
+        visitor.follow("Defragment…").confirm("Defragment m1").follow("Continue").follow("Keys");
+
+        visitor.page().keyboard().press("/");
+        visitor.page().keyboard().type("/app/\n");
+        visitor.page().waitForURL("**/keys?prefix=*");
+        for (int tabs = 0; visitor.page().locator(".leaf:focus").count() == 0; tabs++) {
+          assertThat(tabs).isLessThan(40);
+          visitor.page().keyboard().press("Tab");
+        }
+        visitor.page().keyboard().press("Enter");
+        visitor.sees("value").follow("History").sees("created");
+
+        for (String page :
+            List.of(
+                "Changes",
+                "Usage",
+                "Leases",
+                "Users",
+                "Inspections",
+                "Backups",
+                "Migration",
+                "Replicas")) {
+          assertThat(visitor.follow(page).page().locator(".empty h2").innerText()).isNotBlank();
+        }
+        visitor.inspect("empty");
+        stores.stop("m3");
+        visitor.follow("Overview").sees("No answer from m3");
+      }
+    }
+  }
+
+  @Test
+  void usersRolesAndLeasesAreShownWithWhoHoldsThem(@TempDir Path folder) throws Exception {
+    try (Stage stage = new Stage(folder)) {
+      EtcdCluster etcd = stage.etcd("etcd", 1, "--bcrypt-cost=4");
+      long lease = stage.client(etcd.member(0).endpoint()).putWithLease("/services/web-1", "up");
+      for (String command :
+          List.of(
+              "user add root:secret",
+              "user grant-role root root",
+              "role add readers",
+              "role grant-permission readers --prefix read /app/",
+              "user add <i>web</i>:secret",
+              "user grant-role <i>web</i> readers",
+              "auth enable")) {
+        etcd.etcdctl(command.split(" "));
+      }
+      Files.writeString(stage.path("password"), "secret\n");
+      stage.settings(
+          "console: {clusters: {prod: {source: {endpoints: %s, user: root, password-file: FOLDER/password}}}}",
+          etcd.endpoints());
+      stage.console();
+      try (Visitor visitor = chromium.visit(stage.link())) {
+        visitor
+            .follow("prod")
+            .follow("Users")
+            .sees("<i>web</i>", "readers", "read /app/*")
+            .inspect("users");
+        visitor.follow("Leases").sees(Long.toHexString(lease), "/services/web-1").inspect("leases");
+      }
+    }
+  }
+
+  @Test
+  void aMigrationIsCutOverAndRolledBackBesideAReplica(@TempDir Path folder) throws Exception {
+    try (Stage stage = new Stage(folder)) {
+      String from = stage.etcd("old", 1).member(0).endpoint();
+      String to = stage.store("new").endpoint();
+      Client source = stage.client(from);
+      source.put("moved", "before");
+      MigrationOptions options = migration(stage, from, to);
+      stage.migration("migration.yaml", options);
+      stage.settings(
+          "console: {clusters: {old: {source: {endpoints: %s}, migration: FOLDER/migration.yaml, replicas: [%s]}}}",
+          from, startReplica(stage, from));
+      stage.console();
+      try (Visitor visitor = chromium.visit(stage.link())) {
+        visitor
+            .follow("old")
+            .follow("Replicas")
+            .sees("0 revisions", "just now")
+            .inspect("replicas");
+        visitor.follow("Migration").sees("not begun", "lodestone migrate run").seesNo("Cut over…");
+
+        Migration migration = new Migration(options, MigrationListener.SILENT);
+        runUntilClosed(stage, migration::run, migration::stop);
+        visitor
+            .sees("it keeps up")
+            .inspect("migration")
+            .follow("Cut over…")
+            .sees("a rollback loses nothing")
+            .confirm("Cut over");
+        visitor.follow("Continue").sees("equal by HashKV", "equal, in", "The cutover is done");
+        assertThatThrownBy(() -> source.put("moved", "too late"))
+            .isInstanceOf(StoreException.class);
+
+        stage.client(to).put("moved", "after");
+        visitor.follow("Roll back…").confirm("Roll back").follow("Continue").sees("rolled back");
+        assertThat(source.get("moved")).contains("after");
+      }
+    }
+  }
+
+  private static MigrationOptions migration(Stage stage, String from, String to) {
+    return new MigrationOptions(
+        ClientOptions.of(from),
+        ClientOptions.of(to),
+        stage.path("migration"),
+        Optional.empty(),
+        false,
+        FenceKind.ALARM,
+        MigrationOptions.Hooks.NONE,
+        false,
+        true,
+        Stage.PATIENCE,
+        Duration.ofMillis(200),
+        Duration.ofSeconds(1));
+  }
+
+  private static String startReplica(Stage stage, String source) {
+    String url = "http://127.0.0.1:" + FreePorts.take();
+    StoreConfig serving =
+        StoreConfig.read(
+            List.of(
+                "--data-dir=" + stage.path("replica"),
+                "--listen-client-urls=" + url,
+                "--advertise-client-urls=" + url),
+            Map.of());
+    Duration often = Duration.ofMillis(500);
+    Replica replica =
+        new Replica(
+            new ReplicaOptions(
+                ClientOptions.of(source),
+                often,
+                serving,
+                false,
+                Optional.of(often),
+                Optional.empty(),
+                ReplicaMode.WATCH));
+    runUntilClosed(stage, replica::run, replica::stop);
+    return url;
+  }
+
+  private interface Work {
+    void run() throws IOException, InterruptedException;
+  }
+
+  private static void runUntilClosed(Stage stage, Work work, Runnable stop) {
+    ExecutorService thread = Executors.newSingleThreadExecutor();
+    Future<?> running =
+        thread.submit(
+            () -> {
+              work.run();
+              return work;
+            });
+    thread.shutdown();
+    stage.closeLater(
+        () -> {
+          stop.run();
+          assertThat(running).succeedsWithin(Stage.PATIENCE);
+        });
+  }
+}

@@ -1,0 +1,79 @@
+package io.lodestone.console.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lodestone.api.KeyText;
+import io.lodestone.settings.InvalidConfigException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class ConsoleConfigFileTest {
+  @TempDir Path folder;
+
+  private ConsoleConfig read(String yaml) throws IOException {
+    return new ConsoleConfigFile(
+            Files.writeString(folder.resolve("agent.yaml"), yaml),
+            Map.of("HOME", "/home/ada"),
+            file -> {
+              throw new InvalidConfigException("no migration", "none");
+            })
+        .read();
+  }
+
+  @Test
+  void anAgentsFileIsEnoughAndStaysOnLoopback() throws IOException {
+    ConsoleConfig config =
+        read(
+            """
+            listen: :9379
+            defaults: {repository: 'file:/backups'}
+            clusters: {prod: {source: {endpoints: [a:2379]}, prefix: /app/}}
+            """);
+
+    assertThat(config.listen().getAddress().isLoopbackAddress()).isTrue();
+    assertThat(config.login().isByLink()).isTrue();
+    assertThat(config.auditLog())
+        .hasToString("/home/ada/.local/state/lodestone/console-audit.jsonl");
+    assertThat(config.clusters())
+        .singleElement()
+        .extracting(cluster -> KeyText.of(cluster.rootPrefix()))
+        .isEqualTo("/app/");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {lisen: ':80'}                                        | unknown setting 'lisen'
+          {cert: a.pem}                                         | only work together
+          {url: 'https://example.com/console'}                  | below a path
+          {url: 'https://me:hunter2@example.com'}               | is no URL
+          {users: {ada: {password-hash: hunter2}}}              | no bcrypt hash
+          {users: {ada: {password: hunter2}}}                   | password-hash
+          {users: {ada: {role: admin}}}                         | viewer or operator
+          {oidc: {issuer: 'http://id.example.com'}}             | needs TLS
+          {oidc: {issuer: 'https://id', client-id: c}}          | nobody may log in
+          {oidc: {issuer: 'https://id', viewers: dev}}          | send users back
+          {oidc: {client-secret: hunter2}}                      | client-secret-file
+          {clusters: {prdo: {replicas: [a]}}}                   | has no source
+          {clusters: {a/b: {source: {endpoints: a}}}}           | cannot be the name
+          {clusters: {a: {source: {endpoints: a}, replica: b}}} | unknown setting 'replica'
+          """)
+  void aMistakeIsNamedWithoutAnySecret(String section, String message) {
+    assertThatThrownBy(() -> read("console: " + section))
+        .isInstanceOfSatisfying(
+            InvalidConfigException.class,
+            refusal ->
+                assertThat(refusal.hint())
+                    .contains("agent.yaml:1:", message)
+                    .doesNotContain("hunter2"));
+  }
+}

@@ -1,0 +1,156 @@
+package io.lodestone.console.keys;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
+import io.lodestone.api.KeyText;
+import io.lodestone.api.mvccpb.KeyValue;
+import io.lodestone.console.config.ClusterConfig.KubernetesConfig;
+import io.lodestone.console.keys.FormattedValue.Format;
+import io.lodestone.kubernetes.codec.EncryptionConfiguration;
+import io.lodestone.kubernetes.codec.JsonTrees;
+import io.lodestone.kubernetes.codec.StorageCodec;
+import io.lodestone.kubernetes.resource.KeyLayout;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class ValueFormatterTest {
+  private static final List<String> PIECES =
+      List.of(
+          "a",
+          " ",
+          "\\n",
+          "\\r",
+          "\\t",
+          "\\\\",
+          "\\x00",
+          "\\xff",
+          "\\u202e",
+          "ü",
+          "😀",
+          "{",
+          "}",
+          "[",
+          "]",
+          "\"",
+          ":",
+          ",",
+          "1.50",
+          "k8s\\x00",
+          "<",
+          "-");
+
+  private final StorageCodec codec = new StorageCodec(EncryptionConfiguration.NONE);
+  private final ValueFormatter formatter =
+      new ValueFormatter(new KubernetesConfig(KeyLayout.DEFAULT, codec, Optional.empty()));
+
+  private static KeyValue row(String key, ByteString value) {
+    return KeyValue.newBuilder().setKey(ByteString.copyFromUtf8(key)).setValue(value).build();
+  }
+
+  private FormattedValue best(String key, String value) {
+    return formatter.format(row(key, ByteString.copyFromUtf8(value)), Optional.empty());
+  }
+
+  @Test
+  void anyValueIsShownWithoutHiddenCharactersAndSurvivesAForm() {
+    Random random = new Random(42);
+    for (int i = 0; i < 3000; i++) {
+      ByteString value =
+          KeyText.parse(
+              random
+                  .ints(random.nextInt(8), 0, PIECES.size())
+                  .mapToObj(PIECES::get)
+                  .collect(Collectors.joining()));
+      for (Format format : Format.values()) {
+        String shown =
+            String.join(
+                "",
+                formatter.format(row("/registry/pods/a/b", value), Optional.of(format)).lines());
+        assertThat(shown.codePoints().filter(letter -> letter != '\t' && KeyText.isHidden(letter)))
+            .as(shown)
+            .isEmpty();
+      }
+      ValueEncoding encoding = ValueEncoding.of(value);
+      assertThat(encoding.decode(encoding.encode(value).replace("\n", "\r\n"))).isEqualTo(value);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"{\"a\":1} trailing", "{\"a\":1}{}", "{\"a\":", "42", "", "[1,]"})
+  void onlyOneCompleteObjectOrArrayCountsAsJson(String value) {
+    assertThat(best("k", value).format()).isEqualTo(Format.TEXT);
+  }
+
+  @Test
+  void jsonBelowRegistryIsNoObjectWithoutAKind() {
+    assertThat(best("/registry/services/web", "{\"port\":80}").lines())
+        .containsExactly("{", "  \"port\": 80", "}");
+  }
+
+  @Test
+  void aHugeOrDeepValueIsCutShort() {
+    assertThat(best("k", "line\n".repeat(300_000)))
+        .matches(value -> value.truncated() && value.lines().size() == 4000);
+    assertThat(best("k", "[".repeat(50_000) + "]".repeat(50_000)).format()).isEqualTo(Format.TEXT);
+  }
+
+  @Test
+  void aSecretShowsNoDataWhereverItIsCutOrStored() throws IOException {
+    ObjectNode secret = JsonTrees.object().put("apiVersion", "v1").put("kind", "Secret");
+    secret.putObject("metadata").put("name", "db");
+    secret.putObject("data").put("password", "c3dvcmRmaXNo");
+    ByteString stored = codec.encode(secret);
+    for (String key : List.of("/registry/secrets/shop/db", "/kubernetes.io/secrets/shop/db")) {
+      for (int length = 0; length <= stored.size(); length++) {
+        KeyValue row = row(key, stored.substring(0, length));
+        for (Format format : Format.values()) {
+          assertThat(
+                  String.join("", formatter.format(row, Optional.of(format)).lines())
+                      + formatter.preview(row))
+              .doesNotContain("c3dv", "fish", "66 69 73 68");
+        }
+      }
+    }
+    assertThat(
+            formatter
+                .revealingSecrets()
+                .format(row("/registry/secrets/shop/db", stored), Optional.empty())
+                .lines())
+        .contains("  password: c3dvcmRmaXNo");
+  }
+
+  @Test
+  void aDiffKeepsThreeLinesAroundEachChange() {
+    String before =
+        IntStream.range(0, 30).mapToObj(Integer::toString).collect(Collectors.joining("\n"));
+
+    ValueDiff diff =
+        ValueDiff.of(
+            formatter,
+            Optional.of(row("k", ByteString.copyFromUtf8(before))),
+            Optional.of(row("k", ByteString.copyFromUtf8(before.replace("15", "x")))));
+
+    assertThat(diff.lines())
+        .extracting(ValueDiff.Line::text)
+        .containsExactly(
+            "12 unchanged lines",
+            "12",
+            "13",
+            "14",
+            "15",
+            "x",
+            "16",
+            "17",
+            "18",
+            "11 unchanged lines");
+  }
+}

@@ -1,0 +1,31 @@
+// Runs the npm package oidc-provider for one client: node provider.mjs PACKAGE ISSUER CALLBACK
+// Anybody may log in under any name, which is also the user's only group.
+import {createServer} from 'node:http';
+
+const [folder, issuer, callback] = process.argv.slice(2);
+const {default: Provider} = await import(`${folder}/lib/index.js`);
+const provider = new Provider(issuer, {
+  clients: [{client_id: 'console', client_secret: 's3cret', redirect_uris: [callback]}],
+  claims: {email: ['email', 'email_verified'], groups: ['groups']},
+  features: {devInteractions: {enabled: false}},
+  pkce: {required: () => true},
+  findAccount: (context, name) => ({
+    accountId: name,
+    claims: () => ({sub: name, email: `${name}@example.com`, email_verified: true, groups: [name]}),
+  }),
+});
+
+async function interact(request, response) {
+  const name = new URL(request.url, issuer).searchParams.get('name');
+  if (!name) {
+    response.setHeader('Content-Type', 'text/html');
+    return response.end('<form><label>Name <input name="name"></label><button>Continue</button></form>');
+  }
+  const grant = new provider.Grant({accountId: name, clientId: 'console'});
+  grant.addOIDCScope('openid email groups');
+  await provider.interactionFinished(request, response, {login: {accountId: name}, consent: {grantId: await grant.save()}});
+}
+
+const serve = provider.callback();
+createServer((request, response) => (request.url.startsWith('/interaction/') ? interact : serve)(request, response))
+    .listen(new URL(issuer).port, '127.0.0.1', () => console.log('listening'));
