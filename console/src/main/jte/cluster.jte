@@ -43,7 +43,9 @@
             <tr>
               <th scope="row"><bdi>${member.name()}</bdi> <span class="sub data muted">${member.endpoint()}</span></th>
               <td data-label="Role"><span class="badge ${Formats.token(member.state())}">${Formats.words(member.state())}</span></td>
-              @if(member.answers())
+              @if(member.state() == MemberState.RESTRICTED)
+                <td colspan="6" class="wide muted">It answers in ${Formats.decimal(member.latencyMillis())} ms. Only a user with the role root is told more.</td>
+              @elseif(member.answers())
                 <td data-label="Version">${KeyText.visible(member.version())}</td>
                 <td data-label="Lag" class="number">${Formats.number(member.lagEntries())}</td>
                 <td data-label="Latency" class="number">${Formats.decimal(member.latencyMillis())} ms</td>

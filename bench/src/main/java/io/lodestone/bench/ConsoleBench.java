@@ -1,7 +1,5 @@
 package io.lodestone.bench;
 
-import static org.awaitility.Awaitility.await;
-
 import com.google.common.io.Closer;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;

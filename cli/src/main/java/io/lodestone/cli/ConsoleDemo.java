@@ -5,6 +5,9 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.console.Console;
 import io.lodestone.console.config.ConsoleConfigFile;
 import io.lodestone.peers.FreePorts;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.server.EmbeddedCluster;
 import io.lodestone.server.EmbeddedStore;
 import java.io.IOException;
@@ -73,7 +76,7 @@ final class ConsoleDemo {
                   "30s"))) {
         parts.register(stage.start(Map.of(), command)::close);
       }
-      awaitBackup(stage, folder, stopped);
+      awaitBackup("file:" + folder.resolve("backups/shop"), stopped);
       stage.print("  $ lodestone console --config " + settings);
       parts.register(
           Console.start(
@@ -135,21 +138,33 @@ final class ConsoleDemo {
   }
 
   private static String store(Closer parts, Path dataDir) throws IOException {
-    EmbeddedStore store = EmbeddedStore.builder().dataDir(dataDir).start();
+    EmbeddedStore store =
+        EmbeddedStore.builder()
+            .dataDir(dataDir)
+            .flags("--initial-cluster-token=" + dataDir.getFileName())
+            .start();
     parts.register(store::close);
     return store.endpoint();
   }
 
-  private static void awaitBackup(DemoStage stage, Path folder, CountDownLatch stopped)
-      throws IOException, InterruptedException {
+  private static void awaitBackup(String repository, CountDownLatch stopped)
+      throws InterruptedException {
     Instant deadline = Instant.now().plus(Duration.ofMinutes(2));
-    while (stage.captured(Map.of(), "file:" + folder.resolve("backups/shop")) == 0
-        && stopped.getCount() > 0) {
+    while (!hasBase(repository) && !stopped.await(WRITE_EVERY_MILLIS, TimeUnit.MILLISECONDS)) {
       if (Instant.now().isAfter(deadline)) {
         throw new LodestoneException(
             "the agent takes no base",
             "the demo ends here; run 'lodestone demo' to see the agent's message");
       }
+    }
+  }
+
+  private static boolean hasBase(String address) {
+    try (Repository repository = Repository.open(ObjectStores.open(address))) {
+      List<Lineage> lineages = repository.lineages();
+      return !lineages.isEmpty() && repository.tail(lineages.get(0)).isPresent();
+    } catch (IOException | LodestoneException e) {
+      return false; // the agent has not made the repository yet
     }
   }
 

@@ -48,7 +48,9 @@ final class RestrictedUserTest {
       AgentDaemon agent = stage.agent();
       await()
           .atMost(Stage.PATIENCE)
-          .until(() -> api.json("/clusters/app").at("/summary/verdict").asText().equals("fine"));
+          .until(
+              () -> api.json("/clusters/app"),
+              page -> page.at("/summary/verdict").asText().equals("fine"));
       agent.close();
       assertThat(api.json("/clusters/app/keys").findValuesAsText("path"))
           .containsExactly("/app/key");

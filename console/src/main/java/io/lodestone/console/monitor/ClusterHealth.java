@@ -62,6 +62,7 @@ public record ClusterHealth(
   /** The member that is nearest to its quota. */
   public Optional<MemberHealth> fullest() {
     return answering().stream()
+        .filter(member -> member.state() != MemberState.RESTRICTED)
         .max(
             Comparator.comparingDouble(
                 member -> (double) member.sizeBytes() / member.quotaBytes()));

@@ -50,7 +50,7 @@ final class HealthPoller {
     this.scraper = new MetricsScraper(config.source());
     this.probes =
         config.source().endpoints().stream()
-            .map(endpoint -> new MemberProbe(endpoint, config.quotaBytes()))
+            .map(endpoint -> new MemberProbe(endpoint, config))
             .toList();
     this.replicas =
         config.replicas().stream()
@@ -173,10 +173,9 @@ final class HealthPoller {
         Metric.LATENCY,
         now,
         answering.stream().mapToDouble(MemberHealth::latencyMillis).max().orElseThrow());
-    history.add(
-        Metric.SIZE,
-        now,
-        answering.stream().mapToDouble(MemberHealth::sizeBytes).max().orElseThrow());
+    health
+        .fullest()
+        .ifPresent(member -> history.add(Metric.SIZE, now, (double) member.sizeBytes()));
     writes.perSecond().ifPresent(rate -> history.add(Metric.REVISIONS, now, rate));
     probes.stream()
         .filter(probe -> probe.status().isPresent())

@@ -37,6 +37,8 @@ public record MemberHealth(
     FOLLOWER,
     LEARNER,
     NO_LEADER,
+    /** It answers, but tells its status only to users with the role root. */
+    RESTRICTED,
     UNREACHABLE,
     /** The cluster lists the member, but none of the endpoints has answered as it. */
     NOT_ASKED

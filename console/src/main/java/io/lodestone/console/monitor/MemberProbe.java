@@ -1,13 +1,22 @@
 package io.lodestone.console.monitor;
 
+import com.google.protobuf.ByteString;
+import io.lodestone.api.ErrorCode;
+import io.lodestone.api.KeyRange;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.AlarmType;
+import io.lodestone.api.etcdserverpb.ClusterGrpc;
+import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.Member;
+import io.lodestone.api.etcdserverpb.MemberListRequest;
+import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.MetricsScraper;
+import io.lodestone.console.config.ClusterConfig;
 import io.lodestone.console.monitor.MemberHealth.MemberState;
 import io.lodestone.console.request.Failure;
 import java.io.IOException;
@@ -16,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +39,7 @@ final class MemberProbe {
   private static final String QUOTA = "etcd_server_quota_backend_bytes";
 
   private final Endpoint endpoint;
+  private final ByteString readableKey;
   private long memberId;
   private long quotaBytes;
   private Optional<StatusResponse> status = Optional.empty();
@@ -36,19 +47,20 @@ final class MemberProbe {
   private double latencyMillis;
   private final CounterRate requests = new CounterRate();
 
-  MemberProbe(Endpoint endpoint, long quotaBytes) {
+  MemberProbe(Endpoint endpoint, ClusterConfig cluster) {
     this.endpoint = endpoint;
-    this.quotaBytes = quotaBytes;
+    this.readableKey = KeyRange.prefix(cluster.rootPrefix()).start();
+    this.quotaBytes = cluster.quotaBytes();
   }
 
   void ask(EtcdConnection connection) {
     try {
       if (status.isEmpty()) {
         // The first answer also waits for the connection, which is not the member's latency.
-        StatusResponse unused = connection.status(endpoint);
+        StatusResponse unused = status(connection);
       }
       long began = System.nanoTime();
-      StatusResponse answer = connection.status(endpoint);
+      StatusResponse answer = status(connection);
       latencyMillis = (System.nanoTime() - began) / 1e6;
       memberId = answer.getHeader().getMemberId();
       status = Optional.of(answer);
@@ -56,6 +68,49 @@ final class MemberProbe {
     } catch (LodestoneException e) {
       status = Optional.empty();
       failure = Optional.of(Failure.of(e));
+    }
+  }
+
+  /**
+   * The member's status. If that is for root only, one that has nothing but another answer's
+   * header.
+   */
+  private StatusResponse status(EtcdConnection connection) {
+    RangeRequest count =
+        RangeRequest.newBuilder()
+            .setKey(readableKey)
+            .setCountOnly(true)
+            .setSerializable(true)
+            .build();
+    return unlessDenied(() -> connection.status(endpoint))
+        .orElseGet(
+            () ->
+                StatusResponse.newBuilder()
+                    .setHeader(
+                        unlessDenied(
+                                () ->
+                                    connection
+                                        .ask(endpoint, KVGrpc.getRangeMethod(), count)
+                                        .getHeader())
+                            .orElseGet(
+                                () ->
+                                    connection
+                                        .ask(
+                                            endpoint,
+                                            ClusterGrpc.getMemberListMethod(),
+                                            MemberListRequest.getDefaultInstance())
+                                        .getHeader()))
+                    .build());
+  }
+
+  private static <T> Optional<T> unlessDenied(Supplier<T> call) {
+    try {
+      return Optional.of(call.get());
+    } catch (StoreException e) {
+      if (e.code() != ErrorCode.PERMISSION_DENIED) {
+        throw e;
+      }
+      return Optional.empty();
     }
   }
 
@@ -136,6 +191,9 @@ final class MemberProbe {
   }
 
   private MemberState state(StatusResponse answer) {
+    if (answer.getVersion().isEmpty()) {
+      return MemberState.RESTRICTED;
+    }
     if (answer.getLeader() == 0) {
       return MemberState.NO_LEADER;
     }

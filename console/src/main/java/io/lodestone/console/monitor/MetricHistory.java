@@ -23,7 +23,7 @@ public final class MetricHistory {
     REQUESTS,
     /** The milliseconds that the slowest member takes to answer a poll. */
     LATENCY,
-    /** The bytes of the largest database. */
+    /** The bytes of the database that is nearest to its quota. */
     SIZE,
     /** New revisions a second. */
     REVISIONS,
