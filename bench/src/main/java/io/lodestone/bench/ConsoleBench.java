@@ -51,6 +51,10 @@ public final class ConsoleBench {
   private static final long LEVEL_MILLIS = 300;
   private static final long MEMORY_BYTES = 300L << 20;
   private static final int KEYS_PER_TXN = 128;
+
+  /** Pages of the store, which leave no landmarks, so that the JVM has compiled the tree. */
+  private static final int WARM_UP_PAGES = 150;
+
   private static final Duration IDLE = Duration.ofSeconds(60);
   private static final Pattern LINK = Pattern.compile("http://\\S+token=\\w+");
   private static final List<String> LEVELS =
@@ -144,6 +148,9 @@ public final class ConsoleBench {
         "calls to one member in its first minute: %.0f; the fleet then: %d ms%n",
         calls(etcd) - before,
         millis(link.resolve("/")));
+    for (int page = 0; page < WARM_UP_PAGES; page++) {
+      millis(link.resolve("/clusters/store/keys?prefix=" + LEVELS.get(page % LEVELS.size())));
+    }
     out.println("| level | etcd: first, again ms | store | backup |\n|---|---|---|---|");
     for (String prefix : LEVELS) {
       out.printf("| `%s` |", prefix);

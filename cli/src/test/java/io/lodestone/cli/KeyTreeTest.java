@@ -1,6 +1,7 @@
 package io.lodestone.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
@@ -9,6 +10,7 @@ import io.lodestone.api.KeyRange;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.etcdserverpb.DeleteRangeRequest;
 import io.lodestone.api.etcdserverpb.KVGrpc;
+import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.api.etcdserverpb.RangeResponse;
 import io.lodestone.api.etcdserverpb.TxnRequest;
@@ -35,6 +37,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The tree of keys, of stock etcd and of a store, against a sorted set. */
 @Tag("once")
@@ -47,7 +51,7 @@ final class KeyTreeTest {
       List.of(
           "/pods/a/%d",
           "/pods0/%d", "/flat/%05d", "\\xff\\xff/%d", "/" + "long".repeat(20) + "/%d");
-  private static final int OPERATIONS = 16;
+  private static final int OPERATIONS = 128;
 
   private final NavigableSet<ByteString> keys = new TreeSet<>(ORDER);
   private final Random random = new Random(7);
@@ -57,11 +61,37 @@ final class KeyTreeTest {
   void stockEtcdIsListedRightAlsoWithLandmarksThatAreOutOfDate(@TempDir Path folder)
       throws Exception {
     try (EtcdCluster etcd =
-            EtcdCluster.of(EtcdRelease.of("3.5"), folder)
-                .flags("--max-txn-ops=" + OPERATIONS, "--unsafe-no-fsync")
-                .start();
+            EtcdCluster.of(EtcdRelease.of("3.5"), folder).flags("--unsafe-no-fsync").start();
         EtcdConnection cluster = EtcdConnection.open(ClientOptions.of(etcd.member(0).endpoint()))) {
       changeAndCompare(cluster);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--max-txn-ops=8", "--max-txn-ops=128"})
+  void aFullEtcdIsListedAlthoughItRefusesTransactions(String flag, @TempDir Path folder)
+      throws Exception {
+    try (EtcdCluster etcd =
+            EtcdCluster.of(EtcdRelease.of("3.4"), folder)
+                .flags(flag, "--quota-backend-bytes=1048576")
+                .start();
+        EtcdConnection cluster = EtcdConnection.open(ClientOptions.of(etcd.member(0).endpoint()))) {
+      put(cluster, Stream.of("/a/1", "/b").map(KeyText::parse));
+      PutRequest large =
+          PutRequest.newBuilder()
+              .setKey(keys.last())
+              .setValue(ByteString.copyFrom(new byte[400_000]))
+              .build();
+      assertThatThrownBy(
+              () ->
+                  Stream.generate(() -> cluster.write(KVGrpc.getPutMethod(), large))
+                      .limit(1000)
+                      .toList())
+          .hasMessageContaining("space exceeded");
+
+      assertThat(allPages(cluster, KeyText.parse("/")))
+          .extracting(KeyText::of)
+          .containsExactly("/a/", "/b");
     }
   }
 

@@ -19,6 +19,10 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Finds one page of a {@link KeyTree}. Used once.
@@ -39,9 +43,26 @@ final class LevelScan {
   /** The first possible key. As the end of a range, it means that there is no end. */
   private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
 
-  /** The bytes at which buckets begin. */
-  private static final ByteString CUTS =
-      ByteString.copyFromUtf8("-./0123456789:AINU[abcdefghijklmnopqrstuvwxyz{");
+  /** The texts at which buckets begin, after the bytes that their keys share. */
+  private static final List<ByteString> ANY_CUTS =
+      cuts("-./0123456789:AINU[abcdefghijklmnopqrstuvwxyz{");
+
+  private static final List<ByteString> DIGIT_CUTS = cuts("0123456789:");
+
+  /** These keep words such as {@code persistentvolumes} and {@code pods} apart at the first try. */
+  private static final List<ByteString> WORD_CUTS =
+      ANY_CUTS.stream()
+          .flatMap(
+              first ->
+                  Stream.concat(
+                      Stream.of(first),
+                      Character.isLowerCase(first.byteAt(0))
+                          ? cuts("eilnoruv").stream().map(first::concat)
+                          : Stream.empty()))
+          .toList();
+
+  /** etcd's default for {@code --max-txn-ops}. */
+  private static final int MOST_OPERATIONS = 128;
 
   /** A bucket with no more keys than this may be counted again for each of its entries. */
   private static final int SMALL = 2000;
@@ -64,6 +85,8 @@ final class LevelScan {
   /** The revision of the first response; 0 before it. */
   private long revision;
 
+  private boolean usesTransactions = true;
+
   /** The keys in [from, end). If there is a landmark, only those up to it are asked for. */
   private record Bucket(ByteString from, ByteString end, Optional<ByteString> landmark) {}
 
@@ -72,6 +95,13 @@ final class LevelScan {
     this.tree = tree;
     this.prefix = prefix;
     this.size = size;
+  }
+
+  private static List<ByteString> cuts(String letters) {
+    return letters
+        .chars()
+        .mapToObj(letter -> ByteString.copyFromUtf8(Character.toString(letter)))
+        .toList();
   }
 
   TreeLevel from(ByteString first) {
@@ -83,23 +113,57 @@ final class LevelScan {
 
   /** Lists the keys from the cursor to {@code end}, whose first {@code depth} bytes are equal. */
   private void scan(ByteString end, int depth) {
-    if (!wants(end)) {
-      return;
+    List<Bucket> buckets = wants(end) ? buckets(end, depth) : List.of();
+    // A page that is nearly full needs only the first buckets, and the others may be large.
+    int batch = entries.size() > size * 0.9 ? 2 : buckets.size();
+    for (int from = 0; from < buckets.size() && wants(end); from += batch, batch *= 2) {
+      list(buckets.subList(from, Math.min(buckets.size(), from + batch)), depth);
     }
-    List<Bucket> buckets = buckets(end, depth);
-    List<RangeResponse> answers = probe(buckets);
+  }
+
+  private void list(List<Bucket> buckets, int depth) {
+    List<RangeResponse> firsts = probe(buckets);
+    Set<ByteString> singleEntries = endsOfSingleEntries(buckets, firsts);
     for (int i = 0; i < buckets.size() && wants(buckets.get(i).end()); i++) {
       Bucket bucket = buckets.get(i);
-      list(bucket, answers.get(i), depth);
+      if (singleEntries.contains(bucket.end())) {
+        add(firsts.get(i).getKvs(0));
+      } else {
+        list(bucket, firsts.get(i), depth);
+      }
       skipTo(bucket.end());
     }
+  }
+
+  /** Finds the small buckets that hold one folder and nothing else, by one more probe for all. */
+  private Set<ByteString> endsOfSingleEntries(List<Bucket> buckets, List<RangeResponse> firsts) {
+    List<Bucket> rests = new ArrayList<>();
+    for (int i = 0; i < buckets.size(); i++) {
+      RangeResponse first = firsts.get(i);
+      if (first.getMore() && !isLarge(buckets.get(i), first)) {
+        TreeEntry entry = TreeEntry.of(prefix, first.getKvs(0).getKey(), 0);
+        if (entry.folder()) {
+          rests.add(new Bucket(entry.next(), buckets.get(i).end(), Optional.empty()));
+        }
+      }
+    }
+    List<RangeResponse> seconds = rests.isEmpty() ? List.of() : probe(rests);
+    return IntStream.range(0, rests.size())
+        .filter(i -> seconds.get(i).getKvsCount() == 0)
+        .mapToObj(i -> rests.get(i).end())
+        .collect(Collectors.toSet());
+  }
+
+  private static boolean isLarge(Bucket bucket, RangeResponse first) {
+    return bucket.landmark().isPresent() || first.getCount() > SMALL;
   }
 
   private List<Bucket> buckets(ByteString end, int depth) {
     List<Bucket> buckets = new ArrayList<>();
     ByteString from = cursor;
-    for (int i = 0; i < CUTS.size(); i++) {
-      ByteString cut = cursor.substring(0, depth).concat(CUTS.substring(i, i + 1));
+    ByteString shared = cursor.substring(0, depth);
+    for (ByteString rest : cutsAt(depth)) {
+      ByteString cut = shared.concat(rest);
       if (ORDER.compare(from, cut) < 0 && isBefore(cut, end)) {
         buckets.add(bucket(from, cut));
         from = cut;
@@ -107,6 +171,20 @@ final class LevelScan {
     }
     buckets.add(bucket(from, end));
     return buckets;
+  }
+
+  /**
+   * A digit is expected to be followed by other digits. A folder that is known to be large gets
+   * finer cuts.
+   */
+  private List<ByteString> cutsAt(int depth) {
+    if (entries.isEmpty()) {
+      return tree.landmarkFrom(prefix).filter(key -> key.startsWith(prefix)).isPresent()
+          ? WORD_CUTS
+          : ANY_CUTS;
+    }
+    ByteString last = lastEntry().path();
+    return depth < last.size() && Character.isDigit(last.byteAt(depth)) ? DIGIT_CUTS : ANY_CUTS;
   }
 
   private Bucket bucket(ByteString from, ByteString end) {
@@ -124,7 +202,7 @@ final class LevelScan {
     }
     KeyValue key = first.getKvs(0);
     add(key);
-    if (bucket.landmark().isPresent() || first.getCount() > SMALL) {
+    if (isLarge(bucket, first)) {
       tree.remember(key.getKey());
       listLarge(bucket.end(), depth);
     } else if (first.getMore()) {
@@ -135,7 +213,8 @@ final class LevelScan {
   private void listLarge(ByteString end, int depth) {
     ByteString last = lastEntry().path();
     for (int shared = deepestCut(last); shared > depth; shared--) {
-      ByteString nearEnd = KeyRange.prefix(last.substring(0, shared)).end();
+      ByteString sharedEnd = KeyRange.prefix(last.substring(0, shared)).end();
+      ByteString nearEnd = sharedEnd.equals(ZERO) || !isBefore(sharedEnd, end) ? end : sharedEnd;
       scan(nearEnd, shared);
       skipTo(nearEnd);
     }
@@ -161,30 +240,46 @@ final class LevelScan {
     boolean more = true;
     while (more && wants(end)) {
       int limit = lastEntry().folder() ? KEYS_AFTER_FOLDER : size + 1 - entries.size();
-      RangeResponse page = cluster.read(KVGrpc.getRangeMethod(), request(cursor, end, limit));
+      RangeResponse page = read(request(cursor, end, limit));
       page.getKvsList().forEach(this::add);
       more = page.getMore();
     }
   }
 
   private List<RangeResponse> probe(List<Bucket> buckets) {
-    TxnRequest.Builder all = TxnRequest.newBuilder();
-    for (Bucket bucket : buckets) {
-      ByteString end = bucket.landmark().map(key -> key.concat(ZERO)).orElse(bucket.end());
-      all.addSuccessBuilder().setRequestRange(request(bucket.from(), end, 1));
-    }
-    try {
-      TxnResponse answer = cluster.read(KVGrpc.getTxnMethod(), all.build());
-      revision = revision == 0 ? answer.getHeader().getRevision() : revision;
-      return answer.getResponsesList().stream().map(ResponseOp::getResponseRange).toList();
-    } catch (StoreException e) {
-      if (e.code() != ErrorCode.TOO_MANY_OPERATIONS || buckets.size() == 1) {
-        throw e;
+    if (usesTransactions) {
+      try {
+        return Lists.partition(buckets, MOST_OPERATIONS).stream()
+            .flatMap(part -> probeAtOnce(part).stream())
+            .toList();
+      } catch (StoreException e) {
+        // An etcd 3.4 that is full refuses even transactions that only read.
+        if (e.code() != ErrorCode.TOO_MANY_OPERATIONS && e.code() != ErrorCode.NO_SPACE) {
+          throw e;
+        }
+        usesTransactions = false;
       }
-      return Lists.partition(buckets, buckets.size() / 2).stream()
-          .flatMap(half -> probe(half).stream())
-          .toList();
     }
+    return buckets.stream().map(bucket -> read(firstKeyOf(bucket))).toList();
+  }
+
+  private List<RangeResponse> probeAtOnce(List<Bucket> buckets) {
+    TxnRequest.Builder all = TxnRequest.newBuilder();
+    buckets.forEach(bucket -> all.addSuccessBuilder().setRequestRange(firstKeyOf(bucket)));
+    TxnResponse answer = cluster.read(KVGrpc.getTxnMethod(), all.build());
+    revision = revision == 0 ? answer.getHeader().getRevision() : revision;
+    return answer.getResponsesList().stream().map(ResponseOp::getResponseRange).toList();
+  }
+
+  private RangeResponse read(RangeRequest request) {
+    RangeResponse answer = cluster.read(KVGrpc.getRangeMethod(), request);
+    revision = revision == 0 ? answer.getHeader().getRevision() : revision;
+    return answer;
+  }
+
+  private RangeRequest firstKeyOf(Bucket bucket) {
+    ByteString end = bucket.landmark().map(key -> key.concat(ZERO)).orElse(bucket.end());
+    return request(bucket.from(), end, 1);
   }
 
   private RangeRequest request(ByteString from, ByteString end, int limit) {
