@@ -29,6 +29,9 @@ public final class Console implements AutoCloseable {
   /** How often each member and each repository is asked. */
   public static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
+  /** How long the link waits for the first polls, so that the first page has their results. */
+  private static final Duration FIRST_POLLS = Duration.ofSeconds(3);
+
   private final ConsoleConfig config;
   private final Closer parts = Closer.create();
   private volatile int port;
@@ -76,6 +79,7 @@ public final class Console implements AutoCloseable {
     port = server.start();
     parts.register(server::close);
     warnIfUnprotected();
+    fleet.awaitFirstPolls(FIRST_POLLS);
     if (config.login().isByLink()) {
       links.issue();
     }

@@ -1,5 +1,6 @@
 package io.lodestone.console.monitor;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.tree.KeyTree;
 import io.lodestone.console.config.ClusterConfig;
@@ -17,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
@@ -52,13 +54,33 @@ public final class Cluster {
             .backup()
             .map(settings -> new BackupPoller(settings, sharesRepository, members, history, clock));
     polls.add(new Poll(members::poll));
-    backup.ifPresent(poller -> polls.add(new Poll(poller::poll)));
+    backup.ifPresent(poller -> polls.add(new Poll(() -> pollOnceIdIsKnown(poller))));
+  }
+
+  /**
+   * The cluster's id tells its lineage, so the first poll of the repository waits for the members'.
+   */
+  private void pollOnceIdIsKnown(BackupPoller poller) {
+    boolean unused = Uninterruptibles.awaitUninterruptibly(polls.get(0).ranOnce, WAIT_FOR_TURN);
+    poller.poll();
   }
 
   void startPolling(ScheduledExecutorService threads, Duration interval) {
     for (Poll poll : polls) {
       Future<?> unused =
           threads.scheduleWithFixedDelay(poll, 0, interval.toMillis(), TimeUnit.MILLISECONDS);
+    }
+  }
+
+  /**
+   * Waits until the members and the repository were asked once, or until that {@link
+   * System#nanoTime}.
+   */
+  void awaitFirstPolls(long deadline) {
+    for (Poll poll : polls) {
+      boolean unused =
+          Uninterruptibles.awaitUninterruptibly(
+              poll.ranOnce, deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
   }
 
@@ -195,6 +217,7 @@ public final class Cluster {
   private final class Poll implements Runnable {
     private final Runnable poll;
     private final Semaphore idle = new Semaphore(1);
+    private final CountDownLatch ranOnce = new CountDownLatch(1);
 
     Poll(Runnable poll) {
       this.poll = poll;
@@ -211,6 +234,7 @@ public final class Cluster {
         LOG.atError().setCause(e).addKeyValue("cluster", name()).log("a poll has failed");
       } finally {
         idle.release();
+        ranOnce.countDown();
       }
     }
   }

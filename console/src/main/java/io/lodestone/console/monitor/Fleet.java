@@ -41,6 +41,14 @@ public final class Fleet implements AutoCloseable {
     clusters.values().forEach(cluster -> cluster.startPolling(pollers, pollInterval));
   }
 
+  /** Waits until each cluster's first poll has ended, but no longer than {@code timeout}. */
+  public void awaitFirstPolls(Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    for (Cluster cluster : clusters.values()) {
+      cluster.awaitFirstPolls(deadline);
+    }
+  }
+
   public List<String> names() {
     return List.copyOf(clusters.keySet());
   }
