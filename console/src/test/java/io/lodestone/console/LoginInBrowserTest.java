@@ -62,7 +62,7 @@ final class LoginInBrowserTest {
   void aLoginThatRunsOutLeadsToTheFormAndBackToThePage(@TempDir Path folder) throws Exception {
     try (Stage stage = new Stage(folder)) {
       stage.settings(
-          "console: {session-lifetime: 4s, users: {ada: {password-hash: %s}}}",
+          "console: {session-lifetime: 6s, users: {ada: {password-hash: %s}}}",
           PasswordLogin.hash("pässword"));
       try (Visitor visitor = chromium.visit(stage.console().url().resolve("/activity"))) {
         visitor

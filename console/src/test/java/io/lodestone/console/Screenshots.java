@@ -55,7 +55,7 @@ final class Screenshots {
                                 .split(";", -1)
                                 .length
                             >= SAMPLES);
-        take(visitor.seesNo("No restore was proved"), "cluster", ColorScheme.DARK, 810);
+        take(visitor.seesNo("No restore was proved"), "cluster", ColorScheme.DARK, 870);
         take(visitor.follow("Clusters").sees("staging"), "fleet", ColorScheme.LIGHT, 330);
 
         Locator slider =
@@ -64,8 +64,8 @@ final class Screenshots {
                 .page()
                 .getByLabel("Moment in the backup");
         slider.fill(Long.toString(Long.parseLong(slider.getAttribute("min")) + 5));
-        take(visitor.sees("3 deleted"), "moment", ColorScheme.LIGHT, 560);
-        take(visitor.follow("Backups"), "backups", ColorScheme.LIGHT, 760);
+        take(visitor.sees("3 deleted"), "moment", ColorScheme.LIGHT, 520);
+        take(visitor.follow("Backups"), "backups", ColorScheme.LIGHT, 810);
       }
     }
   }

@@ -6,7 +6,7 @@ import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.client.CompactionProbe;
 import io.lodestone.console.monitor.BackupHealth;
 import io.lodestone.console.monitor.Cluster;
-import io.lodestone.console.monitor.MigrationProgress;
+import io.lodestone.console.monitor.MigrationOverview;
 import io.lodestone.console.text.Formats;
 import io.lodestone.console.text.ShellCommand;
 import java.util.ArrayList;
@@ -48,7 +48,7 @@ record CompactAction(Cluster cluster, long revision) implements Action {
     cluster
         .health()
         .migration()
-        .flatMap(MigrationProgress::replay)
+        .flatMap(MigrationOverview::replay)
         .ifPresent(
             replay ->
                 conditions.add(

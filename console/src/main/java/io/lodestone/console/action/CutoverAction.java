@@ -3,7 +3,7 @@ package io.lodestone.console.action;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.console.config.ClusterConfig.MigrationConfig;
 import io.lodestone.console.monitor.Cluster;
-import io.lodestone.console.monitor.MigrationProgress;
+import io.lodestone.console.monitor.MigrationOverview;
 import io.lodestone.console.request.RequestException;
 import io.lodestone.console.text.Formats;
 import io.lodestone.console.text.ShellCommand;
@@ -32,8 +32,8 @@ public record CutoverAction(Cluster cluster) implements Action {
                     "name its settings file as 'migration'"));
   }
 
-  static MigrationProgress progress(Cluster cluster) {
-    return MigrationProgress.read(migration(cluster).options(), cluster.clock().instant());
+  static MigrationOverview progress(Cluster cluster) {
+    return MigrationOverview.read(migration(cluster).options(), cluster.clock().instant());
   }
 
   @Override
@@ -48,7 +48,7 @@ public record CutoverAction(Cluster cluster) implements Action {
 
   @Override
   public List<Condition> conditions() {
-    MigrationProgress now = progress(cluster);
+    MigrationOverview now = progress(cluster);
     return List.of(
         new Condition(
             now.replay().isPresent(),
@@ -83,7 +83,7 @@ public record CutoverAction(Cluster cluster) implements Action {
   @Override
   public String run(Consumer<String> progress) throws IOException, InterruptedException {
     new Migration(migration(cluster).options(), MigrationListener.SILENT).requestCutover();
-    MigrationProgress after = progress(cluster);
+    MigrationOverview after = progress(cluster);
     if (!after.cutOver()) {
       throw new LodestoneException(
           "the migration's process has ended before the cutover",

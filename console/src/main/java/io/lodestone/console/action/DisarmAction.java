@@ -7,8 +7,8 @@ import io.lodestone.api.etcdserverpb.AlarmResponse;
 import io.lodestone.api.etcdserverpb.AlarmType;
 import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
 import io.lodestone.console.monitor.Cluster;
-import io.lodestone.console.monitor.ClusterHealth;
-import io.lodestone.console.monitor.MigrationProgress;
+import io.lodestone.console.monitor.ClusterStatus;
+import io.lodestone.console.monitor.MigrationOverview;
 import io.lodestone.console.text.Formats;
 import java.util.List;
 import java.util.function.Consumer;
@@ -27,7 +27,7 @@ record DisarmAction(Cluster cluster, String alarm) implements Action {
 
   @Override
   public List<Condition> conditions() {
-    ClusterHealth health = cluster.health();
+    ClusterStatus health = cluster.health();
     return List.of(
         Condition.hasLeader(cluster),
         new Condition(
@@ -39,7 +39,7 @@ record DisarmAction(Cluster cluster, String alarm) implements Action {
                 "Every member is below its quota",
                 "compact, then defragment each member; or raise --quota-backend-bytes")
             : new Condition(
-                health.migration().filter(MigrationProgress::fenced).isEmpty(),
+                health.migration().filter(MigrationOverview::fenced).isEmpty(),
                 "The alarm is not the fence of this cluster's migration",
                 "roll the migration back instead"));
   }

@@ -1,7 +1,7 @@
 package io.lodestone.console.action;
 
 import io.lodestone.console.monitor.Cluster;
-import io.lodestone.console.monitor.MigrationProgress;
+import io.lodestone.console.monitor.MigrationOverview;
 import io.lodestone.console.text.ShellCommand;
 import io.lodestone.migrate.Migration;
 import io.lodestone.migrate.MigrationListener;
@@ -27,7 +27,7 @@ public record RollbackAction(Cluster cluster) implements Action {
 
   @Override
   public List<Condition> conditions() {
-    MigrationProgress now = CutoverAction.progress(cluster);
+    MigrationOverview now = CutoverAction.progress(cluster);
     return List.of(
         new Condition(
             now.cutOver() && !now.outcome().equals(Optional.of(MigrationOutcome.ROLLED_BACK)),

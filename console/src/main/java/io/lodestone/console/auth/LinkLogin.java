@@ -37,13 +37,13 @@ public final class LinkLogin {
   }
 
   /** Uses the token up; empty if it is wrong or used. */
-  public Optional<Identity> redeem(String given) {
+  public Optional<ConsoleUser> redeem(String given) {
     Optional<String> valid = token.get();
     boolean first =
         valid.filter(expected -> RandomTokens.equal(expected, given)).isPresent()
             && token.compareAndSet(valid, Optional.empty());
     return first
-        ? Optional.of(new Identity(System.getProperty("user.name"), Role.OPERATOR))
+        ? Optional.of(new ConsoleUser(System.getProperty("user.name"), Role.OPERATOR))
         : Optional.empty();
   }
 }

@@ -47,7 +47,7 @@ public final class OidcLogin {
   public record Redirect(URI location, String state) {}
 
   /** A user who has come back, and the page that was wanted. */
-  public record Arrival(Identity user, String nextPage) {}
+  public record Arrival(ConsoleUser user, String nextPage) {}
 
   /**
    * @param consoleUrl the console's address in browsers
@@ -101,7 +101,7 @@ public final class OidcLogin {
   }
 
   /** An address counts only if the provider has verified it, since users may type any. */
-  private Identity identity(Map<String, Object> claims) {
+  private ConsoleUser identity(Map<String, Object> claims) {
     Map<String, Object> trusted = new HashMap<>(claims);
     if (!String.valueOf(claims.get("email_verified")).equals("true")) {
       trusted.remove("email");
@@ -119,6 +119,6 @@ public final class OidcLogin {
                         "the claim '"
                             + config.rolesClaim()
                             + "' needs a value that the settings list"));
-    return new Identity(name, role);
+    return new ConsoleUser(name, role);
   }
 }

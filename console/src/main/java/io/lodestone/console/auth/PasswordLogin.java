@@ -54,7 +54,7 @@ public final class PasswordLogin {
    *
    * @param address where the request comes from
    */
-  public Identity authenticate(String name, String password, String address) {
+  public ConsoleUser authenticate(String name, String password, String address) {
     if (!waiting.tryAcquire()) {
       throw tooManyAttempts();
     }
@@ -66,7 +66,7 @@ public final class PasswordLogin {
   }
 
   /** One check at a time, so that guessing takes one core at most, and every failure is counted. */
-  private synchronized Identity check(String name, String password, String address) {
+  private synchronized ConsoleUser check(String name, String password, String address) {
     List<String> origin = List.of(address, Formats.shortened(name, 100));
     AtomicInteger failed = failures.asMap().computeIfAbsent(origin, first -> new AtomicInteger());
     if (failed.get() >= ATTEMPTS_A_MINUTE) {
@@ -84,7 +84,7 @@ public final class PasswordLogin {
       throw new RequestException(401, "the name or the password is wrong", "type both again");
     }
     failures.invalidate(origin);
-    return new Identity(name, user.get().role());
+    return new ConsoleUser(name, user.get().role());
   }
 
   private static boolean matches(String password, User user) {

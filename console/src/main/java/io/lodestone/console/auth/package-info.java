@@ -1,6 +1,7 @@
 /**
  * Finds out who uses the console: by a one-time link, a password, or OpenID Connect. Each way ends
- * with an {@link io.lodestone.console.auth.Identity}, for which {@link
- * io.lodestone.console.auth.Sessions} opens a session. Everything is in memory, and thread-safe.
+ * with an {@link io.lodestone.console.auth.ConsoleUser}, for which {@link
+ * io.lodestone.console.auth.LoginSessions} opens a session. Everything is in memory, and
+ * thread-safe.
  */
 package io.lodestone.console.auth;

@@ -3,7 +3,7 @@ package io.lodestone.console.monitor;
 import com.google.common.collect.Iterables;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.console.config.ClusterConfig.BackupConfig;
-import io.lodestone.console.monitor.ClusterHealth.Sighting;
+import io.lodestone.console.monitor.ClusterStatus.Sighting;
 import io.lodestone.console.monitor.MetricHistory.Metric;
 import io.lodestone.console.request.Failure;
 import io.lodestone.console.request.RequestException;
@@ -136,7 +136,7 @@ final class BackupPoller {
     return repository.get();
   }
 
-  private BackupHealth read(Repository opened, ClusterHealth members) throws IOException {
+  private BackupHealth read(Repository opened, ClusterStatus members) throws IOException {
     Optional<Long> id =
         members.lastSeen().map(seen -> Lineage.history(seen.clusterId(), config.prefix()));
     boolean refresh =

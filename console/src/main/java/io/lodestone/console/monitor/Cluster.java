@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 public final class Cluster {
   private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
   private static final int MOST_REQUESTS = 6;
-  private static final Duration WAIT_FOR_TURN = Duration.ofSeconds(2);
+  private static final Duration LONGEST_WAIT = Duration.ofSeconds(2);
 
   private final ClusterConfig config;
   private final Clock clock;
@@ -61,7 +61,7 @@ public final class Cluster {
    * The cluster's id tells its lineage, so the first poll of the repository waits for the members'.
    */
   private void pollOnceIdIsKnown(BackupPoller poller) {
-    boolean unused = Uninterruptibles.awaitUninterruptibly(polls.get(0).ranOnce, WAIT_FOR_TURN);
+    boolean unused = Uninterruptibles.awaitUninterruptibly(polls.get(0).ranOnce, LONGEST_WAIT);
     poller.poll();
   }
 
@@ -96,7 +96,7 @@ public final class Cluster {
     return clock;
   }
 
-  public ClusterHealth health() {
+  public ClusterStatus health() {
     return members.health();
   }
 
@@ -195,8 +195,8 @@ public final class Cluster {
    * Runs work that waits for this cluster. Only a few do so at once, so that threads stay free for
    * others.
    */
-  public <T> T withTurn(Callable<T> work) throws Exception {
-    if (!requests.tryAcquire(WAIT_FOR_TURN.toMillis(), TimeUnit.MILLISECONDS)) {
+  public <T> T withPermit(Callable<T> work) throws Exception {
+    if (!requests.tryAcquire(LONGEST_WAIT.toMillis(), TimeUnit.MILLISECONDS)) {
       throw RequestException.unavailable(
           MOST_REQUESTS + " requests are still waiting for " + name() + " or its repository",
           "try again in a moment");

@@ -32,7 +32,7 @@ public record ClusterSummary(
     Optional<String> migration) {
 
   static ClusterSummary of(Cluster cluster) {
-    ClusterHealth health = cluster.health();
+    ClusterStatus health = cluster.health();
     Optional<BackupHealth> backup = cluster.backupHealth();
     List<Concern> concerns = Concern.of(cluster, health, backup);
     Verdict worst = concerns.isEmpty() ? Verdict.FINE : concerns.get(0).verdict();
@@ -50,7 +50,7 @@ public record ClusterSummary(
         health.alarms(),
         backup.flatMap(BackupHealth::recoveryPointSeconds),
         backup.flatMap(BackupHealth::proof).map(DrillProof::provedAt),
-        health.migration().map(MigrationProgress::label));
+        health.migration().map(MigrationOverview::label));
   }
 
   /** Sorts the cluster with the most urgent concern first. */

@@ -57,7 +57,7 @@ public record Concern(Kind kind, Verdict verdict, String text) {
   }
 
   /** All concerns of a cluster, the most urgent first. */
-  static List<Concern> of(Cluster cluster, ClusterHealth health, Optional<BackupHealth> backup) {
+  static List<Concern> of(Cluster cluster, ClusterStatus health, Optional<BackupHealth> backup) {
     long problems = cluster.lastInspection().map(run -> run.count(Verdict.PROBLEM)).orElse(0L);
     Optional<Concern> inspected =
         Kind.INSPECTION.when(
@@ -73,14 +73,14 @@ public record Concern(Kind kind, Verdict verdict, String text) {
         .toList();
   }
 
-  private static Stream<Optional<Concern>> ofMembers(ClusterHealth cluster) {
+  private static Stream<Optional<Concern>> ofMembers(ClusterStatus cluster) {
     boolean answers = !cluster.answering().isEmpty();
     List<String> silent =
         cluster.members().stream()
             .filter(member -> member.state() == MemberState.UNREACHABLE)
             .map(MemberHealth::name)
             .toList();
-    boolean fenced = cluster.migration().filter(MigrationProgress::fenced).isPresent();
+    boolean fenced = cluster.migration().filter(MigrationOverview::fenced).isPresent();
     List<String> alarms =
         cluster.alarms().stream()
             .filter(alarm -> !(fenced && alarm.equals(AlarmType.CORRUPT.name())))
@@ -99,7 +99,7 @@ public record Concern(Kind kind, Verdict verdict, String text) {
             answers && !silent.isEmpty(), "no answer from " + String.join(", ", silent)),
         Kind.MIGRATION.when(fenced, "a migration has stopped its writes"),
         Kind.MIGRATION.when(
-            cluster.migration().flatMap(MigrationProgress::failure).isPresent(),
+            cluster.migration().flatMap(MigrationOverview::failure).isPresent(),
             "its migration has failed"),
         Kind.NEAR_QUOTA.when(
             full >= NEAR_QUOTA, Math.round(100 * full) + " % of the quota are used"),

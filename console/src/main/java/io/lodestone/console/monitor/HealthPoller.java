@@ -8,7 +8,7 @@ import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.MetricsScraper;
 import io.lodestone.console.config.ClusterConfig;
-import io.lodestone.console.monitor.ClusterHealth.Sighting;
+import io.lodestone.console.monitor.ClusterStatus.Sighting;
 import io.lodestone.console.monitor.MetricHistory.Metric;
 import java.time.Clock;
 import java.time.Instant;
@@ -40,7 +40,7 @@ final class HealthPoller {
   private long answeredPolls;
   private volatile List<Member> listed = List.of();
   private volatile EtcdConnection connection;
-  private volatile ClusterHealth health = ClusterHealth.UNKNOWN;
+  private volatile ClusterStatus health = ClusterStatus.UNKNOWN;
 
   HealthPoller(ClusterConfig config, MetricHistory history, Clock clock) {
     this.config = config;
@@ -58,7 +58,7 @@ final class HealthPoller {
             .toList();
   }
 
-  ClusterHealth health() {
+  ClusterStatus health() {
     return health;
   }
 
@@ -134,12 +134,12 @@ final class HealthPoller {
   private void publish(Optional<Sighting> seen, Instant now) {
     Optional<Sighting> last = seen.or(health::lastSeen);
     health =
-        new ClusterHealth(
+        new ClusterStatus(
             members(),
             last,
             writes.perSecond(),
             replicas.stream().map(replica -> replica.ask(last)).toList(),
-            config.migration().map(migration -> MigrationProgress.read(migration.options(), now)));
+            config.migration().map(migration -> MigrationOverview.read(migration.options(), now)));
     if (seen.isPresent()) {
       record(now);
     }

@@ -5,7 +5,7 @@ import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.console.monitor.ClusterHealth.Sighting;
+import io.lodestone.console.monitor.ClusterStatus.Sighting;
 import io.lodestone.console.request.Failure;
 import io.lodestone.replica.LastVerification;
 import java.time.Duration;

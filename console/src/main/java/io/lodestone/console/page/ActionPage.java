@@ -25,7 +25,7 @@ public record ActionPage(
   /** Most actions are over by then, so that their page shows the result at once. */
   private static final Duration WAIT_FOR_END = Duration.ofSeconds(2);
 
-  public static ActionPage load(PageRequest request, String name)
+  public static ActionPage load(ConsoleRequest request, String name)
       throws IOException, InterruptedException {
     Action action = action(request, name);
     Map<String, String> pinned = new LinkedHashMap<>(request.parameters().values());
@@ -43,7 +43,7 @@ public record ActionPage(
         name, action.title(), action.subject(), action.conditions(), action.plan(), pinned);
   }
 
-  public static Job start(PageRequest request, String name)
+  public static Job start(ConsoleRequest request, String name)
       throws IOException, InterruptedException {
     return request
         .services()
@@ -51,7 +51,7 @@ public record ActionPage(
         .start(name, action(request, name), request.cluster(), request.caller(), WAIT_FOR_END);
   }
 
-  private static Action action(PageRequest request, String name) throws IOException {
+  private static Action action(ConsoleRequest request, String name) throws IOException {
     request.requireOperator();
     return request.services().actions().create(name, request.cluster(), request.parameters());
   }

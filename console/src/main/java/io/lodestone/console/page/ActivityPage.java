@@ -13,7 +13,7 @@ import java.util.List;
 public record ActivityPage(List<Job> running, List<AuditEntry> audit) {
   private static final int MOST_ENTRIES = 200;
 
-  public static ActivityPage load(PageRequest request) throws IOException {
+  public static ActivityPage load(ConsoleRequest request) throws IOException {
     return new ActivityPage(
         request.services().jobs().running(), request.services().audit().newest(MOST_ENTRIES));
   }

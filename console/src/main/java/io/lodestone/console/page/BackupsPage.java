@@ -79,7 +79,7 @@ public record BackupsPage(
    */
   public record Retention(String keep, long objects, long bytes) {}
 
-  public static BackupsPage load(PageRequest request) throws IOException {
+  public static BackupsPage load(ConsoleRequest request) throws IOException {
     Cluster cluster = request.cluster();
     if (cluster.config().backup().isEmpty()) {
       return new BackupsPage(Optional.empty(), List.of(), Optional.empty());

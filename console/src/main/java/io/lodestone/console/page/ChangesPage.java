@@ -37,7 +37,7 @@ public record ChangesPage(
    */
   public record Change(KeyChange.Kind kind, ByteString key, long revision) {}
 
-  public static ChangesPage load(PageRequest request) throws IOException {
+  public static ChangesPage load(ConsoleRequest request) throws IOException {
     ByteString prefix = request.prefix();
     Optional<Moment> from = request.moment();
     if (from.isEmpty()) {

@@ -27,7 +27,7 @@ public record ClusterPage(
   /** The lengths of the charts that the page offers. */
   public static final List<String> WINDOWS = List.of("15m", "1h", "6h");
 
-  public static ClusterPage load(PageRequest request) {
+  public static ClusterPage load(ConsoleRequest request) {
     Cluster cluster = request.cluster();
     Duration window =
         request.parameters().value("window", Durations::positive).orElse(Duration.ofHours(1));

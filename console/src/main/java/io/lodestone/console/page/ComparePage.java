@@ -23,7 +23,7 @@ public record ComparePage(ByteString key, Side from, Side to, ValueDiff diff) {
     }
   }
 
-  public static ComparePage load(PageRequest request) throws IOException {
+  public static ComparePage load(ConsoleRequest request) throws IOException {
     Parameters parameters = request.parameters();
     KeyReader keys = request.services().keys();
     ByteString key = parameters.key("key");

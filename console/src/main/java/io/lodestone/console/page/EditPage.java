@@ -35,7 +35,7 @@ public record EditPage(
     Optional<ValueDiff> conflict) {
   private static final Duration LONGEST_WRITE = Duration.ofSeconds(30);
 
-  public static EditPage load(PageRequest request) {
+  public static EditPage load(ConsoleRequest request) {
     request.requireOperator();
     Optional<KeyValue> row =
         request
@@ -65,7 +65,7 @@ public record EditPage(
   }
 
   /** Writes the value if the key is as the user saw it. Fails if nothing was written. */
-  public static Job save(PageRequest request) throws IOException, InterruptedException {
+  public static Job save(ConsoleRequest request) throws IOException, InterruptedException {
     request.requireOperator();
     Action put =
         KeyWriteAction.put(
@@ -86,7 +86,7 @@ public record EditPage(
    * The form again, with all that the user has typed. After a conflict it shows the other value,
    * and saving again replaces that.
    */
-  public static EditPage after(Failure failure, PageRequest request) {
+  public static EditPage after(Failure failure, ConsoleRequest request) {
     request.requireOperator();
     Parameters typed = request.parameters();
     long revision = typed.requiredNumber("revision");

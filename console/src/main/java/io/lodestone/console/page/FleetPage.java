@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /** All clusters, the worst first. */
 public record FleetPage(List<ClusterSummary> clusters) {
-  public static FleetPage load(PageRequest request) {
+  public static FleetPage load(ConsoleRequest request) {
     return new FleetPage(request.services().fleet().summaries());
   }
 

@@ -8,7 +8,7 @@ import java.io.IOException;
 public final class HistoryPage {
   private HistoryPage() {}
 
-  public static KeyVersions load(PageRequest request) throws IOException {
+  public static KeyVersions load(ConsoleRequest request) throws IOException {
     Parameters parameters = request.parameters();
     long before =
         parameters.number("before").filter(revision -> revision > 0).orElse(Long.MAX_VALUE);

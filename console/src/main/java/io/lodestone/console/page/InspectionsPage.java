@@ -34,7 +34,7 @@ public record InspectionsPage(List<Run> inspections, Optional<Failure> failure) 
   public record Finding(
       String inspection, Verdict verdict, String subject, String seen, String hint) {}
 
-  public static InspectionsPage load(PageRequest request) {
+  public static InspectionsPage load(ConsoleRequest request) {
     Cluster cluster = request.cluster();
     Map<Long, InspectionRun> runs = new TreeMap<>(Comparator.reverseOrder());
     Consumer<InspectionRun> add = run -> runs.put(run.at().toEpochMilli(), run);

@@ -40,7 +40,7 @@ public record KeyPage(
       long sizeBytes,
       FormattedValue value) {}
 
-  public static KeyPage load(PageRequest request) throws IOException {
+  public static KeyPage load(ConsoleRequest request) throws IOException {
     Cluster cluster = request.cluster();
     ByteString key = request.parameters().key("key");
     Optional<KeyValue> row = row(request);
@@ -67,7 +67,7 @@ public record KeyPage(
   }
 
   /** The value's bytes. Those of a Secret are for operators who ask for them. */
-  public static ByteString download(PageRequest request) throws IOException {
+  public static ByteString download(ConsoleRequest request) throws IOException {
     KeyValue row =
         row(request)
             .orElseThrow(
@@ -78,7 +78,7 @@ public record KeyPage(
     return row.getValue();
   }
 
-  private static Optional<KeyValue> row(PageRequest request) throws IOException {
+  private static Optional<KeyValue> row(ConsoleRequest request) throws IOException {
     KeyReader keys = request.services().keys();
     ByteString key = request.parameters().key("key");
     Optional<Long> version = request.parameters().number("version");

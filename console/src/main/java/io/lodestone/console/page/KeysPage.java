@@ -22,7 +22,7 @@ public record KeysPage(
     List<TreeEntry> entries,
     Optional<ByteString> next,
     boolean kubernetes) {
-  public static KeysPage load(PageRequest request) throws IOException {
+  public static KeysPage load(ConsoleRequest request) throws IOException {
     ByteString prefix = request.prefix();
     TreeLevel level =
         request

@@ -34,7 +34,7 @@ public record LeasesPage(long total, List<Lease> leases, Optional<Long> next) {
       Optional<Integer> keyCount,
       List<ByteString> keys) {}
 
-  public static LeasesPage load(PageRequest request) {
+  public static LeasesPage load(ConsoleRequest request) {
     Cluster cluster = request.cluster();
     long from = request.parameters().number("from").orElse(0L);
     Set<LeaseId> all = cluster.connection().leases();

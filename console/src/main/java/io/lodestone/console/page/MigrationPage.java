@@ -4,7 +4,7 @@ import io.lodestone.console.action.Condition;
 import io.lodestone.console.action.CutoverAction;
 import io.lodestone.console.action.RollbackAction;
 import io.lodestone.console.monitor.Cluster;
-import io.lodestone.console.monitor.MigrationProgress;
+import io.lodestone.console.monitor.MigrationOverview;
 import io.lodestone.migrate.journal.Phase;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * @param cutover the conditions of a cutover; the next component has those of a rollback
  */
 public record MigrationPage(
-    Optional<MigrationProgress> migration, List<Condition> cutover, List<Condition> rollback) {
+    Optional<MigrationOverview> migration, List<Condition> cutover, List<Condition> rollback) {
   /** The phases that every migration passes. */
   private static final Set<Phase> USUAL =
       EnumSet.complementOf(EnumSet.of(Phase.LATE_SEED, Phase.REVERSE_SYNC));
@@ -34,7 +34,7 @@ public record MigrationPage(
    */
   public record Step(Phase phase, String state, long millis) {}
 
-  public static MigrationPage load(PageRequest request) {
+  public static MigrationPage load(ConsoleRequest request) {
     Cluster cluster = request.cluster();
     return cluster
         .config()
@@ -42,14 +42,14 @@ public record MigrationPage(
         .map(
             known ->
                 new MigrationPage(
-                    Optional.of(MigrationProgress.read(known.options(), cluster.clock().instant())),
+                    Optional.of(MigrationOverview.read(known.options(), cluster.clock().instant())),
                     new CutoverAction(cluster).conditions(),
                     new RollbackAction(cluster).conditions()))
         .orElse(new MigrationPage(Optional.empty(), List.of(), List.of()));
   }
 
   public List<Step> steps() {
-    MigrationProgress progress = migration.orElseThrow();
+    MigrationOverview progress = migration.orElseThrow();
     Map<Phase, Long> passed = new EnumMap<>(Phase.class);
     progress.phases().forEach(time -> passed.merge(time.phase(), time.millis(), Long::sum));
     return Stream.of(Phase.values())
@@ -58,7 +58,7 @@ public record MigrationPage(
         .toList();
   }
 
-  private static String state(MigrationProgress progress, Phase phase) {
+  private static String state(MigrationOverview progress, Phase phase) {
     int order = progress.phase().map(phase::compareTo).orElse(1);
     if (order == 0 && progress.outcome().isEmpty()) {
       return "current";

@@ -53,7 +53,7 @@ public record RestorePage(
     }
   }
 
-  public static RestorePage load(PageRequest request) throws IOException {
+  public static RestorePage load(ConsoleRequest request) throws IOException {
     Cluster cluster = request.cluster();
     Parameters parameters = request.parameters();
     Moment newest = Moment.newest(cluster, parameters);

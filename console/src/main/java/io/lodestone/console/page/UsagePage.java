@@ -28,7 +28,7 @@ public record UsagePage(ByteString prefix, Optional<KeyspaceUsage> size, Optiona
       List<WriteSample.Count> keys,
       List<WriteSample.Count> prefixes) {}
 
-  public static UsagePage load(PageRequest request) throws InterruptedException {
+  public static UsagePage load(ConsoleRequest request) throws InterruptedException {
     ByteString prefix = request.prefix();
     Optional<Measure> measure = request.parameters().choice("measure", Measure.class);
     if (measure.isEmpty()) {

@@ -36,7 +36,7 @@ public record UsersPage(List<User> users, List<RoleGrants> roles, boolean trunca
    */
   public record Grant(String access, String keys) {}
 
-  public static UsersPage load(PageRequest request) {
+  public static UsersPage load(ConsoleRequest request) {
     EtcdConnection cluster = request.cluster().connection();
     List<String> userNames =
         cluster

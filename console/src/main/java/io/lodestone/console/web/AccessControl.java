@@ -5,11 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Iterables;
 import io.javalin.http.Context;
-import io.lodestone.console.auth.Identity;
+import io.lodestone.console.auth.ConsoleUser;
+import io.lodestone.console.auth.LoginSessions;
+import io.lodestone.console.auth.LoginSessions.Session;
 import io.lodestone.console.auth.PasswordLogin;
 import io.lodestone.console.auth.RandomTokens;
-import io.lodestone.console.auth.Sessions;
-import io.lodestone.console.auth.Sessions.Session;
 import io.lodestone.console.config.ConsoleConfig;
 import io.lodestone.console.request.RequestException;
 import java.time.Duration;
@@ -45,7 +45,7 @@ final class AccessControl {
   private static final String BASIC = "Basic ";
 
   private final ConsoleConfig config;
-  private final Sessions sessions;
+  private final LoginSessions sessions;
   private final PasswordLogin passwords;
 
   /** The request needs a login, and has none. */
@@ -57,7 +57,7 @@ final class AccessControl {
 
   AccessControl(ConsoleConfig config, PasswordLogin passwords) {
     this.config = config;
-    this.sessions = new Sessions(config.login().sessionLifetime());
+    this.sessions = new LoginSessions(config.login().sessionLifetime());
     this.passwords = passwords;
   }
 
@@ -85,7 +85,7 @@ final class AccessControl {
         .orElse(true);
   }
 
-  void logIn(Context http, Identity user) {
+  void logIn(Context http, ConsoleUser user) {
     Exchanges.session(http).ifPresent(old -> sessions.close(old.id()));
     setCookie(http, "session", sessions.open(user).id(), config.login().sessionLifetime());
   }
@@ -117,7 +117,7 @@ final class AccessControl {
   }
 
   /** Scripts may send a user's password with each request to the API. */
-  private Optional<Identity> byPassword(Context http) {
+  private Optional<ConsoleUser> byPassword(Context http) {
     Optional<String> header = Optional.ofNullable(http.header("Authorization"));
     if (!Exchanges.isApi(http) || header.filter(text -> text.startsWith(BASIC)).isEmpty()) {
       return Optional.empty();

@@ -2,9 +2,9 @@ package io.lodestone.console.web;
 
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
-import io.lodestone.console.auth.Identity;
-import io.lodestone.console.auth.Sessions.Session;
-import io.lodestone.console.page.PageRequest;
+import io.lodestone.console.auth.ConsoleUser;
+import io.lodestone.console.auth.LoginSessions.Session;
+import io.lodestone.console.page.ConsoleRequest;
 import io.lodestone.console.request.Parameters;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,11 +42,11 @@ final class Exchanges {
     return new Parameters(values);
   }
 
-  static Optional<Identity> user(Context http) {
+  static Optional<ConsoleUser> user(Context http) {
     return Optional.ofNullable(http.attribute(USER));
   }
 
-  static void setUser(Context http, Identity user) {
+  static void setUser(Context http, ConsoleUser user) {
     http.attribute(USER, user);
   }
 
@@ -61,11 +61,11 @@ final class Exchanges {
   }
 
   /** Empty unless the request is about a cluster that exists. */
-  static Optional<PageRequest> clusterRequest(Context http) {
+  static Optional<ConsoleRequest> clusterRequest(Context http) {
     return Optional.ofNullable(http.attribute(CLUSTER_REQUEST));
   }
 
-  static void setClusterRequest(Context http, PageRequest request) {
+  static void setClusterRequest(Context http, ConsoleRequest request) {
     http.attribute(CLUSTER_REQUEST, request);
   }
 }

@@ -2,14 +2,14 @@ package io.lodestone.console.web;
 
 import io.javalin.http.Context;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.console.auth.Identity;
-import io.lodestone.console.auth.Sessions;
+import io.lodestone.console.auth.ConsoleUser;
+import io.lodestone.console.auth.LoginSessions;
 import io.lodestone.console.keys.Moment;
 import io.lodestone.console.monitor.BackupHealth;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.monitor.ClusterSummary;
 import io.lodestone.console.monitor.Fleet;
-import io.lodestone.console.page.PageRequest;
+import io.lodestone.console.page.ConsoleRequest;
 import io.lodestone.console.page.Timeline;
 import io.lodestone.console.text.Link;
 import io.lodestone.repository.Lineage;
@@ -32,7 +32,7 @@ public final class Frame {
   private final Context http;
   private final Fleet fleet;
   private final Assets assets;
-  private final Optional<PageRequest> request;
+  private final Optional<ConsoleRequest> request;
   private final Instant now = Instant.now();
 
   Frame(Context http, Fleet fleet, Assets assets) {
@@ -57,16 +57,16 @@ public final class Frame {
         .orElse("auto");
   }
 
-  public Optional<Identity> user() {
+  public Optional<ConsoleUser> user() {
     return Exchanges.user(http);
   }
 
   public boolean mayChange() {
-    return user().filter(Identity::mayChange).isPresent();
+    return user().filter(ConsoleUser::mayChange).isPresent();
   }
 
   public String csrfToken() {
-    return Exchanges.session(http).map(Sessions.Session::csrfToken).orElse("");
+    return Exchanges.session(http).map(LoginSessions.Session::csrfToken).orElse("");
   }
 
   public List<String> clusterNames() {
@@ -88,7 +88,7 @@ public final class Frame {
   }
 
   public Optional<Moment> moment() {
-    return request.flatMap(PageRequest::resolvedMoment);
+    return request.flatMap(ConsoleRequest::resolvedMoment);
   }
 
   /** This page with its parameters. */

@@ -4,11 +4,11 @@ import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.Handler;
 import io.javalin.http.HttpStatus;
-import io.lodestone.console.auth.Identity;
+import io.lodestone.console.auth.ConsoleUser;
 import io.lodestone.console.auth.LinkLogin;
+import io.lodestone.console.auth.LoginSessions;
 import io.lodestone.console.auth.OidcLogin;
 import io.lodestone.console.auth.PasswordLogin;
-import io.lodestone.console.auth.Sessions;
 import io.lodestone.console.config.ConsoleConfig;
 import io.lodestone.console.config.LoginConfig;
 import io.lodestone.console.config.Role;
@@ -96,7 +96,7 @@ final class LoginRoutes {
   private void arrive(Context http) {
     Optional<String> token =
         Exchanges.parameters(http).text("token").filter(any -> config.isByLink());
-    Optional<Identity> user = token.flatMap(links::redeem);
+    Optional<ConsoleUser> user = token.flatMap(links::redeem);
     if (user.isPresent()) {
       enter(http, user.get(), nextPage(http));
     } else if (Exchanges.session(http).isPresent()) {
@@ -135,7 +135,7 @@ final class LoginRoutes {
     enter(http, arrival.user(), arrival.nextPage());
   }
 
-  private void enter(Context http, Identity user, String nextPage) {
+  private void enter(Context http, ConsoleUser user, String nextPage) {
     access.logIn(http, user);
     http.redirect(nextPage, HttpStatus.SEE_OTHER);
   }
@@ -146,11 +146,13 @@ final class LoginRoutes {
   }
 
   private void describeSession(Context http) {
-    Identity user = Exchanges.user(http).orElseThrow();
+    ConsoleUser user = Exchanges.user(http).orElseThrow();
     responder.json(
         http,
         new SessionInfo(
-            user.name(), user.role(), Exchanges.session(http).map(Sessions.Session::csrfToken)));
+            user.name(),
+            user.role(),
+            Exchanges.session(http).map(LoginSessions.Session::csrfToken)));
   }
 
   private Handler showingFailures(Handler handler) {

@@ -18,6 +18,7 @@ import io.lodestone.console.page.BackupsPage;
 import io.lodestone.console.page.ChangesPage;
 import io.lodestone.console.page.ClusterPage;
 import io.lodestone.console.page.ComparePage;
+import io.lodestone.console.page.ConsoleRequest;
 import io.lodestone.console.page.ConsoleServices;
 import io.lodestone.console.page.EditPage;
 import io.lodestone.console.page.FleetPage;
@@ -27,7 +28,6 @@ import io.lodestone.console.page.KeyPage;
 import io.lodestone.console.page.KeysPage;
 import io.lodestone.console.page.LeasesPage;
 import io.lodestone.console.page.MigrationPage;
-import io.lodestone.console.page.PageRequest;
 import io.lodestone.console.page.ReplicasPage;
 import io.lodestone.console.page.RestorePage;
 import io.lodestone.console.page.UsagePage;
@@ -51,16 +51,16 @@ public final class Routes {
   private final LoginRoutes login;
   private final Responder responder;
   private final Assets assets = new Assets();
-  private final WatchStream watches = new WatchStream();
+  private final ServerSentWatch watches = new ServerSentWatch();
 
   /** Makes a page's content. */
   private interface Loader {
-    Object load(PageRequest request) throws Exception;
+    Object load(ConsoleRequest request) throws Exception;
   }
 
   /** Answers a request of a user who has logged in. */
   private interface PageHandler {
-    void handle(Context http, PageRequest request) throws Exception;
+    void handle(Context http, ConsoleRequest request) throws Exception;
   }
 
   public Routes(ConsoleConfig config, ConsoleServices services, LinkLogin links) {
@@ -82,8 +82,8 @@ public final class Routes {
     addPolledPages(routes);
     addReadingPages(routes);
     addChanges(routes);
-    routes.get(CLUSTER + "/value", withTurn(this::download));
-    routes.get(API + CLUSTER + "/value", withTurn(this::download));
+    routes.get(CLUSTER + "/value", withPermit(this::download));
+    routes.get(API + CLUSTER + "/value", withPermit(this::download));
     routes.get(
         API + CLUSTER + "/events",
         http -> watches.serve(http, request(http), () -> access.isStillValid(http)));
@@ -120,40 +120,40 @@ public final class Routes {
             Map.entry("backups", BackupsPage::load),
             Map.entry("restore", RestorePage::load));
     pages.forEach(
-        (name, loader) -> get(routes, CLUSTER + "/" + name, withTurn(show(name, loader))));
+        (name, loader) -> get(routes, CLUSTER + "/" + name, withPermit(show(name, loader))));
   }
 
   private void addChanges(RoutesConfig routes) {
-    routes.get(CLUSTER + "/edit", withTurn(show("edit", EditPage::load)));
-    routes.post(CLUSTER + "/edit", withTurn(this::saveForm));
+    routes.get(CLUSTER + "/edit", withPermit(show("edit", EditPage::load)));
+    routes.post(CLUSTER + "/edit", withPermit(this::saveForm));
     routes.post(
         API + CLUSTER + "/key",
-        withTurn((http, request) -> responder.json(http, EditPage.save(request))));
+        withPermit((http, request) -> responder.json(http, EditPage.save(request))));
     get(
         routes,
         ACTION,
-        withTurn(
+        withPermit(
             (http, request) ->
                 responder.show(
                     http, "action", ActionPage.load(request, http.pathParam("action")))));
     routes.post(
         ACTION,
-        withTurn(
+        withPermit(
             (http, request) ->
                 http.redirect("/jobs/" + start(http, request).id(), HttpStatus.SEE_OTHER)));
     routes.post(
         API + ACTION,
-        withTurn(
+        withPermit(
             (http, request) ->
                 responder.json(http.status(HttpStatus.ACCEPTED), start(http, request))));
   }
 
-  private static Job start(Context http, PageRequest request)
+  private static Job start(Context http, ConsoleRequest request)
       throws IOException, InterruptedException {
     return ActionPage.start(request, http.pathParam("action"));
   }
 
-  private void saveForm(Context http, PageRequest request)
+  private void saveForm(Context http, ConsoleRequest request)
       throws IOException, InterruptedException {
     try {
       Job job = EditPage.save(request);
@@ -166,7 +166,7 @@ public final class Routes {
     }
   }
 
-  private void download(Context http, PageRequest request) throws IOException {
+  private void download(Context http, ConsoleRequest request) throws IOException {
     ByteString value = KeyPage.download(request);
     http.contentType("application/octet-stream")
         .header("Content-Disposition", "attachment; filename=value.bin")
@@ -186,23 +186,23 @@ public final class Routes {
     return http -> handler.handle(http, request(http));
   }
 
-  private Handler withTurn(PageHandler handler) {
+  private Handler withPermit(PageHandler handler) {
     return direct(
         (http, request) ->
             request
                 .cluster()
-                .withTurn(
+                .withPermit(
                     () -> {
                       handler.handle(http, request);
                       return http;
                     }));
   }
 
-  private PageRequest request(Context http) {
+  private ConsoleRequest request(Context http) {
     Optional<Cluster> cluster =
         Optional.ofNullable(http.pathParamMap().get("cluster")).map(services.fleet()::cluster);
-    PageRequest request =
-        new PageRequest(
+    ConsoleRequest request =
+        new ConsoleRequest(
             services,
             cluster,
             Exchanges.parameters(http),

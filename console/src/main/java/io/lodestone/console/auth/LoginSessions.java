@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** The sessions of users who have logged in. They end with the process. Thread-safe. */
-public final class Sessions {
+public final class LoginSessions {
   private static final int MOST = 10_000;
 
   private final Cache<String, Session> open;
@@ -17,18 +17,18 @@ public final class Sessions {
    * @param id the value of the browser's cookie
    * @param csrfToken comes with every change, since other sites cannot know it
    */
-  public record Session(String id, String csrfToken, Identity user) {
+  public record Session(String id, String csrfToken, ConsoleUser user) {
     @Override
     public String toString() {
       return user.toString();
     }
   }
 
-  public Sessions(Duration lifetime) {
+  public LoginSessions(Duration lifetime) {
     this.open = CacheBuilder.newBuilder().maximumSize(MOST).expireAfterWrite(lifetime).build();
   }
 
-  public Session open(Identity user) {
+  public Session open(ConsoleUser user) {
     Session session = new Session(RandomTokens.next(), RandomTokens.next(), user);
     open.put(session.id(), session);
     return session;

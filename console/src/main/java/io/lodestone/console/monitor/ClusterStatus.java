@@ -12,16 +12,16 @@ import java.util.Optional;
  * @param members empty before the first poll has ended
  * @param lastSeen the last poll that any member has answered
  */
-public record ClusterHealth(
+public record ClusterStatus(
     List<MemberHealth> members,
     Optional<Sighting> lastSeen,
     Optional<Double> writesPerSecond,
     List<ReplicaHealth> replicas,
-    Optional<MigrationProgress> migration) {
-  static final ClusterHealth UNKNOWN =
-      new ClusterHealth(List.of(), Optional.empty(), Optional.empty(), List.of(), Optional.empty());
+    Optional<MigrationOverview> migration) {
+  static final ClusterStatus UNKNOWN =
+      new ClusterStatus(List.of(), Optional.empty(), Optional.empty(), List.of(), Optional.empty());
 
-  public ClusterHealth {
+  public ClusterStatus {
     members = List.copyOf(members);
     replicas = List.copyOf(replicas);
   }

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyText;
 import io.lodestone.console.action.Jobs.Caller;
 import io.lodestone.console.audit.AuditEntry;
-import io.lodestone.console.auth.Identity;
+import io.lodestone.console.auth.ConsoleUser;
 import io.lodestone.console.keys.Moment;
 import io.lodestone.console.keys.ValueFormatter;
 import io.lodestone.console.monitor.Cluster;
@@ -14,22 +14,22 @@ import java.io.IOException;
 import java.util.Optional;
 
 /** One request of a user who has logged in. Confined to the request's thread. */
-public final class PageRequest {
+public final class ConsoleRequest {
   private final ConsoleServices services;
   private final Optional<Cluster> cluster;
   private final Parameters parameters;
-  private final Identity user;
+  private final ConsoleUser user;
   private final String address;
   private Optional<Moment> moment = Optional.empty();
 
   /**
    * @param address where the request comes from
    */
-  public PageRequest(
+  public ConsoleRequest(
       ConsoleServices services,
       Optional<Cluster> cluster,
       Parameters parameters,
-      Identity user,
+      ConsoleUser user,
       String address) {
     this.services = services;
     this.cluster = cluster;

@@ -30,7 +30,7 @@ import java.util.OptionalLong;
  * @param rehearsedMillis how long the comparison took that was made while clients still wrote
  * @param proof how both sides were proved equal at the cutover
  */
-public record MigrationProgress(
+public record MigrationOverview(
     List<String> destination,
     Optional<Phase> phase,
     Optional<MigrationOutcome> outcome,
@@ -58,7 +58,7 @@ public record MigrationProgress(
       OptionalLong secondsToCatchUp) {}
 
   /** Reads the directory. If that fails, the result has the failure. */
-  public static MigrationProgress read(MigrationOptions options, Instant now) {
+  public static MigrationOverview read(MigrationOptions options, Instant now) {
     MigrationDirectory directory = new MigrationDirectory(options.directory());
     try {
       MigrationReport report = MigrationReport.of(directory.entriesIfBegun());
@@ -68,7 +68,7 @@ public record MigrationProgress(
               .filter(status -> status.at().plus(FRESH).isAfter(now) && !report.state().opened())
               .filter(
                   status -> report.lastFailure().isEmpty() && report.state().outcome().isEmpty())
-              .map(MigrationProgress::replay);
+              .map(MigrationOverview::replay);
       Optional<Failure> failure =
           report
               .lastFailure()
@@ -93,13 +93,13 @@ public record MigrationProgress(
         status.secondsToCatchUp());
   }
 
-  private static MigrationProgress of(
+  private static MigrationOverview of(
       MigrationOptions options,
       MigrationReport report,
       Optional<Replay> replay,
       Optional<Failure> failure) {
     MigrationState state = report.state();
-    return new MigrationProgress(
+    return new MigrationOverview(
         options.destination().endpoints().stream().map(Endpoint::toString).toList(),
         state.phase(),
         state.outcome(),

@@ -15,7 +15,7 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.KeyspaceWatch;
 import io.lodestone.console.keys.ValueFormatter;
 import io.lodestone.console.monitor.Cluster;
-import io.lodestone.console.page.PageRequest;
+import io.lodestone.console.page.ConsoleRequest;
 import io.lodestone.console.request.Failure;
 import io.lodestone.console.request.RequestException;
 import io.lodestone.settings.Numbers;
@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
  * which a browser resumes by itself. More changes than anybody could read are only counted.
  * Thread-safe.
  */
-final class WatchStream {
-  private static final Logger LOG = LoggerFactory.getLogger(WatchStream.class);
+final class ServerSentWatch {
+  private static final Logger LOG = LoggerFactory.getLogger(ServerSentWatch.class);
   private static final int MOST_STREAMS = 32;
   private static final int CHANGES_A_SECOND = 200;
   private static final Duration HEARTBEAT = Duration.ofSeconds(2);
@@ -53,7 +53,7 @@ final class WatchStream {
    *
    * @param loggedIn whether the login still holds
    */
-  void serve(Context http, PageRequest request, BooleanSupplier loggedIn)
+  void serve(Context http, ConsoleRequest request, BooleanSupplier loggedIn)
       throws InterruptedException {
     KeyRange range = KeyRange.prefix(request.prefix());
     Optional<Long> after =
