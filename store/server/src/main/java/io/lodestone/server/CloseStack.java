@@ -8,10 +8,10 @@ import java.util.Deque;
  * closed nevertheless. Then the first failure is thrown, with the others as suppressed exceptions.
  * Confined to one thread.
  */
-final class CloseStack implements AutoCloseable {
+public final class CloseStack implements AutoCloseable {
   private final Deque<AutoCloseable> open = new ArrayDeque<>();
 
-  <T extends AutoCloseable> T add(T resource) {
+  public <T extends AutoCloseable> T add(T resource) {
     open.push(resource);
     return resource;
   }

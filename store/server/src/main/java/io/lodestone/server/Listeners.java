@@ -9,6 +9,7 @@ import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.server.call.CallerInterceptor;
 import io.lodestone.server.call.MemoryLimiter;
+import io.lodestone.server.config.ListenerConfig;
 import io.lodestone.server.config.StoreConfig;
 import io.lodestone.server.http.AllowedOrigins;
 import io.lodestone.server.http.HealthPages;
@@ -20,6 +21,7 @@ import io.lodestone.server.http.InfoPages;
 import io.lodestone.server.http.JsonGateway;
 import io.lodestone.server.http.StoreHealth;
 import io.lodestone.server.maintenance.ReportedVersion;
+import io.lodestone.server.metrics.GrpcMetrics;
 import io.lodestone.server.metrics.ServerMetrics;
 import io.lodestone.server.tls.ServerTls;
 import io.lodestone.server.transport.ClientListener;
@@ -49,7 +51,7 @@ import java.util.stream.Stream;
  * clients serve gRPC. They also serve HTTP, unless HTTP has a port of its own. Confined to one
  * thread, except for {@link #drain}.
  */
-final class Listeners implements AutoCloseable {
+public final class Listeners implements AutoCloseable {
   /** Requests of clients may take the JVM's maximum memory divided by this. */
   private static final int REQUESTS_PART = 3;
 
@@ -59,8 +61,8 @@ final class Listeners implements AutoCloseable {
   private static final Duration LONGEST_DRAIN = Duration.ofSeconds(3);
   private static final long POLL_MILLIS = 10;
 
-  private final StoreConfig config;
-  private final ServerMetrics metrics;
+  private final ListenerConfig config;
+  private final GrpcMetrics metrics;
   private final List<ServerServiceDefinition> services;
   private final HttpPages pages;
   private final Optional<Supplier<SslContext>> tls;
@@ -71,6 +73,22 @@ final class Listeners implements AutoCloseable {
   /**
    * Reads certificates; listens on nothing yet. The last of {@code interceptors} sees a call first.
    */
+  public Listeners(
+      ListenerConfig config,
+      List<BindableService> services,
+      List<ServerInterceptor> interceptors,
+      HttpPages pages,
+      GrpcMetrics metrics)
+      throws IOException {
+    this.config = config;
+    this.metrics = metrics;
+    this.services = definitions(services, interceptors);
+    metrics.announce(this.services);
+    this.pages = pages;
+    this.tls = tls(config);
+  }
+
+  /** The listeners of a store, with its pages for health, version and metrics. */
   Listeners(
       StoreConfig config,
       List<BindableService> services,
@@ -78,21 +96,16 @@ final class Listeners implements AutoCloseable {
       StoreHealth health,
       ServerMetrics metrics)
       throws IOException {
-    this.config = config;
-    this.metrics = metrics;
-    this.services = definitions(services, interceptors);
-    metrics.grpc().announce(this.services);
-    this.pages = pages(health);
-    this.tls = tls(config);
+    this(config.listeners(), services, interceptors, pages(health, metrics), metrics.grpc());
   }
 
   /**
    * The TLS context for client connections, from the present certificate files; empty without TLS.
    */
-  static Optional<Supplier<SslContext>> tls(StoreConfig config) throws IOException {
+  static Optional<Supplier<SslContext>> tls(ListenerConfig config) throws IOException {
     return ServerTls.context(
         config.clientTls(),
-        config.dataDir().resolve("fixtures").resolve("client"),
+        config.selfSignedDir(),
         config.clientUrls().stream()
             .map(URI::getHost)
             .filter(Objects::nonNull)
@@ -101,7 +114,7 @@ final class Listeners implements AutoCloseable {
   }
 
   /** Fails with a hint if a port is not available, or if a certificate cannot be used. */
-  static void requireUsable(StoreConfig config) {
+  public static void requireUsable(ListenerConfig config) {
     if (!config.clientTls().enabled()) {
       requirePlain(config);
     }
@@ -113,7 +126,7 @@ final class Listeners implements AutoCloseable {
   }
 
   /** Fails if a URL is https although TLS is off. The messages are etcd's. */
-  private static void requirePlain(StoreConfig config) {
+  private static void requirePlain(ListenerConfig config) {
     String files = "TLS key/cert (--cert-file, --key-file) must be provided for ";
     String hint = "name them, let --auto-tls make a certificate, or listen without TLS";
     if (config.metricsUrls().stream().anyMatch(url -> ListenUrl.of(url).tls())) {
@@ -138,11 +151,11 @@ final class Listeners implements AutoCloseable {
             Stream.of(health.getHealthService(), ProtoReflectionServiceV1.newInstance()));
     List<ServerInterceptor> chain = new ArrayList<>(interceptors);
     chain.add(new CallerInterceptor(config.clientTls().clientAuth()));
-    chain.add(metrics.grpc());
+    chain.add(metrics);
     return all.map(service -> ServerInterceptors.intercept(service.bindService(), chain)).toList();
   }
 
-  private HttpPages pages(StoreHealth health) {
+  private static HttpPages pages(StoreHealth health, ServerMetrics metrics) {
     Map<String, HttpPage> all = new HashMap<>(new HealthPages(health).pages());
     all.putAll(
         new InfoPages(
@@ -155,8 +168,11 @@ final class Listeners implements AutoCloseable {
 
   /** Opens all ports. When this returns, clients can connect. */
   void start() throws IOException {
-    EventLoops loops =
-        closeables.add(new EventLoops(Math.max(2, Runtime.getRuntime().availableProcessors())));
+    start(closeables.add(new EventLoops(Math.max(2, Runtime.getRuntime().availableProcessors()))));
+  }
+
+  /** The same on threads of the caller, who closes them after this. */
+  public void start(EventLoops loops) throws IOException {
     AllowedOrigins origins =
         new AllowedOrigins(new HashSet<>(config.cors()), new HashSet<>(config.hostWhitelist()));
     Optional<JsonGateway> gateway =
@@ -183,14 +199,7 @@ final class Listeners implements AutoCloseable {
     ClientListener listener =
         closeables.add(
             new ClientListener(
-                ListenUrl.of(url),
-                tls,
-                config.limits(),
-                loops,
-                services,
-                metrics.grpc(),
-                memory,
-                http));
+                ListenUrl.of(url), tls, config.limits(), loops, services, metrics, memory, http));
     listener.start();
     return listener;
   }
@@ -200,7 +209,7 @@ final class Listeners implements AutoCloseable {
   }
 
   /** The URLs for clients, with the actual ports. */
-  List<ListenUrl> clientUrls() {
+  public List<ListenUrl> clientUrls() {
     return clients.stream().map(ClientListener::url).toList();
   }
 
@@ -209,12 +218,12 @@ final class Listeners implements AutoCloseable {
    * repeat a write that is cut off, since it may have been applied. Watches and other streams are
    * not waited for.
    */
-  void drain() throws InterruptedException {
+  public void drain() throws InterruptedException {
     clients.forEach(ClientListener::goAway);
     long began = System.nanoTime();
     while (!clients.stream().allMatch(ClientListener::isDrained)
         && System.nanoTime() - began
-            < (metrics.grpc().hasBriefCalls() ? LONGEST_DRAIN : SHORTEST_DRAIN).toNanos()) {
+            < (metrics.hasBriefCalls() ? LONGEST_DRAIN : SHORTEST_DRAIN).toNanos()) {
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
   }

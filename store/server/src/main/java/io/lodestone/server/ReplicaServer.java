@@ -44,7 +44,7 @@ public final class ReplicaServer implements AutoCloseable {
 
   /** Fails with a hint if a server with these settings could not listen. */
   public static void requireUsable(StoreConfig config) {
-    Listeners.requireUsable(config);
+    Listeners.requireUsable(config.listeners());
   }
 
   /**

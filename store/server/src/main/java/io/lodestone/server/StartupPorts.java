@@ -37,7 +37,7 @@ public final class StartupPorts implements AutoCloseable {
   /** Reads certificates; listens on nothing yet. */
   public StartupPorts(StoreConfig config) throws IOException {
     this.config = config;
-    this.tls = Listeners.tls(config);
+    this.tls = Listeners.tls(config.listeners());
   }
 
   /**

@@ -47,7 +47,7 @@ public final class StoreServer implements AutoCloseable {
     DataDirectory dataDir = new DataDirectory(config.dataDir());
     dataDir.requireNotOfEtcd();
     dataDir.requireNotHalfRestored();
-    Listeners.requireUsable(config);
+    Listeners.requireUsable(config.listeners());
     PrivateFiles.createDirectories(config.dataDir());
     return new StoreServer(config, reachable);
   }

@@ -22,6 +22,10 @@ public final class CallerInterceptor implements ServerInterceptor {
   private static final Metadata.Key<String> AUTHORIZATION =
       Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
+  /** Marks a call that a gateway or a proxy forwards. As in etcd, its certificate names no user. */
+  public static final Metadata.Key<String> FORWARDED =
+      Metadata.Key.of("grpcgateway-accept", Metadata.ASCII_STRING_MARSHALLER);
+
   private final boolean certificatesNameUsers;
 
   /** {@code certificatesNameUsers} is {@code --client-cert-auth}. */
@@ -32,7 +36,10 @@ public final class CallerInterceptor implements ServerInterceptor {
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-    Caller caller = new Caller(token(headers), certificateName(call));
+    Caller caller =
+        new Caller(
+            token(headers),
+            headers.containsKey(FORWARDED) ? Optional.empty() : certificateName(call));
     if (caller.equals(Caller.ANONYMOUS)) {
       return next.startCall(call, headers);
     }
@@ -59,7 +66,8 @@ public final class CallerInterceptor implements ServerInterceptor {
     }
   }
 
-  private static Optional<String> commonName(X509Certificate certificate) {
+  /** The user name that etcd takes from a certificate. */
+  public static Optional<String> commonName(X509Certificate certificate) {
     try {
       return new LdapName(certificate.getSubjectX500Principal().getName())
           .getRdns().stream()

@@ -73,6 +73,20 @@ public record StoreConfig(
     notices = List.copyOf(notices);
   }
 
+  /** The settings of the ports for clients. */
+  public ListenerConfig listeners() {
+    return new ListenerConfig(
+        clientUrls,
+        httpUrls,
+        metricsUrls,
+        clientTls,
+        dataDir.resolve("fixtures").resolve("client"),
+        limits,
+        cors,
+        hostWhitelist,
+        gateway);
+  }
+
   /**
    * Reads flags, then variables, or the config file alone if one is named. Fails with {@link
    * InvalidConfigException}, with etcd's message if etcd has one.

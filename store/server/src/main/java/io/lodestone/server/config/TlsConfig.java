@@ -35,6 +35,22 @@ public record TlsConfig(
     List<String> cipherSuites,
     String minVersion,
     Optional<String> maxVersion) {
+  /** No TLS. */
+  public static final TlsConfig NONE =
+      new TlsConfig(
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          false,
+          Optional.empty(),
+          List.of(),
+          List.of(),
+          false,
+          1,
+          List.of(),
+          "TLSv1.2",
+          Optional.empty());
+
   public TlsConfig {
     allowedNames = List.copyOf(allowedNames);
     allowedCommonNames = List.copyOf(allowedCommonNames);
@@ -92,15 +108,16 @@ public record TlsConfig(
 
   /** The JDK's name for the TLS version in {@code flag}. */
   private static Optional<String> version(FlagValues values, Flag flag) {
-    Optional<String> version = values.optional(flag);
-    version.ifPresent(
-        text -> {
-          if (!text.equals("TLS1.2") && !text.equals("TLS1.3")) {
-            throw new InvalidConfigException(
-                "unexpected TLS version \"" + text + "\" (must be one of: TLS1.2, TLS1.3)",
-                "change --" + flag.name());
-          }
-        });
-    return version.map(text -> text.replace("TLS", "TLSv"));
+    return values.optional(flag).map(text -> version(text, flag.name()));
+  }
+
+  /** The JDK's name for a TLS version as etcd's flag {@code flagName} takes it. */
+  public static String version(String text, String flagName) {
+    if (!text.equals("TLS1.2") && !text.equals("TLS1.3")) {
+      throw new InvalidConfigException(
+          "unexpected TLS version \"" + text + "\" (must be one of: TLS1.2, TLS1.3)",
+          "change --" + flagName);
+    }
+    return text.replace("TLS", "TLSv");
   }
 }

@@ -11,6 +11,7 @@ import io.lodestone.server.transport.RequestParser;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.SocketAddress;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -216,6 +217,11 @@ final class GatewayExchange<Q, A> implements HttpRequestExchange, InProcessCall.
   @Override
   public void onEventLoop(Runnable task) {
     out.onEventLoop(task);
+  }
+
+  @Override
+  public SocketAddress clientAddress() {
+    return out.clientAddress();
   }
 
   @Override

@@ -17,6 +17,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import java.io.IOException;
+import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,6 +64,10 @@ final class HttpResponseWriter {
 
   boolean isWritable() {
     return channel.isWritable();
+  }
+
+  SocketAddress clientAddress() {
+    return channel.remoteAddress();
   }
 
   void onEventLoop(Runnable task) {

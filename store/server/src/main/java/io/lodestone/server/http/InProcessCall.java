@@ -1,9 +1,12 @@
 package io.lodestone.server.http;
 
+import io.grpc.Attributes;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import java.net.SocketAddress;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
@@ -32,6 +35,8 @@ final class InProcessCall<Q, A> extends ServerCall<Q, A> {
      * the client has disconnected.
      */
     void whenSent(Runnable task);
+
+    SocketAddress clientAddress();
   }
 
   private final GatewayMethod<Q, A> rpc;
@@ -127,6 +132,13 @@ final class InProcessCall<Q, A> extends ServerCall<Q, A> {
   @Override
   public boolean isReady() {
     return !closed && answers.isReady();
+  }
+
+  @Override
+  public Attributes getAttributes() {
+    return Attributes.newBuilder()
+        .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, answers.clientAddress())
+        .build();
   }
 
   @Override

@@ -14,24 +14,56 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
 
 /** Registers metrics whose values are read on each scrape. */
-final class MetricList {
+public final class MetricList {
   private final PrometheusRegistry registry;
   private final List<String> bare = new CopyOnWriteArrayList<>();
+
+  public MetricList() {
+    this(new PrometheusRegistry());
+  }
 
   MetricList(PrometheusRegistry registry) {
     this.registry = registry;
   }
 
-  void gauge(String name, String help, DoubleSupplier value) {
+  public void gauge(String name, String help, DoubleSupplier value) {
     GaugeWithCallback.builder()
         .name(name)
         .help(help)
         .callback(callback -> callback.call(value.getAsDouble()))
         .register(registry);
+  }
+
+  /** One gauge for each entry of {@code values}, whose key is the value of {@code label}. */
+  public void gauges(String name, String help, String label, Supplier<Map<String, Long>> values) {
+    GaugeWithCallback.builder()
+        .name(name)
+        .help(help)
+        .labelNames(label)
+        .callback(callback -> values.get().forEach((key, value) -> callback.call(value, key)))
+        .register(registry);
+  }
+
+  /** The same for counts; the name ends in {@code _total}. */
+  public void counters(String name, String help, String label, Supplier<Map<String, Long>> values) {
+    CounterWithCallback.builder()
+        .name(name)
+        .help(help)
+        .labelNames(label)
+        .callback(callback -> values.get().forEach((key, value) -> callback.call(value, key)))
+        .register(registry);
+  }
+
+  /** Adds what every gRPC server reports, of its calls and of its process. */
+  public GrpcMetrics addServer() {
+    ProcessMetrics.register(this);
+    return new GrpcMetrics(this, false);
   }
 
   /** A gauge of 1 whose label has the information. */
@@ -89,7 +121,7 @@ final class MetricList {
   }
 
   /** All metrics in Prometheus' text format. */
-  String print() {
+  public String print() {
     ByteArrayOutputStream text = new ByteArrayOutputStream();
     try {
       PrometheusTextFormatWriter.create()
@@ -109,7 +141,7 @@ final class MetricList {
     return spelled;
   }
 
-  void counter(String name, String help, DoubleSupplier value) {
+  public void counter(String name, String help, DoubleSupplier value) {
     CounterWithCallback.builder()
         .name(name)
         .help(help)

@@ -1,5 +1,6 @@
 package io.lodestone.server.transport;
 
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -24,6 +25,11 @@ public final class EventLoops implements AutoCloseable {
    */
   public static Optional<Executor> current() {
     return Optional.ofNullable(CURRENT.get());
+  }
+
+  /** One of the threads that serve connections. Connections that the server opens can share it. */
+  public EventLoop firstWorker() {
+    return (EventLoop) workers.iterator().next();
   }
 
   EventLoopGroup acceptors() {
