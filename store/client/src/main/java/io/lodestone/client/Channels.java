@@ -10,12 +10,13 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Makes gRPC channels to members. They connect on first use. */
-final class Channels {
+public final class Channels {
   private static final Logger LOG = LoggerFactory.getLogger(Channels.class);
 
   /** Above etcd's {@code --grpc-keepalive-min-time} of 5 s, below which a server hangs up. */
@@ -34,16 +35,28 @@ final class Channels {
   /** Reads the TLS files, and again when they change; fails if they are unusable now. */
   static MemberChannel open(Endpoint endpoint, ClientOptions options) {
     warn(endpoint, options.tls());
+    Supplier<NettyChannelBuilder> builders = builders(endpoint, options);
+    return new MemberChannel(() -> builders.get().build());
+  }
+
+  /**
+   * A builder with the address, TLS and timeouts, for callers that manage the channel themselves.
+   */
+  public static NettyChannelBuilder prepare(Endpoint endpoint, ClientOptions options) {
+    warn(endpoint, options.tls());
+    return builders(endpoint, options).get();
+  }
+
+  private static Supplier<NettyChannelBuilder> builders(Endpoint endpoint, ClientOptions options) {
     if (!endpoint.tls()) {
-      return new MemberChannel(() -> builder(endpoint, options).usePlaintext().build());
+      return () -> builder(endpoint, options).usePlaintext();
     }
     SslContext tls = sslContext(options.tls());
-    return new MemberChannel(
-        () -> {
-          NettyChannelBuilder builder = builder(endpoint, options).sslContext(tls);
-          options.tls().serverName().ifPresent(builder::overrideAuthority);
-          return builder.build();
-        });
+    return () -> {
+      NettyChannelBuilder builder = builder(endpoint, options).sslContext(tls);
+      options.tls().serverName().ifPresent(builder::overrideAuthority);
+      return builder;
+    };
   }
 
   private static void warn(Endpoint endpoint, TlsOptions tls) {

@@ -12,6 +12,7 @@ import io.lodestone.tls.ReloadingTrustManager;
 import io.lodestone.tls.TlsContexts;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
@@ -46,7 +47,7 @@ public final class MetricsScraper {
    */
   public Map<String, Double> sums(Endpoint member, Set<String> names) throws IOException {
     long deadline = System.nanoTime() + options.callTimeout().toNanos();
-    HttpURLConnection http = open(member);
+    HttpURLConnection http = open(member, "/metrics");
     Map<String, Double> sums = new HashMap<>();
     try (BufferedReader page =
         new BufferedReader(
@@ -64,6 +65,20 @@ public final class MetricsScraper {
     return sums;
   }
 
+  /** The text of one of the member's pages, such as {@code /metrics} or {@code /version}. */
+  public String page(Endpoint member, String path) throws IOException {
+    HttpURLConnection http = open(member, path);
+    try (InputStream page = http.getInputStream()) {
+      byte[] text = page.readNBytes(LARGEST_PAGE_BYTES);
+      if (page.read() >= 0) {
+        throw new IOException(member + path + " has more than " + LARGEST_PAGE_BYTES + " bytes");
+      }
+      return new String(text, UTF_8);
+    } finally {
+      http.disconnect();
+    }
+  }
+
   private static void add(String line, Set<String> names, Map<String, Double> sums) {
     int nameEnd = CharMatcher.anyOf("{ ").indexIn(line);
     if (nameEnd > 0 && names.contains(line.substring(0, nameEnd))) {
@@ -72,8 +87,8 @@ public final class MetricsScraper {
     }
   }
 
-  private HttpURLConnection open(Endpoint member) throws IOException {
-    URL url = new URL(member.tls() ? "https" : "http", member.host(), member.port(), "/metrics");
+  private HttpURLConnection open(Endpoint member, String path) throws IOException {
+    URL url = new URL(member.tls() ? "https" : "http", member.host(), member.port(), path);
     HttpURLConnection http = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
     http.setConnectTimeout(Math.toIntExact(options.connectTimeout().toMillis()));
     http.setReadTimeout(Math.toIntExact(options.callTimeout().toMillis()));
