@@ -37,6 +37,7 @@
     <module>backup-agent</module>
     <module>operator</module>
     <module>console</module>
+    <module>proxy</module>
     <module>cli</module>
     <module>operator/e2e</module>
     <module>bench</module>

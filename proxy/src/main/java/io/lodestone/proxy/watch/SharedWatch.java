@@ -1,0 +1,302 @@
+package io.lodestone.proxy.watch;
+
+import io.grpc.Status;
+import io.lodestone.api.etcdserverpb.ResponseHeader;
+import io.lodestone.api.etcdserverpb.WatchResponse;
+import io.lodestone.proxy.call.CallMetadata;
+import io.lodestone.proxy.call.Cancellable;
+import io.lodestone.proxy.upstream.UpstreamCall;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * One watcher in the cluster, and the subscribers that get its events.
+ *
+ * <p>Invariant: {@code nextRevision} is at most that of each subscriber. So the watcher delivers
+ * all that they lack, and each skips what it has. Of two synced watches with one selector, the one
+ * with the lower revision takes the other's subscribers.
+ *
+ * <p>Only events move {@code nextRevision}. etcd before 3.4.25 and 3.5.8 can send a progress
+ * notification ahead of events, so a new watcher starts after the last but one notification.
+ */
+final class SharedWatch implements UpstreamWatchStream.Watcher {
+  private static final Duration RETRY_DELAY = Duration.ofMillis(20);
+
+  /** Makes the client open a new stream, with a new token, and resume its watches. */
+  private static final Status LOGIN_REFUSED =
+      Status.UNAVAILABLE.withDescription(
+          "lodestone proxy: the cluster does not resume the watch with this token");
+
+  private final WatchMultiplexer multiplexer;
+  private final WatchSelector selector;
+  private final CallMetadata metadata;
+  private final Set<WatchSubscriber> subscribers = new LinkedHashSet<>();
+  private final List<WatchResponse> fragments = new ArrayList<>();
+  private Optional<UpstreamWatchStream.Registration> watcher = Optional.empty();
+  private Cancellable retry = Cancellable.DONE;
+
+  /** The start revision of the current watcher; 0 for "now". */
+  private long startRevision;
+
+  private long nextRevision;
+  private long createdRevision;
+  private boolean synced;
+
+  /** The last two progress notifications since the last event; 0 for none. */
+  private long progressRevision;
+
+  private long settledRevision;
+  private Optional<Progress> progress = Optional.empty();
+
+  /**
+   * The watcher has sent all events up to the header's revision, which is not older than {@code
+   * askedNanos}.
+   */
+  record Progress(ResponseHeader header, long askedNanos) {}
+
+  private SharedWatch(WatchMultiplexer multiplexer, WatchSubscriber first) {
+    this.multiplexer = multiplexer;
+    this.selector = first.selector;
+    this.metadata = first.stream.metadata();
+    this.nextRevision = first.nextRevision;
+    add(first);
+  }
+
+  /** Creates a watcher with the subscriber's token, at its revision. */
+  static SharedWatch open(WatchMultiplexer multiplexer, WatchSubscriber first) {
+    SharedWatch watch = new SharedWatch(multiplexer, first);
+    watch.register(watch.nextRevision);
+    return watch;
+  }
+
+  private void register(long revision) {
+    Optional<UpstreamWatchStream.Registration> previous = watcher;
+    unsync();
+    startRevision = revision;
+    watcher = Optional.of(multiplexer.stream(metadata).create(selector.createFrom(revision), this));
+    previous.ifPresent(UpstreamWatchStream.Registration::cancel);
+  }
+
+  private void unsync() {
+    multiplexer.withdraw(selector, this);
+    synced = false;
+    progress = Optional.empty();
+    fragments.clear();
+  }
+
+  long nextRevision() {
+    return nextRevision;
+  }
+
+  Optional<Progress> progress() {
+    return progress;
+  }
+
+  void requestProgress() {
+    watcher.ifPresent(UpstreamWatchStream.Registration::requestProgress);
+  }
+
+  void add(WatchSubscriber subscriber) {
+    subscribers.add(subscriber);
+    subscriber.source = Optional.of(this);
+  }
+
+  /** Removes a subscriber, and cancels the watcher after the last one. */
+  void remove(WatchSubscriber subscriber) {
+    subscribers.remove(subscriber);
+    release(subscriber);
+    if (subscribers.isEmpty()) {
+      stop();
+    }
+  }
+
+  private void release(WatchSubscriber subscriber) {
+    subscriber.source = Optional.empty();
+    if (settledRevision > 0) {
+      subscriber.nextRevision = Math.max(subscriber.nextRevision, settledRevision + 1);
+    }
+  }
+
+  private List<WatchSubscriber> removeAll() {
+    List<WatchSubscriber> all = List.copyOf(subscribers);
+    all.forEach(this::release);
+    subscribers.clear();
+    stop();
+    return all;
+  }
+
+  private void stop() {
+    unsync();
+    retry.cancel();
+    watcher.ifPresent(UpstreamWatchStream.Registration::cancel);
+    watcher = Optional.empty();
+  }
+
+  @Override
+  public void onCreated(WatchResponse response) {
+    if (response.getCanceled()) {
+      refused(response);
+      return;
+    }
+    createdRevision = response.getHeader().getRevision();
+    if (startRevision == 0 && nextRevision > 0 && createdRevision >= nextRevision) {
+      register(nextRevision); // writes have overtaken the change to "now"
+      return;
+    }
+    if (startRevision == 0) {
+      nextRevision = createdRevision + 1;
+    }
+    for (WatchSubscriber subscriber : List.copyOf(subscribers)) {
+      subscriber.nextRevision = Math.max(subscriber.nextRevision, nextRevision);
+      if (subscriber.id.isEmpty()) {
+        subscriber.stream.created(subscriber, response);
+      }
+    }
+    if (nextRevision > createdRevision) {
+      becomeSynced();
+    } else {
+      requestProgress();
+    }
+    if (synced && startRevision > createdRevision) {
+      // While one watcher starts in the future, etcd reports no progress for any on its stream.
+      register(0);
+    }
+  }
+
+  /** A new watch gets the refusal. A resumed one has an expired token, so the others try theirs. */
+  private void refused(WatchResponse refusal) {
+    List<WatchSubscriber> others = new ArrayList<>();
+    for (WatchSubscriber subscriber : removeAll()) {
+      if (subscriber.id.isEmpty()) {
+        subscriber.stream.refused(subscriber, refusal);
+      } else if (subscriber.stream.metadata().equals(metadata)) {
+        subscriber.stream.fail(LOGIN_REFUSED);
+      } else {
+        others.add(subscriber);
+      }
+    }
+    reopen(others);
+  }
+
+  private void reopen(List<WatchSubscriber> orphans) {
+    List<WatchSubscriber> oldestFirst =
+        orphans.stream()
+            .sorted(Comparator.comparingLong(subscriber -> subscriber.nextRevision))
+            .toList();
+    if (!oldestFirst.isEmpty()) {
+      SharedWatch successor = open(multiplexer, oldestFirst.get(0));
+      oldestFirst.forEach(successor::add);
+    }
+  }
+
+  private void becomeSynced() {
+    if (!synced && !subscribers.isEmpty()) {
+      synced = true;
+      multiplexer.merge(selector, this);
+    }
+  }
+
+  /** Hands all subscribers to a watch that is not ahead of this one. */
+  void mergeInto(SharedWatch other) {
+    removeAll().forEach(other::add);
+  }
+
+  @Override
+  public void onResponse(WatchResponse response) {
+    if (response.getCanceled()) {
+      cancelled(response);
+    } else if (response.getEventsCount() == 0) {
+      notifyProgress(response);
+    } else {
+      fragments.add(multiplexer.namespace().toTenant(response));
+      if (!response.getFragment()) {
+        EventFragments events = new EventFragments(fragments);
+        fragments.clear();
+        deliver(events);
+      }
+    }
+  }
+
+  private void deliver(EventFragments events) {
+    List<WatchSubscriber> slow = new ArrayList<>();
+    for (WatchSubscriber subscriber : subscribers) {
+      if (subscriber.nextRevision > events.lastRevision()) {
+        continue;
+      }
+      if (subscriber.stream.isFull()) {
+        slow.add(subscriber);
+      } else {
+        subscriber.stream.sendEvents(subscriber, events);
+      }
+    }
+    progressRevision = 0;
+    settledRevision = 0;
+    for (WatchSubscriber subscriber : slow) {
+      remove(subscriber);
+      subscriber.nextRevision = events.firstRevisionFrom(subscriber.nextRevision);
+      subscriber.stream.pause(subscriber);
+    }
+    nextRevision = events.lastRevision() + 1;
+    if (events.lastRevision() >= events.headRevision()) {
+      becomeSynced();
+    }
+  }
+
+  /** Passes on the periodic notification of a watcher with {@code progress_notify}. */
+  private void notifyProgress(WatchResponse notification) {
+    for (WatchSubscriber subscriber : subscribers) {
+      subscriber.stream.sendProgress(subscriber, notification.getHeader());
+    }
+  }
+
+  /** After a compaction, subscribers that need nothing older go on. */
+  private void cancelled(WatchResponse response) {
+    long known = progressRevision + 1;
+    long compacted = response.getCompactRevision();
+    List<WatchSubscriber> unharmed = new ArrayList<>();
+    for (WatchSubscriber subscriber : removeAll()) {
+      if (compacted > 0 && Math.max(subscriber.nextRevision, known) >= compacted) {
+        subscriber.nextRevision = Math.max(subscriber.nextRevision, compacted);
+        unharmed.add(subscriber);
+      } else {
+        subscriber.stream.cancelled(subscriber, response);
+      }
+    }
+    reopen(unharmed);
+  }
+
+  @Override
+  public boolean needsProgress() {
+    return !synced;
+  }
+
+  @Override
+  public void onProgress(ResponseHeader header, long askedNanos, boolean askedAfterCreation) {
+    boolean covered = synced || askedAfterCreation || header.getRevision() > createdRevision;
+    if (covered && fragments.isEmpty()) {
+      settledRevision = progressRevision;
+      progressRevision = header.getRevision();
+      progress = Optional.of(new Progress(header, askedNanos));
+      becomeSynced();
+    }
+  }
+
+  @Override
+  public void onLost(UpstreamCall.Outcome outcome) {
+    watcher = Optional.empty();
+    if (!outcome.retryable()) {
+      removeAll().forEach(subscriber -> subscriber.stream.fail(outcome.status()));
+      return;
+    }
+    unsync();
+    if (settledRevision > 0) {
+      nextRevision = Math.max(nextRevision, settledRevision + 1);
+    }
+    retry = multiplexer.thread().schedule(RETRY_DELAY, () -> register(nextRevision));
+  }
+}
