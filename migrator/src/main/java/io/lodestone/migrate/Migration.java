@@ -50,7 +50,11 @@ public final class Migration {
   }
 
   public Migration(MigrationOptions options, MigrationListener listener, ClientSwitch clients) {
-    this.clients = clients;
+    this.clients =
+        options
+            .proxies()
+            .map(proxies -> proxies.before(clients, options.source(), options.destination()))
+            .orElse(clients);
     this.options = options;
     this.listener = listener;
     this.directory = new MigrationDirectory(options.directory());
@@ -151,8 +155,13 @@ public final class Migration {
    */
   public void rollback() throws IOException, InterruptedException {
     requireCutover(MigrationState.of(directory.entries()));
-    if (!hasReverseReplication()) {
-      Optional<MergeReport> unused = rollbackAlone(false);
+    try {
+      options.proxies().ifPresent(ProxyFleet::holdWrites);
+      if (!hasReverseReplication()) {
+        Optional<MergeReport> unused = rollbackAlone(false);
+      }
+    } finally {
+      options.proxies().ifPresent(ProxyFleet::releaseWrites);
     }
   }
 
@@ -167,6 +176,15 @@ public final class Migration {
    */
   public Optional<MergeReport> rollbackMerging() throws IOException, InterruptedException {
     requireCutover(MigrationState.of(directory.entries()));
+    try {
+      options.proxies().ifPresent(ProxyFleet::holdWrites);
+      return replayOrMerge();
+    } finally {
+      options.proxies().ifPresent(ProxyFleet::releaseWrites);
+    }
+  }
+
+  private Optional<MergeReport> replayOrMerge() throws IOException, InterruptedException {
     try {
       if (hasReverseReplication()) {
         return Optional.empty();
@@ -349,6 +367,7 @@ public final class Migration {
     while (!isLowered(fence, stopped || System.nanoTime() - deadline > 0)) {
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
+    options.proxies().ifPresent(ProxyFleet::releaseWrites);
     journal.record(Event.UNFENCED, Map.of());
   }
 
@@ -394,6 +413,11 @@ public final class Migration {
   }
 
   private Fence fence(EtcdConnection source) {
+    Fence ofCluster = clusterFence(source);
+    return options.proxies().map(proxies -> proxies.around(ofCluster)).orElse(ofCluster);
+  }
+
+  private Fence clusterFence(EtcdConnection source) {
     MigrationOptions.Hooks hooks = options.hooks();
     return switch (options.fence()) {
       case ALARM -> new AlarmFence(source);

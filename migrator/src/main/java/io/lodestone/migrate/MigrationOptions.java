@@ -25,6 +25,7 @@ import java.util.Optional;
  * @param pollInterval how often to poll what a watch does not report: leases, compactions
  * @param leaseGrace how long all leases are kept alive after the cutover, for clients that still
  *     have to find the destination; then each lease gets its granted TTL
+ * @param proxies the proxies that hold the clients' writes at a cutover, and are then switched
  */
 public record MigrationOptions(
     ClientOptions source,
@@ -38,13 +39,44 @@ public record MigrationOptions(
     boolean keepWayBack,
     Duration timeout,
     Duration pollInterval,
-    Duration leaseGrace) {
+    Duration leaseGrace,
+    Optional<ProxyFleet> proxies) {
 
   public MigrationOptions {
     if (lateSeed && (seed.isEmpty() || fence == FenceKind.AUTH)) {
       throw new IllegalArgumentException(
           "seeding late needs data to write, and a fence that leaves users and roles alone");
     }
+  }
+
+  /** The options of a migration without proxies. */
+  public MigrationOptions(
+      ClientOptions source,
+      ClientOptions destination,
+      Path directory,
+      Optional<DestinationSeed> seed,
+      boolean lateSeed,
+      FenceKind fence,
+      Hooks hooks,
+      boolean cutoverWhenSteady,
+      boolean keepWayBack,
+      Duration timeout,
+      Duration pollInterval,
+      Duration leaseGrace) {
+    this(
+        source,
+        destination,
+        directory,
+        seed,
+        lateSeed,
+        fence,
+        hooks,
+        cutoverWhenSteady,
+        keepWayBack,
+        timeout,
+        pollInterval,
+        leaseGrace,
+        Optional.empty());
   }
 
   /**

@@ -47,6 +47,7 @@ final class Preflight {
     long bytes = members();
     alarms();
     access();
+    options.proxies().map(ProxyFleet::checks).ifPresent(checks::addAll);
     rate();
     checkFreeSpace(options.directory(), 2 * bytes);
     if (options.lateSeed()) {
