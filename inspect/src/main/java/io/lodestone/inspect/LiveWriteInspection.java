@@ -35,9 +35,9 @@ public final class LiveWriteInspection implements Inspection {
   @Override
   public List<InspectionFinding> inspect() throws InterruptedException {
     WriteSample sample = WriteSampler.run(cluster, range, length);
-    String seconds = BigDecimal.valueOf(length.toMillis(), 3).stripTrailingZeros().toPlainString();
+
     List<InspectionFinding> seen = new ArrayList<>();
-    seen.add(InspectionFinding.fine("cluster", sample.writes() + " writes in " + seconds + " s"));
+    seen.add(InspectionFinding.fine("cluster", sample.writes() + " writes in " + seconds(length)));
     for (Count key : sample.keys().stream().limit(WriteInspection.SHOWN).toList()) {
       String subject = "key " + KeyText.of(key.name());
       seen.add(
@@ -49,5 +49,9 @@ public final class LiveWriteInspection implements Inspection {
               KeyNames.describePrefix(prefix.name()), prefix.writes() + " writes"));
     }
     return seen;
+  }
+
+  static String seconds(Duration length) {
+    return BigDecimal.valueOf(length.toMillis(), 3).stripTrailingZeros().toPlainString() + " s";
   }
 }
