@@ -18,6 +18,11 @@
   <dependencies>
     <dependency>
       <groupId>io.lodestone</groupId>
+      <artifactId>lodestone-proxy</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.lodestone</groupId>
       <artifactId>lodestone-console</artifactId>
       <version>${project.version}</version>
     </dependency>

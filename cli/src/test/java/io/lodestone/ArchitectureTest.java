@@ -67,6 +67,8 @@ final class ArchitectureTest {
         .definedBy("io.lodestone.migrate..")
         .layer("inspect")
         .definedBy("io.lodestone.inspect..")
+        .layer("proxy")
+        .definedBy("io.lodestone.proxy..")
         .layer("console")
         .definedBy("io.lodestone.console..")
         .layer("operator")
@@ -80,6 +82,8 @@ final class ArchitectureTest {
         .whereLayer("peers")
         .mayNotAccessAnyLayer()
         .whereLayer("workload")
+        .mayOnlyBeAccessedByLayers("cli")
+        .whereLayer("proxy")
         .mayOnlyBeAccessedByLayers("cli")
         .whereLayer("console")
         .mayOnlyBeAccessedByLayers("cli")
@@ -98,11 +102,12 @@ final class ArchitectureTest {
         .whereLayer("restore")
         .mayOnlyBeAccessedByLayers("backup", "operator", "console", "cli")
         .whereLayer("server")
-        .mayOnlyBeAccessedByLayers("replica", "operator", "cli")
+        .mayOnlyBeAccessedByLayers("proxy", "replica", "operator", "cli")
         .whereLayer("raft")
         .mayOnlyBeAccessedByLayers("server", "cli")
         .whereLayer("settings")
         .mayOnlyBeAccessedByLayers(
+            "proxy",
             "tls",
             "auth",
             "client",
@@ -115,7 +120,8 @@ final class ArchitectureTest {
             "console",
             "cli")
         .whereLayer("tls")
-        .mayOnlyBeAccessedByLayers("client", "repository", "kubernetes", "server", "console")
+        .mayOnlyBeAccessedByLayers(
+            "proxy", "client", "repository", "kubernetes", "server", "console")
         .whereLayer("mvcc")
         .mayOnlyBeAccessedByLayers("server", "restore", "replica", "cli")
         .whereLayer("etcdfile")
@@ -123,7 +129,15 @@ final class ArchitectureTest {
             "server", "restore", "backup", "replica", "migrate", "operator", "cli")
         .whereLayer("client")
         .mayOnlyBeAccessedByLayers(
-            "restore", "backup", "replica", "migrate", "inspect", "operator", "console", "cli")
+            "proxy",
+            "restore",
+            "backup",
+            "replica",
+            "migrate",
+            "inspect",
+            "operator",
+            "console",
+            "cli")
         .whereLayer("repository")
         .mayOnlyBeAccessedByLayers(
             "kubernetes", "restore", "backup", "inspect", "operator", "console", "cli")
@@ -183,7 +197,11 @@ final class ArchitectureTest {
     noClasses()
         .that()
         .resideOutsideOfPackages(
-            "io.lodestone.client..", "io.lodestone.peers..", "io.lodestone.server..")
+            "io.lodestone.client..",
+            "io.lodestone.peers..",
+            "io.lodestone.server..",
+            "io.lodestone.proxy",
+            "io.lodestone.proxy.upstream")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("io.grpc.netty..", "io.netty..")

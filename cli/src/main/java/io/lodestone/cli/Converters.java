@@ -125,6 +125,16 @@ final class Converters {
     }
   }
 
+  /** A duration that may be 0, as Go's flags take it. */
+  static final class OrZero implements ITypeConverter<Duration> {
+    @Override
+    public Duration convert(String text) throws Exception {
+      return Durations.parse(text, "s").filter(Duration::isZero).isPresent()
+          ? Duration.ZERO
+          : by(Durations::positive).convert(text);
+    }
+  }
+
   private static void explain(String size) {
     Sizes.remark(size).ifPresent(remark -> LOG.atInfo().log(remark));
   }

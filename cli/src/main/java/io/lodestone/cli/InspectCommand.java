@@ -21,6 +21,7 @@ import io.lodestone.inspect.InspectionRunner;
 import io.lodestone.inspect.KeyspaceInspection;
 import io.lodestone.inspect.LiveKeyspaceInspection;
 import io.lodestone.inspect.LiveWriteInspection;
+import io.lodestone.inspect.ProxyTrafficInspection;
 import io.lodestone.inspect.WriteInspection;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
@@ -141,7 +142,7 @@ final class InspectCommand implements Callable<Integer> {
       names = "--watch-time",
       paramLabel = "TIME",
       defaultValue = "5s",
-      description = "how long requests watches the cluster; default: 5s")
+      description = "how long requests watches the cluster, or the clients of proxies; default: 5s")
   private Duration watchTime = Duration.ofSeconds(5);
 
   @Option(
@@ -177,7 +178,9 @@ final class InspectCommand implements Callable<Integer> {
         addBackups(findings, connection, work.path());
       } else if (!wanted.isEmpty()) {
         KeyRange range = prefix.map(KeyRange::prefix).orElse(KeyRange.all());
-        runIfWanted(findings, new LiveWriteInspection(connection, range, watchTime));
+        if (wanted.contains("requests")) {
+          findings.run(requests(options, connection, range));
+        }
         runIfWanted(findings, new LiveKeyspaceInspection(connection, range, scanTime));
       }
     }
@@ -188,6 +191,13 @@ final class InspectCommand implements Callable<Integer> {
       throw findings.missingLogin().get();
     }
     return run.count(Verdict.PROBLEM) > 0 ? ExitCodes.DAMAGE : ExitCodes.DONE;
+  }
+
+  /** Proxies count all requests. A cluster shows only its writes, by a watch. */
+  private Inspection requests(ClientOptions options, EtcdConnection connection, KeyRange range) {
+    Optional<Inspection> ofProxies =
+        prefix.isEmpty() ? ProxyTrafficInspection.begin(options, watchTime) : Optional.empty();
+    return ofProxies.orElseGet(() -> new LiveWriteInspection(connection, range, watchTime));
   }
 
   private void runIfWanted(InspectionRunner findings, Inspection inspection)

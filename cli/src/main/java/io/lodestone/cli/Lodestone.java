@@ -97,6 +97,11 @@ public final class Lodestone {
       err.println("hint:  type plain ones: \" and --; in a key, write such a letter as \\u201c");
       return CommandLine.ExitCode.USAGE;
     }
+    if (arguments.length > 0 && arguments[0].equals("grpc-proxy")) {
+      String[] renamed = arguments.clone();
+      renamed[0] = "proxy"; // etcd's command line works as it is
+      return run(shutdown, out, err, renamed);
+    }
     CommandLine line = Commands.of(new Lodestone(shutdown), arguments);
     // The following settings also apply to all subcommands of the line.
     line.setOut(out).setErr(err);

@@ -8,12 +8,14 @@ import io.lodestone.migrate.MigrationDirectory;
 import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.MigrationOptions.Hooks;
 import io.lodestone.migrate.NewEtcdDirectories;
+import io.lodestone.migrate.ProxyFleet;
 import io.lodestone.migrate.metrics.MetricsServer;
 import io.lodestone.revisions.RevisionSink;
 import io.lodestone.revisions.StoreImportOptions;
 import io.lodestone.revisions.files.PrivateFiles;
 import io.lodestone.server.DataDirectorySink;
 import io.lodestone.settings.InvalidConfigException;
+import io.lodestone.settings.TextFile;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -133,6 +135,22 @@ final class MigrationSettings {
   private Optional<String> cutoverCommand = Optional.empty();
 
   @Option(
+      names = "--proxies",
+      split = ",",
+      preprocessor = CommaList.class,
+      paramLabel = "URL",
+      description =
+          "every lodestone proxy of the clients, by commas: they hold writes at a cutover or rollback, and "
+              + "are then switched; https:// for TLS with the source's options")
+  private List<String> proxies = List.of();
+
+  @Option(
+      names = "--proxy-token-file",
+      paramLabel = "FILE",
+      description = "file with their admin token")
+  private Optional<Path> proxyTokenFile = Optional.empty();
+
+  @Option(
       names = "--rollback-command",
       paramLabel = "COMMAND",
       description = "sends them back to the source")
@@ -221,7 +239,19 @@ final class MigrationSettings {
         keepWayBack,
         timeout,
         pollInterval,
-        leaseGrace);
+        leaseGrace,
+        proxies());
+  }
+
+  private Optional<ProxyFleet> proxies() throws IOException {
+    if (proxies.isEmpty() != proxyTokenFile.isEmpty()) {
+      throw misuse("--proxies and --proxy-token-file need each other");
+    }
+    if (proxies.isEmpty()) {
+      return Optional.empty();
+    }
+    String token = TextFile.secret(proxyTokenFile.get(), proxyTokenFile.get().toString());
+    return Optional.of(new ProxyFleet(source.toClientOptions("--proxies", proxies), token));
   }
 
   private Optional<DestinationSeed> seed() {

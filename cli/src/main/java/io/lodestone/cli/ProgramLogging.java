@@ -10,6 +10,7 @@ import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.LoggerFactory;
 
 /**
  * Configures the format and the destination of the program's log, unless {@code
@@ -65,6 +66,13 @@ public final class ProgramLogging extends ContextAwareBase implements Configurat
     logging.getLogger("io.javalin").setLevel(Level.OFF);
     CHANNELS.setLevel(java.util.logging.Level.SEVERE);
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+  }
+
+  /** Logs our own debug messages from now on. */
+  static void debug() {
+    if (LoggerFactory.getLogger(OURS) instanceof Logger ours) {
+      ours.setLevel(Level.DEBUG);
+    }
   }
 
   private static void setLevel(Logger ours) {
