@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The kinds of servers that the conformance tests can compare. A new one takes one line here and
@@ -16,7 +17,14 @@ public enum Contestants {
   ETCD_3_5(
       List.of("--unsafe-no-fsync"),
       (folder, flags) -> StockEtcd.start(EtcdRelease.of("3.5"), folder, flags)),
-  OURS(List.of("--unsafe-no-fsync"), OurStore::start);
+  OURS(List.of("--unsafe-no-fsync"), OurStore::start),
+  PROXIED_ETCD(
+      List.of("--unsafe-no-fsync"),
+      (folder, flags) ->
+          ProxiedServer.start(StockEtcd.start(EtcdRelease.of("3.5"), folder, flags), folder)),
+  PROXIED_OURS(
+      List.of("--unsafe-no-fsync"),
+      (folder, flags) -> ProxiedServer.start(OurStore.start(folder, flags), folder));
 
   /** The server that all others are compared with. */
   public static final Contestants REFERENCE = ETCD_3_5;
@@ -33,7 +41,14 @@ public enum Contestants {
 
   /** The server under test: {@code -Dlodestone.conformance.candidate}, or our store. */
   public static Contestants candidate() {
-    return valueOf(System.getProperty("lodestone.conformance.candidate", OURS.name()));
+    return candidates().get(0);
+  }
+
+  /** The same for tests that also run through the proxy, in front of etcd and of our store. */
+  public static List<Contestants> candidates() {
+    return Optional.ofNullable(System.getProperty("lodestone.conformance.candidate"))
+        .map(name -> List.of(valueOf(name)))
+        .orElse(List.of(OURS, PROXIED_ETCD, PROXIED_OURS));
   }
 
   /**

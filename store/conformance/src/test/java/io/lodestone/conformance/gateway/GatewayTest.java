@@ -3,11 +3,18 @@ package io.lodestone.conformance.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import io.lodestone.conformance.Contestant;
 import io.lodestone.conformance.Contestants;
+import io.lodestone.server.CloseStack;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -28,47 +35,56 @@ final class GatewayTest {
 
   @TempDir Path folder;
 
-  private Contestant reference;
-  private Contestant candidate;
+  private final CloseStack running = new CloseStack();
+  private final Map<Contestants, Browser> candidates = new EnumMap<>(Contestants.class);
+  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private Browser reference;
 
   @BeforeEach
   void start() throws Exception {
-    reference = Contestants.REFERENCE.start(folder.resolve("reference"));
-    candidate = Contestants.candidate().start(folder.resolve("candidate"));
+    running.add(threads::shutdownNow);
+    reference = new Browser(running.add(Contestants.REFERENCE.start(folder.resolve("reference"))));
+    for (Contestants kind : Contestants.candidates()) {
+      candidates.put(kind, new Browser(running.add(kind.start(folder.resolve(kind.name())))));
+    }
   }
 
   @AfterEach
   void stop() {
-    reference.close();
-    candidate.close();
+    running.close();
   }
 
   @TestFactory
   Stream<DynamicTest> theGatewayAnswersAlike() {
-    Browser left = new Browser(reference);
-    Browser right = new Browser(candidate);
     AtomicInteger number = new AtomicInteger();
     return Requests.all().stream()
         .filter(exchange -> candidateIsStock() || !exchange.toString().contains(NOT_OURS))
         .map(
             exchange ->
-                dynamicTest(
-                    number.incrementAndGet() + " " + exchange,
-                    () -> compare(exchange, left, right)));
+                dynamicTest(number.incrementAndGet() + " " + exchange, () -> compare(exchange)));
   }
 
   private static boolean candidateIsStock() {
-    return Contestants.candidate() != Contestants.OURS;
+    return Set.of(Contestants.ETCD_3_4, Contestants.ETCD_3_5).contains(Contestants.candidate());
   }
 
-  private static void compare(Exchange exchange, Browser left, Browser right)
-      throws IOException, InterruptedException {
-    Reply expected = Masks.mask(left.send(exchange));
-    boolean stays = expected.body().contains(Body.STILL_OPEN);
-    Reply actual = Masks.mask(right.send(exchange, stays ? Browser.TIMEOUT : ANSWERED_BY));
+  /** The candidates are asked at the same time, since each takes a timeout for an open stream. */
+  private void compare(Exchange exchange)
+      throws IOException, InterruptedException, ExecutionException {
+    Reply expected = Masks.mask(reference.send(exchange));
+    Duration timeout = expected.body().contains(Body.STILL_OPEN) ? Browser.TIMEOUT : ANSWERED_BY;
+    Map<Contestants, Future<Reply>> pending = new EnumMap<>(Contestants.class);
+    candidates.forEach(
+        (kind, browser) ->
+            pending.put(kind, threads.submit(() -> browser.send(exchange, timeout))));
     if (System.getProperty("lodestone.conformance.show") != null) {
       System.out.println("> " + exchange + "\n" + expected);
     }
-    assertThat(actual.toString()).isEqualTo(expected.toString());
+    Map<Contestants, String> replies = new EnumMap<>(Contestants.class);
+    for (Map.Entry<Contestants, Future<Reply>> reply : pending.entrySet()) {
+      replies.put(reply.getKey(), Masks.mask(reply.getValue().get()).toString());
+    }
+    replies.forEach(
+        (kind, actual) -> assertThat(actual).as(kind.name()).isEqualTo(expected.toString()));
   }
 }

@@ -5,21 +5,34 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lodestone.conformance.Contestant;
 import io.lodestone.conformance.Contestants;
 import java.nio.file.Path;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("once")
+@ParameterizedClass
+@MethodSource("io.lodestone.conformance.Contestants#candidates")
 final class JetcdTest {
+  /** What stock etcd shows in each scene; the same for all candidates. */
+  private static final Map<Scene, List<String>> EXPECTED = new EnumMap<>(Scene.class);
+
+  @Parameter Contestants candidate;
   @TempDir Path folder;
 
   @ParameterizedTest
   @EnumSource
   void jetcdSeesTheSameOnBoth(Scene scene) throws Exception {
-    List<String> expected = lines(Contestants.REFERENCE, scene);
-    assertThat(lines(Contestants.candidate(), scene)).isEqualTo(expected).isNotEmpty();
+    if (!EXPECTED.containsKey(scene)) {
+      EXPECTED.put(scene, lines(Contestants.REFERENCE, scene));
+    }
+    assertThat(lines(candidate, scene)).isEqualTo(EXPECTED.get(scene)).isNotEmpty();
   }
 
   private List<String> lines(Contestants who, Scene scene) throws Exception {

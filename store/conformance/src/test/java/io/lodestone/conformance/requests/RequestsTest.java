@@ -11,38 +11,49 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * {@code -Dlodestone.conformance.requests=100000} makes the runs longer, {@code
  * -Dlodestone.conformance.seed=...} makes another one, {@code random} one that nobody has seen.
  */
 @Tag("once")
+@ParameterizedClass
+@MethodSource("io.lodestone.conformance.Contestants#candidates")
 final class RequestsTest {
-  private static final long REQUESTS = Long.getLong("lodestone.conformance.requests", 5000);
+
   private static final long SEED = seed(System.getProperty("lodestone.conformance.seed", "1"));
 
+  @Parameter Contestants candidate;
   @TempDir Path folder;
 
   @Test
   void theCandidateAnswersEverydayRequestsAsTheReferenceDoes() throws Exception {
-    check("everyday", REQUESTS, dice -> new Everyday(dice, folder));
+    check("everyday", requests(), dice -> new Everyday(dice, folder));
   }
 
   @Test
   void theCandidateGuardsWhatTheReferenceGuards() throws Exception {
-    check("guarded", REQUESTS / 2, Guarded::new, "--bcrypt-cost=4");
+    check("guarded", requests() / 2, Guarded::new, "--bcrypt-cost=4");
   }
 
   @Test
   void theCandidateLocksAndElectsAsTheReferenceDoes() throws Exception {
-    check("coordination", REQUESTS / 5, Coordination::new);
+    check("coordination", requests() / 5, Coordination::new);
   }
 
   @Test
   void theCandidateForgetsNothingWhenItIsKilled() throws Exception {
-    Run run =
-        new Run(Contestants.candidate(), folder, REQUESTS / 5, dice -> new Crashes(dice, folder));
-    check("crashes", REQUESTS / 5, run.durably());
+    Run run = new Run(candidate, folder, requests() / 5, dice -> new Crashes(dice, folder));
+    check("crashes", requests() / 5, run.durably());
+  }
+
+  /** Runs through the proxy are shorter, since they repeat the store's. */
+  private long requests() {
+    return Long.getLong(
+        "lodestone.conformance.requests", candidate == Contestants.candidate() ? 5000 : 1500);
   }
 
   private static long seed(String asked) {
@@ -51,11 +62,10 @@ final class RequestsTest {
 
   private void check(String name, long requests, Function<Dice, Game> games, String... flags)
       throws IOException, InterruptedException {
-    check(name, requests, new Run(Contestants.candidate(), folder, requests, games, flags));
+    check(name, requests, new Run(candidate, folder, requests, games, flags));
   }
 
-  private static void check(String name, long requests, Run run)
-      throws IOException, InterruptedException {
+  private void check(String name, long requests, Run run) throws IOException, InterruptedException {
     long begin = System.nanoTime();
     Report report = run.play(SEED);
     long millis = (System.nanoTime() - begin) / 1_000_000;
@@ -68,7 +78,7 @@ final class RequestsTest {
         millis,
         report.total(),
         report.silences().size());
-    write(name, report);
+    write(candidate + "-" + name, report);
     assertThat(report.total()).withFailMessage(report::toString).isZero();
     assertThat(report.requests()).as(report.toString()).isGreaterThanOrEqualTo(requests);
   }
