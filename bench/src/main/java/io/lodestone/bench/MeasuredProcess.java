@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * @param peakBytes the kernel's high-water mark (VmHWM), sampled every few milliseconds; 0 for a
  *     process too quick to be seen
  */
-record MeasuredProcess(Duration elapsed, long peakBytes) {
+public record MeasuredProcess(Duration elapsed, long peakBytes) {
   private static final Duration LIMIT = Duration.ofMinutes(15);
 
   /**
@@ -43,7 +43,7 @@ record MeasuredProcess(Duration elapsed, long peakBytes) {
     }
   }
 
-  static long highWaterMark(long pid) {
+  public static long highWaterMark(long pid) {
     try {
       return Files.readAllLines(Path.of("/proc", Long.toString(pid), "status")).stream()
           .filter(line -> line.startsWith("VmHWM:"))
