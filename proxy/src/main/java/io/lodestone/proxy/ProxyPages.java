@@ -6,11 +6,14 @@ import io.lodestone.client.MetricsScraper;
 import io.lodestone.proxy.call.ProxyThread;
 import io.lodestone.proxy.upstream.Upstream;
 import io.lodestone.server.http.HealthPages;
+import io.lodestone.server.http.HttpPage;
 import io.lodestone.server.http.HttpPages;
 import io.lodestone.server.http.HttpReply;
+import io.lodestone.server.http.PageRequest;
 import io.lodestone.server.metrics.MetricList;
 import io.lodestone.server.metrics.ServerMetrics;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -51,23 +54,22 @@ final class ProxyPages {
   }
 
   HttpPages pages() {
-    return new HttpPages(
-        Map.of(
-            "/health", request -> health(),
-            "/proxy/health", request -> health(),
-            "/version",
-                request ->
-                    ofMember("/version").thenApply(page -> HttpReply.ok(HttpReply.JSON, page)),
-            "/metrics",
-                request -> withOwn(ofMember("/metrics").exceptionally(ProxyPages::withoutMember)),
-            "/proxy/metrics",
-                request -> withOwn(CompletableFuture.completedFuture(process.print()))));
+    Map<String, HttpPage> pages =
+        new HashMap<>(new HealthPages(new UpstreamHealth(thread, upstream)).pages());
+    pages.put("/proxy/health", pages.get("/health"));
+    pages.put("/version", this::version);
+    pages.put(
+        "/metrics",
+        request -> withOwn(ofMember("/metrics").exceptionally(ProxyPages::withoutMember)));
+    pages.put(
+        "/proxy/metrics", request -> withOwn(CompletableFuture.completedFuture(process.print())));
+    return new HttpPages(pages);
   }
 
-  private CompletableFuture<HttpReply> health() {
-    return thread
-        .supply(upstream::problem)
-        .thenApply(problem -> HealthPages.reply(problem.map(why -> "GET ERROR:" + why)));
+  private CompletableFuture<HttpReply> version(PageRequest request) {
+    return request.isRead()
+        ? ofMember("/version").thenApply(page -> HttpReply.ok(HttpReply.JSON, page))
+        : CompletableFuture.completedFuture(HttpReply.methodNotAllowed());
   }
 
   private CompletableFuture<String> ofMember(String path) {

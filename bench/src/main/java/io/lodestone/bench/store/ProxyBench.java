@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 public final class ProxyBench {
   private static final int KEYS = 10_000;
   private static final int ROUNDS = 3;
-  private static final int EVENT_WRITERS = 4;
+  private static final int EVENT_WRITERS = 32;
   private static final String EVENTS = "events to all watchers";
 
   private final int clients;

@@ -33,6 +33,12 @@ final class GatewayTest {
   /** What the reference has answered, the candidate may take its time for on a busy machine. */
   private static final Duration ANSWERED_BY = Duration.ofSeconds(60);
 
+  /** The health of a proxy does not depend on the cluster's alarms. */
+  private static final String ALARM = "ALARM NOSPACE";
+
+  private static final Set<Contestants> PROXIES =
+      Set.of(Contestants.PROXIED_ETCD, Contestants.PROXIED_OURS);
+
   @TempDir Path folder;
 
   private final CloseStack running = new CloseStack();
@@ -83,6 +89,9 @@ final class GatewayTest {
     Map<Contestants, String> replies = new EnumMap<>(Contestants.class);
     for (Map.Entry<Contestants, Future<Reply>> reply : pending.entrySet()) {
       replies.put(reply.getKey(), Masks.mask(reply.getValue().get()).toString());
+    }
+    if (expected.body().contains(ALARM)) {
+      replies.keySet().removeAll(PROXIES);
     }
     replies.forEach(
         (kind, actual) -> assertThat(actual).as(kind.name()).isEqualTo(expected.toString()));

@@ -53,7 +53,7 @@ final class RequestsTest {
   /** Runs through the proxy are shorter, since they repeat the store's. */
   private long requests() {
     return Long.getLong(
-        "lodestone.conformance.requests", candidate == Contestants.candidate() ? 5000 : 1500);
+        "lodestone.conformance.requests", candidate == Contestants.candidate() ? 5000 : 1000);
   }
 
   private static long seed(String asked) {

@@ -148,22 +148,13 @@ public final class HealthPages {
 
   private CompletableFuture<HttpReply> healthy() {
     store.checked(true);
-    return CompletableFuture.completedFuture(reply(Optional.empty()));
+    return CompletableFuture.completedFuture(HttpReply.ok(HttpReply.PLAIN, health("true", "")));
   }
 
   private CompletableFuture<HttpReply> unhealthy(String reason) {
     store.checked(false);
-    return CompletableFuture.completedFuture(reply(Optional.of(reason)));
-  }
-
-  /** The page {@code /health} of a server with this problem, or without one. */
-  public static HttpReply reply(Optional<String> problem) {
-    return problem
-        .map(
-            reason ->
-                HttpReply.plain(
-                    HttpResponseStatus.SERVICE_UNAVAILABLE, health("false", reason) + "\n"))
-        .orElseGet(() -> HttpReply.ok(HttpReply.PLAIN, health("true", "")));
+    return CompletableFuture.completedFuture(
+        HttpReply.plain(HttpResponseStatus.SERVICE_UNAVAILABLE, health("false", reason) + "\n"));
   }
 
   private static String health(String healthy, String reason) {

@@ -48,7 +48,7 @@ public record HttpReply(
         : new HttpReply(HttpResponseStatus.MOVED_PERMANENTLY, "", "", location);
   }
 
-  static HttpReply methodNotAllowed() {
+  public static HttpReply methodNotAllowed() {
     return new HttpReply(
         HttpResponseStatus.METHOD_NOT_ALLOWED,
         PLAIN,

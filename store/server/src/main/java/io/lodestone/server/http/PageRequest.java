@@ -34,7 +34,7 @@ public record PageRequest(String method, String path, Map<String, List<String>> 
   }
 
   /** Whether the request reads the page. etcd's pages do not respond to HEAD. */
-  boolean isRead() {
+  public boolean isRead() {
     return method.equals("GET");
   }
 
