@@ -68,7 +68,7 @@ final class ProxyUpstreamOptions {
       names = "--max-recv-bytes",
       paramLabel = "N",
       description =
-          "the largest response of the cluster; default, and at most: a sixth of the heap")
+          "the largest response of the cluster; default, and at most: an eighth of the heap")
   private int maxResponseBytes;
 
   ProxyConfig.Builder builder(Path dataDir) throws IOException {

@@ -20,6 +20,7 @@ import io.lodestone.proxy.call.DownstreamCall;
 import io.lodestone.proxy.call.DownstreamCalls;
 import io.lodestone.proxy.call.Logins;
 import io.lodestone.proxy.call.ProxyThread;
+import io.lodestone.proxy.call.ResponseBudgets;
 import io.lodestone.proxy.call.UnaryHandler;
 import io.lodestone.proxy.kv.MonotonicReads;
 import io.lodestone.proxy.kv.NamespaceRewriter;
@@ -69,8 +70,10 @@ import org.slf4j.LoggerFactory;
 public final class ProxyServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ProxyServer.class);
 
-  /** Responses on their way may take the JVM's maximum memory divided by this. */
-  private static final int RESPONSES_PART = 3;
+  /**
+   * Arriving responses may take the JVM's maximum memory divided by this, and so may leaving ones.
+   */
+  private static final int RESPONSES_PART = 4;
 
   private static final int WATCH_QUEUES_PART = 8;
   private static final int MOST_CONNECTION_THREADS = 4;
@@ -218,7 +221,11 @@ public final class ProxyServer implements AutoCloseable {
                       ? watches.serve(call)
                       : keepAlives.serve(call);
             };
-    DownstreamCalls calls = new DownstreamCalls(thread, logins, responseMemory);
+    DownstreamCalls calls =
+        new DownstreamCalls(
+            thread,
+            logins,
+            new ResponseBudgets(responseMemory, MemoryLimiter.ofMemory(RESPONSES_PART), thread));
     return Stream.of(
             KVGrpc.getServiceDescriptor(),
             WatchGrpc.getServiceDescriptor(),

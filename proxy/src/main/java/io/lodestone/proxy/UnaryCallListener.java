@@ -7,7 +7,6 @@ import io.lodestone.api.etcdserverpb.AuthenticateRequest;
 import io.lodestone.api.etcdserverpb.AuthenticateResponse;
 import io.lodestone.proxy.call.Cancellable;
 import io.lodestone.proxy.call.DownstreamCall;
-import io.lodestone.proxy.call.Effect;
 import io.lodestone.proxy.call.Logins;
 import io.lodestone.proxy.call.RawMessage;
 import io.lodestone.proxy.call.UnaryCallback;
@@ -29,6 +28,7 @@ final class UnaryCallListener implements DownstreamCall.Listener, UnaryCallback 
   private TrafficAccount account;
   private ClientLimiter.Permit permit = ClientLimiter.Permit.UNCOUNTED;
   private Cancellable forwarded = Cancellable.DONE;
+  private Cancellable responding = Cancellable.DONE;
 
   /** What all such calls share. */
   record Context(
@@ -64,10 +64,7 @@ final class UnaryCallListener implements DownstreamCall.Listener, UnaryCallback 
   @Override
   public void onResponse(RawMessage response) {
     UnaryRequest answered = request.orElseThrow();
-    if (answered.effect() == Effect.READ && !call.hasMemoryFor(response)) {
-      onFailure(ErrorCode.TOO_MANY_REQUESTS.toStatus());
-      return;
-    }
+
     if (answered.message() instanceof AuthenticateRequest login) {
       context
           .logins()
@@ -75,8 +72,9 @@ final class UnaryCallListener implements DownstreamCall.Listener, UnaryCallback 
     }
     context.ledger().succeeded(account, answered.message(), response);
     account.sent(response);
-    call.send(response);
-    close(Status.OK);
+    releasePermit();
+    responding = call.respond(response);
+    forwarded = Cancellable.DONE;
   }
 
   @Override
@@ -84,16 +82,12 @@ final class UnaryCallListener implements DownstreamCall.Listener, UnaryCallback 
     if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED) {
       account.refused();
     }
-    close(status);
-  }
-
-  /** The permit is free before the client can know, so that its next request is admitted. */
-  private void close(Status status) {
     forwarded = Cancellable.DONE;
     releasePermit();
     call.close(status);
   }
 
+  /** Called before the client gets the result, so that its next request is admitted. */
   private void releasePermit() {
     permit.release();
     permit = ClientLimiter.Permit.UNCOUNTED;
@@ -102,6 +96,7 @@ final class UnaryCallListener implements DownstreamCall.Listener, UnaryCallback 
   @Override
   public void onEnd() {
     forwarded.cancel();
+    responding.cancel();
     releasePermit();
   }
 }

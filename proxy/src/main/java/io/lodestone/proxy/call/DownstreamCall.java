@@ -20,7 +20,7 @@ public final class DownstreamCall {
   private final ServerCall<Message, RawMessage> call;
   private final CallMetadata metadata;
   private final String client;
-  private final MemoryLimiter memory;
+  private final ResponseBudgets memory;
   private Listener listener = message -> {};
   private boolean headersSent;
   private boolean ended;
@@ -44,7 +44,7 @@ public final class DownstreamCall {
       ServerCall<Message, RawMessage> call,
       CallMetadata metadata,
       String client,
-      MemoryLimiter memory) {
+      ResponseBudgets memory) {
     this.call = call;
     this.metadata = metadata;
     this.client = client;
@@ -78,7 +78,17 @@ public final class DownstreamCall {
 
   /** Whether the responses that all clients have yet to take leave memory for this one. */
   public boolean hasMemoryFor(RawMessage response) {
-    return response.sizeBytes() <= MemoryLimiter.SMALL_BYTES || memory.isFree();
+    return memory.admits(response);
+  }
+
+  /** Sends the only response once there is memory for it, and ends the call. */
+  public Cancellable respond(RawMessage response) {
+    return memory.whenAdmitted(
+        response,
+        () -> {
+          send(response);
+          close(Status.OK);
+        });
   }
 
   /** Sends a response, unless the call is over. */
@@ -99,7 +109,7 @@ public final class DownstreamCall {
     boolean buffered = method().getType().serverSendsOneMessage() || !call.isReady();
     if (response.sizeBytes() > MemoryLimiter.SMALL_BYTES && buffered) {
       untakenBytes += response.sizeBytes();
-      memory.take(response.sizeBytes());
+      memory.sent().take(response.sizeBytes());
     }
   }
 
@@ -150,7 +160,7 @@ public final class DownstreamCall {
 
   private void releaseMemory() {
     if (untakenBytes > 0) {
-      memory.release(untakenBytes);
+      memory.sent().release(untakenBytes);
       untakenBytes = 0;
     }
   }

@@ -11,7 +11,6 @@ import io.grpc.ServiceDescriptor;
 import io.lodestone.api.KeyText;
 import io.lodestone.server.call.CallStatus;
 import io.lodestone.server.call.Caller;
-import io.lodestone.server.call.MemoryLimiter;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
@@ -24,12 +23,9 @@ import java.util.function.Function;
 public final class DownstreamCalls {
   private final ProxyThread thread;
   private final Logins logins;
-  private final MemoryLimiter memory;
+  private final ResponseBudgets memory;
 
-  /**
-   * @param memory limits the responses that clients have yet to take
-   */
-  public DownstreamCalls(ProxyThread thread, Logins logins, MemoryLimiter memory) {
+  public DownstreamCalls(ProxyThread thread, Logins logins, ResponseBudgets memory) {
     this.thread = thread;
     this.logins = logins;
     this.memory = memory;

@@ -11,11 +11,12 @@ import io.lodestone.proxy.call.DownstreamCall;
 import io.lodestone.proxy.call.RawMessage;
 import io.lodestone.proxy.traffic.TrafficAccount;
 import io.lodestone.proxy.traffic.TrafficLedger;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 
 /**
  * One client's watch stream. It reads the next request only when the last one is answered, so ids
@@ -32,12 +33,13 @@ final class DownstreamWatchStream implements DownstreamCall.Listener {
   private final DownstreamCall call;
   private final TrafficLedger ledger;
   private final WatchSendQueue queue;
+  private final WatchBacklogs backlogs;
   private final ProgressRequests progressRequests = new ProgressRequests();
 
   /** A watch that the cluster has cancelled keeps its id, as in etcd. */
   private final Map<Long, WatchSubscriber> watches = new HashMap<>();
 
-  private final List<WatchSubscriber> paused = new ArrayList<>();
+  private final Queue<WatchSubscriber> paused = new ArrayDeque<>();
   private Optional<WatchSubscriber> creating = Optional.empty();
   private ResponseHeader lastHeader = ResponseHeader.getDefaultInstance();
   private long nextId;
@@ -49,11 +51,13 @@ final class DownstreamWatchStream implements DownstreamCall.Listener {
       WatchMultiplexer multiplexer,
       DownstreamCall call,
       TrafficLedger ledger,
-      WatchSendQueue queue) {
+      WatchSendQueue queue,
+      WatchBacklogs backlogs) {
     this.multiplexer = multiplexer;
     this.call = call;
     this.ledger = ledger;
     this.queue = queue;
+    this.backlogs = backlogs;
   }
 
   CallMetadata metadata() {
@@ -134,7 +138,7 @@ final class DownstreamWatchStream implements DownstreamCall.Listener {
       return;
     }
     HeaderQuery.send(
-        multiplexer.stream(metadata()),
+        multiplexer.stream(metadata(), SharedWatch.Lane.LIVE),
         header -> {
           send(
               watch,
@@ -164,9 +168,26 @@ final class DownstreamWatchStream implements DownstreamCall.Listener {
     }
     watch.ended = true;
     watch.leaveSource();
+    backlogs.drop(watch);
   }
 
-  void sendEvents(WatchSubscriber watch, EventFragments events) {
+  /** Sends the events that the watch lacks. Returns false, and pauses it, if the queue is full. */
+  boolean offer(WatchSubscriber watch, List<EncodedRevisions> events) {
+    for (int i = 0; i < events.size(); i++) {
+      if (events.get(i).lastRevision() < watch.nextRevision) {
+        continue;
+      }
+      if (queue.isFull()) {
+        backlogs.put(watch, events.subList(i, events.size()));
+        paused.add(watch);
+        return false;
+      }
+      sendEvents(watch, events.get(i));
+    }
+    return true;
+  }
+
+  private void sendEvents(WatchSubscriber watch, EncodedRevisions events) {
     for (RawMessage response : events.from(watch.nextRevision)) {
       send(watch, response.with(watch.id.orElseThrow()));
     }
@@ -222,28 +243,27 @@ final class DownstreamWatchStream implements DownstreamCall.Listener {
     }
   }
 
-  boolean isFull() {
-    return queue.isFull();
-  }
-
-  void pause(WatchSubscriber watch) {
-    paused.add(watch);
-  }
-
   @Override
   public void onReady() {
     queue.drain();
     if (queue.awaitsMemory()) {
       multiplexer.awaitMemory(this);
     }
-    if (queue.isEmpty() && !ended) {
-      paused.stream()
-          .filter(watch -> !watch.ended)
-          .forEach(watch -> SharedWatch.open(multiplexer, watch));
-      paused.clear();
-      if (readsWhenDrained) {
-        readNext();
-      }
+    while (queue.isEmpty() && !paused.isEmpty()) {
+      resume(paused.element());
+    }
+    if (queue.isEmpty() && readsWhenDrained) {
+      readNext();
+    }
+  }
+
+  /** Sends the next events that were kept. After the last, the watch reads on from the cluster. */
+  private void resume(WatchSubscriber watch) {
+    Optional<EncodedRevisions> kept = backlogs.poll(watch);
+    if (kept.isPresent()) {
+      sendEvents(watch, kept.get());
+    } else if (!paused.remove().ended) {
+      SharedWatch.open(multiplexer, watch);
     }
   }
 

@@ -43,6 +43,7 @@ final class SharedWatch implements UpstreamWatchStream.Watcher {
   /** The start revision of the current watcher; 0 for "now". */
   private long startRevision;
 
+  private Lane lane = Lane.LIVE;
   private long nextRevision;
   private long createdRevision;
   private boolean synced;
@@ -59,6 +60,12 @@ final class SharedWatch implements UpstreamWatchStream.Watcher {
    */
   record Progress(ResponseHeader header, long askedNanos) {}
 
+  /** Watchers that catch up have streams of their own, so that they delay nobody else. */
+  enum Lane {
+    LIVE,
+    HISTORY
+  }
+
   private SharedWatch(WatchMultiplexer multiplexer, WatchSubscriber first) {
     this.multiplexer = multiplexer;
     this.selector = first.selector;
@@ -70,20 +77,23 @@ final class SharedWatch implements UpstreamWatchStream.Watcher {
   /** Creates a watcher with the subscriber's token, at its revision. */
   static SharedWatch open(WatchMultiplexer multiplexer, WatchSubscriber first) {
     SharedWatch watch = new SharedWatch(multiplexer, first);
-    watch.register(watch.nextRevision);
+    watch.register(watch.nextRevision, watch.nextRevision == 0 ? Lane.LIVE : Lane.HISTORY);
     return watch;
   }
 
-  private void register(long revision) {
+  private void register(long revision, Lane on) {
     Optional<UpstreamWatchStream.Registration> previous = watcher;
     unsync();
     startRevision = revision;
-    watcher = Optional.of(multiplexer.stream(metadata).create(selector.createFrom(revision), this));
+    lane = on;
+    watcher =
+        Optional.of(multiplexer.stream(metadata, lane).create(selector.createFrom(revision), this));
     previous.ifPresent(UpstreamWatchStream.Registration::cancel);
   }
 
   private void unsync() {
     multiplexer.withdraw(selector, this);
+    multiplexer.withdrawCatchUp(selector, startRevision, this);
     synced = false;
     progress = Optional.empty();
     fragments.clear();
@@ -145,7 +155,7 @@ final class SharedWatch implements UpstreamWatchStream.Watcher {
     }
     createdRevision = response.getHeader().getRevision();
     if (startRevision == 0 && nextRevision > 0 && createdRevision >= nextRevision) {
-      register(nextRevision); // writes have overtaken the change to "now"
+      register(nextRevision, Lane.LIVE); // writes have overtaken the change to "now"
       return;
     }
     if (startRevision == 0) {
@@ -159,12 +169,11 @@ final class SharedWatch implements UpstreamWatchStream.Watcher {
     }
     if (nextRevision > createdRevision) {
       becomeSynced();
-    } else {
+    } else if (!subscribers.isEmpty()) {
       requestProgress();
-    }
-    if (synced && startRevision > createdRevision) {
-      // While one watcher starts in the future, etcd reports no progress for any on its stream.
-      register(0);
+      if (lane == Lane.HISTORY) {
+        multiplexer.mergeCatchUp(selector, startRevision, this);
+      }
     }
   }
 
@@ -198,6 +207,10 @@ final class SharedWatch implements UpstreamWatchStream.Watcher {
     if (!synced && !subscribers.isEmpty()) {
       synced = true;
       multiplexer.merge(selector, this);
+      // While one watcher starts in the future, etcd reports no progress for any on its stream.
+      if (synced && (lane == Lane.HISTORY || startRevision > createdRevision)) {
+        register(0, Lane.LIVE);
+      }
     }
   }
 
@@ -215,34 +228,27 @@ final class SharedWatch implements UpstreamWatchStream.Watcher {
     } else {
       fragments.add(multiplexer.namespace().toTenant(response));
       if (!response.getFragment()) {
-        EventFragments events = new EventFragments(fragments);
+        List<EncodedRevisions> events = EncodedRevisions.split(fragments);
         fragments.clear();
-        deliver(events);
+        deliver(events, response.getHeader().getRevision());
       }
     }
   }
 
-  private void deliver(EventFragments events) {
-    List<WatchSubscriber> slow = new ArrayList<>();
-    for (WatchSubscriber subscriber : subscribers) {
-      if (subscriber.nextRevision > events.lastRevision()) {
-        continue;
-      }
-      if (subscriber.stream.isFull()) {
-        slow.add(subscriber);
-      } else {
-        subscriber.stream.sendEvents(subscriber, events);
-      }
-    }
+  private void deliver(List<EncodedRevisions> events, long headRevision) {
+    multiplexer.withdrawCatchUp(selector, startRevision, this);
     progressRevision = 0;
     settledRevision = 0;
-    for (WatchSubscriber subscriber : slow) {
-      remove(subscriber);
-      subscriber.nextRevision = events.firstRevisionFrom(subscriber.nextRevision);
-      subscriber.stream.pause(subscriber);
+    List<WatchSubscriber> paused = new ArrayList<>();
+    for (WatchSubscriber subscriber : subscribers) {
+      subscriber.nextRevision = Math.max(subscriber.nextRevision, events.get(0).firstRevision());
+      if (!subscriber.stream.offer(subscriber, events)) {
+        paused.add(subscriber);
+      }
     }
-    nextRevision = events.lastRevision() + 1;
-    if (events.lastRevision() >= events.headRevision()) {
+    paused.forEach(this::remove);
+    nextRevision = events.get(events.size() - 1).lastRevision() + 1;
+    if (nextRevision > headRevision) {
       becomeSynced();
     }
   }
@@ -297,6 +303,6 @@ final class SharedWatch implements UpstreamWatchStream.Watcher {
     if (settledRevision > 0) {
       nextRevision = Math.max(nextRevision, settledRevision + 1);
     }
-    retry = multiplexer.thread().schedule(RETRY_DELAY, () -> register(nextRevision));
+    retry = multiplexer.thread().schedule(RETRY_DELAY, () -> register(nextRevision, lane));
   }
 }

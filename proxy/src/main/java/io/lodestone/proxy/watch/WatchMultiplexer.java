@@ -31,14 +31,21 @@ public final class WatchMultiplexer {
   private final KeyNamespace namespace;
   private final TrafficLedger ledger;
   private final MemoryLimiter queueMemory;
-  private final Map<CallMetadata, UpstreamWatchStream> streams = new HashMap<>();
+  private final Map<StreamKey, UpstreamWatchStream> streams = new HashMap<>();
   private final Map<WatchSelector, SharedWatch> synced = new HashMap<>();
   private final Set<DownstreamWatchStream> awaitingProgress = new LinkedHashSet<>();
   private final Set<DownstreamWatchStream> awaitingMemory = new LinkedHashSet<>();
+  private final Map<CatchUpKey, SharedWatch> catchingUp = new HashMap<>();
+  private final WatchBacklogs backlogs;
   private long ticks;
 
+  private record StreamKey(CallMetadata metadata, SharedWatch.Lane lane) {}
+
+  private record CatchUpKey(WatchSelector selector, long startRevision) {}
+
   /**
-   * @param queueMemory limits the events that wait for slow clients
+   * @param queueMemory limits the events that wait for slow clients; as much again is kept for
+   *     paused watches
    */
   public WatchMultiplexer(
       Upstream upstream,
@@ -51,6 +58,7 @@ public final class WatchMultiplexer {
     this.namespace = namespace;
     this.ledger = ledger;
     this.queueMemory = queueMemory;
+    this.backlogs = new WatchBacklogs(queueMemory.mostBytes());
   }
 
   /** Starts the timer, which ends with the proxy thread. */
@@ -59,7 +67,8 @@ public final class WatchMultiplexer {
   }
 
   public DownstreamCall.Listener serve(DownstreamCall call) {
-    return new DownstreamWatchStream(this, call, ledger, new WatchSendQueue(call, queueMemory));
+    return new DownstreamWatchStream(
+        this, call, ledger, new WatchSendQueue(call, queueMemory), backlogs);
   }
 
   public int upstreamStreams() {
@@ -92,13 +101,31 @@ public final class WatchMultiplexer {
     return namespace;
   }
 
-  UpstreamWatchStream stream(CallMetadata metadata) {
+  UpstreamWatchStream stream(CallMetadata metadata, SharedWatch.Lane lane) {
     return streams.computeIfAbsent(
-        metadata, any -> new UpstreamWatchStream(this, upstream, metadata));
+        new StreamKey(metadata, lane), any -> new UpstreamWatchStream(this, upstream, metadata));
   }
 
   void forget(CallMetadata metadata, UpstreamWatchStream stream) {
-    streams.remove(metadata, stream);
+    for (SharedWatch.Lane lane : SharedWatch.Lane.values()) {
+      streams.remove(new StreamKey(metadata, lane), stream);
+    }
+  }
+
+  /**
+   * Joins a watch from the past with one that starts at the same revision, and has got nothing yet.
+   */
+  void mergeCatchUp(WatchSelector selector, long startRevision, SharedWatch watch) {
+    SharedWatch other = catchingUp.putIfAbsent(new CatchUpKey(selector, startRevision), watch);
+    if (other != null) {
+      watch.mergeInto(other);
+    }
+  }
+
+  void withdrawCatchUp(WatchSelector selector, long startRevision, SharedWatch watch) {
+    if (!catchingUp.isEmpty()) {
+      catchingUp.remove(new CatchUpKey(selector, startRevision), watch);
+    }
   }
 
   /** Joins a watch that has just become synced with the one that its selector has already. */

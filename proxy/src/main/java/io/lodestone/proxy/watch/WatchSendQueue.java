@@ -8,7 +8,7 @@ import java.util.Queue;
 
 /** The responses that wait until a client takes them. */
 final class WatchSendQueue {
-  private static final long MOST_BYTES = 2 << 20;
+  private static final long MOST_BYTES = 1 << 20;
   private static final int ENTRY_BYTES = 64;
 
   private final DownstreamCall call;
