@@ -150,6 +150,7 @@ final class ProxyCommandTest {
         "--trusted-ca-file ca.pem | --cert-file",
         "--max-requests-per-second alice=5 | names no client",
         "--metrics-addr 127.0.0.1:1 | metrics-addr",
+        "--endpoints localhost:1 --listen-addr 127.0.0.1:1 | the proxy's own address",
         "hold | --admin-token-file"
       })
   void wrongFlagsAreRefusedBeforeAnythingStarts(String flags, String message) {

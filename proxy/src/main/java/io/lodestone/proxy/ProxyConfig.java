@@ -3,6 +3,7 @@ package io.lodestone.proxy;
 import com.google.common.net.HostAndPort;
 import com.google.protobuf.ByteString;
 import io.lodestone.client.ClientOptions;
+import io.lodestone.client.Endpoint;
 import io.lodestone.proxy.kv.CacheSettings;
 import io.lodestone.proxy.kv.KeyNamespace;
 import io.lodestone.proxy.members.ResolverSettings;
@@ -11,6 +12,7 @@ import io.lodestone.proxy.upstream.DialSettings;
 import io.lodestone.server.config.ListenerConfig;
 import io.lodestone.server.config.RequestLimits;
 import io.lodestone.server.config.TlsConfig;
+import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.settings.ListenAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -18,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * All settings of a proxy. Immutable; the string form has no secrets.
@@ -47,9 +50,32 @@ public record ProxyConfig(
     int prefixDepth,
     Optional<String> adminToken) {
 
+  /** The hosts that stand for all addresses of the machine. */
+  static final Set<String> ANY_ADDRESS = Set.of("0.0.0.0", "[::]", "[0:0:0:0:0:0:0:0]");
+
   /** Settings with etcd's defaults, for a proxy without TLS on a free loopback port. */
   public static Builder builder(ClientOptions cluster, Path dataDir) {
     return new Builder(cluster, dataDir);
+  }
+
+  /**
+   * Fails if one of {@code endpoints} is this proxy, which would forward each call to itself for
+   * ever.
+   */
+  void requireElsewhere(List<Endpoint> endpoints) {
+    URI own = listeners.clientUrls().get(0);
+    Set<String> loopback = Set.of("localhost", "127.0.0.1", "[::1]");
+    boolean onLoopback = loopback.contains(own.getHost()) || ANY_ADDRESS.contains(own.getHost());
+    for (Endpoint endpoint : endpoints) {
+      boolean sameHost =
+          endpoint.host().equals(own.getHost())
+              || (onLoopback && loopback.contains(endpoint.host()));
+      if (sameHost && endpoint.port() == own.getPort()) {
+        throw new InvalidConfigException(
+            endpoint + " is the proxy's own address",
+            "name the cluster's members, also in ETCDCTL_ENDPOINTS if that is set");
+      }
+    }
   }
 
   @Override

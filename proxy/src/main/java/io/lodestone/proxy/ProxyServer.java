@@ -51,7 +51,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -112,6 +111,7 @@ public final class ProxyServer implements AutoCloseable {
    * Starts a proxy. When this returns, clients can connect; the cluster need not be reachable yet.
    */
   public static ProxyServer start(ProxyConfig config) throws IOException {
+    config.requireElsewhere(config.cluster().endpoints());
     UpstreamDialer.requireAnonymous(config.cluster().tls());
     Listeners.requireUsable(config.listeners());
     ProxyServer server = new ProxyServer(config);
@@ -166,7 +166,8 @@ public final class ProxyServer implements AutoCloseable {
             upstream,
             ledger,
             hold,
-            new ClusterSwitch(upstream, switchFile, thread, blocking, cache::clear)));
+            new ClusterSwitch(
+                upstream, config::requireElsewhere, switchFile, thread, blocking, cache::clear)));
 
     metrics.add(upstream, forwarder);
     metrics.add(watches, keepAlives);
@@ -257,7 +258,7 @@ public final class ProxyServer implements AutoCloseable {
   }
 
   private Optional<Member> member(ListenUrl listening) {
-    boolean everywhere = Set.of("0.0.0.0", "[::]", "[0:0:0:0:0:0:0:0]").contains(listening.host());
+    boolean everywhere = ProxyConfig.ANY_ADDRESS.contains(listening.host());
     String address =
         config
             .advertisedAddress()

@@ -30,7 +30,6 @@ import io.lodestone.server.call.CallStatus;
 import io.lodestone.settings.Durations;
 import java.security.MessageDigest;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -120,7 +119,7 @@ public final class AdminService implements BindableService {
     @Override
     public void switchCluster(
         SwitchClusterRequest request, StreamObserver<ProxyStatusResponse> out) {
-      respondAfter(out, () -> clusterSwitch.to(endpoints(request)));
+      respondAfter(out, () -> switchTo(request));
     }
   }
 
@@ -131,12 +130,12 @@ public final class AdminService implements BindableService {
     return Duration.ofMillis(request.getMillis());
   }
 
-  private static List<Endpoint> endpoints(SwitchClusterRequest request) {
+  private CompletableFuture<Void> switchTo(SwitchClusterRequest request) {
     if (request.getEndpointsCount() == 0) {
       throw invalid("the new cluster has no endpoints");
     }
     try {
-      return request.getEndpointsList().stream().map(Endpoint::parse).toList();
+      return clusterSwitch.to(request.getEndpointsList().stream().map(Endpoint::parse).toList());
     } catch (LodestoneException e) {
       throw invalid(e.getMessage());
     }

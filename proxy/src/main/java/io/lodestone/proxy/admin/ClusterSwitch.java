@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,22 +21,26 @@ public final class ClusterSwitch {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterSwitch.class);
 
   private final Upstream upstream;
+  private final Consumer<List<Endpoint>> check;
   private final SwitchFile file;
   private final ProxyThread thread;
   private final Executor blocking;
   private final Runnable switched;
 
   /**
+   * @param check fails for endpoints that must not be used
    * @param blocking writes the file
    * @param switched drops whatever is known of the old cluster
    */
   public ClusterSwitch(
       Upstream upstream,
+      Consumer<List<Endpoint>> check,
       SwitchFile file,
       ProxyThread thread,
       Executor blocking,
       Runnable switched) {
     this.upstream = upstream;
+    this.check = check;
     this.file = file;
     this.thread = thread;
     this.blocking = blocking;
@@ -46,6 +51,7 @@ public final class ClusterSwitch {
     if (Set.copyOf(endpoints).equals(Set.copyOf(upstream.endpoints()))) {
       return CompletableFuture.completedFuture(null);
     }
+    check.accept(endpoints);
     return upstream
         .prepareSwitch(endpoints)
         .thenRunAsync(() -> record(endpoints), blocking)
