@@ -15,13 +15,16 @@ import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.api.etcdserverpb.RangeResponse;
 import io.lodestone.api.etcdserverpb.TxnRequest;
 import io.lodestone.client.ClientOptions;
+import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.MetricsScraper;
 import io.lodestone.client.tree.KeyTree;
 import io.lodestone.client.tree.TreeEntry;
 import io.lodestone.client.tree.TreeLevel;
 import io.lodestone.peers.EtcdCluster;
 import io.lodestone.peers.EtcdRelease;
 import io.lodestone.server.EmbeddedStore;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,6 +33,7 @@ import java.util.Locale;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -67,6 +71,39 @@ final class KeyTreeTest {
     }
   }
 
+  @Test
+  void aPreparedTreeIsListedWithFewCallsAndIsNotPreparedTwice(@TempDir Path folder)
+      throws Exception {
+    try (EtcdCluster etcd =
+            EtcdCluster.of(EtcdRelease.of("3.5"), folder).flags("--unsafe-no-fsync").start();
+        EtcdConnection cluster = EtcdConnection.open(ClientOptions.of(etcd.member(0).endpoint()))) {
+      put(
+          cluster,
+          IntStream.range(0, 21_000)
+              .mapToObj(i -> KeyText.parse("/pods/team-" + (100 + i % 70) + "/" + i)));
+      ByteString pods = KeyText.parse("/pods/");
+      tree.prepare(cluster, ByteString.EMPTY, 100);
+      double before = calls(cluster);
+
+      TreeLevel level = tree.level(cluster, pods, ByteString.EMPTY, 100);
+      double listed = calls(cluster);
+      tree.prepareAfter(cluster, pods, ByteString.EMPTY, level, 100);
+      tree.prepare(cluster, ByteString.EMPTY, 100);
+
+      assertThat(level.entries()).extracting(TreeEntry::path).isEqualTo(expected(keys, pods));
+      assertThat(listed - before).isBetween(1.0, 3.0);
+      assertThat(calls(cluster)).isEqualTo(listed);
+    }
+  }
+
+  private static double calls(EtcdConnection cluster) throws IOException {
+    String counter = "grpc_server_started_total";
+    Endpoint member = cluster.endpoints().get(0);
+    return new MetricsScraper(ClientOptions.of(member.toString()))
+        .sums(member, Set.of(counter))
+        .get(counter);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"--max-txn-ops=8", "--max-txn-ops=128"})
   void aFullEtcdIsListedAlthoughItRefusesTransactions(String flag, @TempDir Path folder)
@@ -89,7 +126,7 @@ final class KeyTreeTest {
                       .toList())
           .hasMessageContaining("space exceeded");
 
-      assertThat(allPages(cluster, KeyText.parse("/")))
+      assertThat(allPages(cluster, 0, KeyText.parse("/")))
           .extracting(KeyText::of)
           .containsExactly("/a/", "/b");
     }
@@ -100,6 +137,14 @@ final class KeyTreeTest {
     try (EmbeddedStore store = EmbeddedStore.builder().start();
         EtcdConnection cluster = EtcdConnection.open(ClientOptions.of(store.endpoint()))) {
       changeAndCompare(cluster);
+
+      put(cluster, IntStream.range(0, 600).mapToObj(i -> KeyText.parse("/ns/" + i / 5 + "/" + i)));
+      ByteString folders = KeyText.parse("/ns/");
+      double before = calls(cluster);
+      assertThat(tree.level(cluster, folders, ByteString.EMPTY, 200).entries())
+          .extracting(TreeEntry::path)
+          .isEqualTo(expected(keys, folders));
+      assertThat(calls(cluster) - before).as("calls for 120 folders").isLessThan(70);
 
       RangeRequest.Builder request =
           RangeRequest.newBuilder()
@@ -123,16 +168,22 @@ final class KeyTreeTest {
                 pattern ->
                     IntStream.range(0, 2100)
                         .mapToObj(i -> KeyText.parse(String.format(Locale.ROOT, pattern, i)))));
+    long first = cluster.revision();
+    NavigableSet<ByteString> keysAtFirst = new TreeSet<>(keys);
     for (int round = 0; round < 3; round++) {
       put(cluster, Stream.generate(() -> randomKey(6)).limit(150));
       Stream.concat(
               Stream.of("", "/", "/po", "/pods/", "/flat/", "\\xff").map(KeyText::parse),
               Stream.generate(() -> randomKey(2)).limit(10))
           .forEach(
-              prefix ->
-                  assertThat(allPages(cluster, prefix))
-                      .as(KeyText.of(prefix))
-                      .isEqualTo(expected(prefix)));
+              prefix -> {
+                assertThat(allPages(cluster, 0, prefix))
+                    .as(KeyText.of(prefix))
+                    .isEqualTo(expected(keys, prefix));
+                assertThat(allPages(cluster, first, prefix))
+                    .as("%s in the past", KeyText.of(prefix))
+                    .isEqualTo(expected(keysAtFirst, prefix));
+              });
       delete(
           cluster,
           KeyRange.prefix(KeyText.parse(List.of("/pods/a/0", "/flat/000", "/pods0/").get(round))));
@@ -147,7 +198,7 @@ final class KeyTreeTest {
             .collect(Collectors.joining()));
   }
 
-  private List<ByteString> expected(ByteString prefix) {
+  private static List<ByteString> expected(Set<ByteString> keys, ByteString prefix) {
     return keys.stream()
         .filter(key -> key.startsWith(prefix))
         .map(key -> TreeEntry.of(prefix, key, 0).path())
@@ -155,11 +206,11 @@ final class KeyTreeTest {
         .toList();
   }
 
-  private List<ByteString> allPages(EtcdConnection cluster, ByteString prefix) {
+  private List<ByteString> allPages(EtcdConnection cluster, long revision, ByteString prefix) {
     List<ByteString> paths = new ArrayList<>();
     Optional<ByteString> from = Optional.of(ByteString.EMPTY);
     while (from.isPresent()) {
-      TreeLevel page = tree.level(cluster, prefix, from.get(), 1 + random.nextInt(150));
+      TreeLevel page = tree.levelAt(cluster, revision, prefix, from.get(), 1 + random.nextInt(150));
       page.entries().forEach(entry -> paths.add(entry.path()));
       from = page.next();
     }

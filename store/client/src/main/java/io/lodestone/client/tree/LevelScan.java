@@ -35,6 +35,9 @@ import java.util.stream.Stream;
  * <pre>{@code
  * found  app-007/      then  app-008 app-009  |  app-01 .. app-09  |  app-1 .. app-9  |  ...
  * }</pre>
+ *
+ * <p>A page whose buckets had to be cut again is remembered. The next scan of it confirms all its
+ * entries in one transaction, which counts next to nothing.
  */
 final class LevelScan {
   private static final Comparator<ByteString> ORDER =
@@ -73,28 +76,44 @@ final class LevelScan {
   /** Keys to ask for after a folder, since most of them will be in the next folder. */
   private static final int KEYS_AFTER_FOLDER = 4;
 
+  /** With more differences from the remembered page, a new scan is cheaper than mending each. */
+  private static final int MOST_DIFFERENCES = 8;
+
+  /** After this many single ranges, small buckets with several folders are cut as large ones. */
+  private static final int MOST_SKIPS = 6;
+
   private final EtcdConnection cluster;
-  private final KeyTree tree;
+  private final Landmarks landmarks;
+  private final PageStart page;
   private final ByteString prefix;
   private final int size;
+  private final boolean ofThePresent;
   private final List<TreeEntry> entries = new ArrayList<>();
+
+  /** The first key of each entry. */
+  private final List<ByteString> firstKeys = new ArrayList<>();
 
   /** All keys before this one are listed. */
   private ByteString cursor = ZERO;
 
-  /** The revision of the first response; 0 before it. */
+  /** The revision to read at. For the present, it is 0 until the first response. */
   private long revision;
 
   private boolean usesTransactions = true;
+  private boolean isWorthRemembering;
+  private int ranges;
 
   /** The keys in [from, end). If there is a landmark, only those up to it are asked for. */
   private record Bucket(ByteString from, ByteString end, Optional<ByteString> landmark) {}
 
-  LevelScan(EtcdConnection cluster, KeyTree tree, ByteString prefix, int size) {
+  LevelScan(EtcdConnection cluster, Landmarks landmarks, PageStart page, int size, long revision) {
     this.cluster = cluster;
-    this.tree = tree;
-    this.prefix = prefix;
+    this.landmarks = landmarks;
+    this.page = page;
+    this.prefix = page.prefix();
     this.size = size;
+    this.revision = revision;
+    this.ofThePresent = revision == 0;
   }
 
   private static List<ByteString> cuts(String letters) {
@@ -104,11 +123,46 @@ final class LevelScan {
         .toList();
   }
 
-  TreeLevel from(ByteString first) {
+  TreeLevel list() {
     KeyRange range = KeyRange.prefix(prefix);
-    cursor = Collections.max(List.of(range.start(), first), ORDER);
+    cursor = Collections.max(List.of(range.start(), page.from()), ORDER);
+    landmarks.firstKeys(page).ifPresent(this::confirm);
     scan(range.end(), prefix.size());
+    if (isWorthRemembering) {
+      landmarks.rememberPage(page, firstKeys);
+      if (entries.size() > size) {
+        landmarks.remember(firstKeys.get(size), 0); // where the next page begins
+      }
+    }
     return TreeLevel.page(revision, entries, size);
+  }
+
+  /**
+   * Asks for the first key after each entry of the remembered page, up to the first key of the next
+   * entry. If that key is in the next entry, nothing has come between the two.
+   */
+  private void confirm(List<ByteString> remembered) {
+    isWorthRemembering = true;
+    List<Bucket> buckets = new ArrayList<>();
+    ByteString from = cursor;
+    for (ByteString key : remembered) {
+      ByteString end = TreeEntry.of(prefix, key, 0).next();
+      buckets.add(new Bucket(from, end, Optional.of(key)));
+      from = end;
+    }
+    List<RangeResponse> firsts = probe(buckets);
+    int differences = 0;
+    for (int i = 0; i < buckets.size() && differences <= MOST_DIFFERENCES; i++) {
+      ByteString end = buckets.get(i).end();
+      if (wants(end)) {
+        firsts.get(i).getKvsList().forEach(this::add);
+      }
+      if (wants(end)) {
+        differences++;
+        scan(end, prefix.size());
+        skipTo(end);
+      }
+    }
   }
 
   /** Lists the keys from the cursor to {@code end}, whose first {@code depth} bytes are equal. */
@@ -179,7 +233,7 @@ final class LevelScan {
    */
   private List<ByteString> cutsAt(int depth) {
     if (entries.isEmpty()) {
-      return tree.landmarkFrom(prefix).filter(key -> key.startsWith(prefix)).isPresent()
+      return landmarks.from(prefix).filter(key -> key.startsWith(prefix)).isPresent()
           ? WORD_CUTS
           : ANY_CUTS;
     }
@@ -188,37 +242,67 @@ final class LevelScan {
   }
 
   private Bucket bucket(ByteString from, ByteString end) {
-    return new Bucket(from, end, tree.landmarkFrom(from).filter(key -> isBefore(key, end)));
+    return new Bucket(from, end, landmarks.from(from).filter(key -> isBefore(key, end)));
   }
 
   private void list(Bucket bucket, RangeResponse first, int depth) {
     if (first.getKvsCount() == 0) {
-      if (bucket.landmark().isPresent()) {
-        tree.forget(bucket.landmark().get());
-        skipTo(bucket.landmark().get().concat(ZERO));
-        scan(bucket.end(), depth);
+      bucket.landmark().ifPresent(missing -> listAfter(missing, bucket.end(), depth));
+    } else if (isLarge(bucket, first)) {
+      listLarge(first.getKvs(0), first.getCount(), bucket.end(), depth);
+    } else {
+      add(first.getKvs(0));
+      if (first.getMore()) {
+        listSmall(bucket.end(), depth);
       }
-      return;
-    }
-    KeyValue key = first.getKvs(0);
-    add(key);
-    if (isLarge(bucket, first)) {
-      tree.remember(key.getKey());
-      listLarge(bucket.end(), depth);
-    } else if (first.getMore()) {
-      listSmall(bucket.end());
     }
   }
 
-  private void listLarge(ByteString end, int depth) {
+  /**
+   * Looks for the key that has taken the place of a landmark, in ever wider ranges after it. The
+   * narrowest range that has a key is cheaper to count than the bucket.
+   */
+  private void listAfter(ByteString missing, ByteString end, int depth) {
+    long weight = landmarks.weight(missing);
+    if (ofThePresent) {
+      landmarks.forget(missing);
+    }
+    skipTo(missing.concat(ZERO));
+    int deepest = Math.min(missing.size(), prefix.size() + DEEPEST_CUT);
+    for (int shared = deepest; shared > depth; shared--) {
+      ByteString nearEnd = endOfShared(missing, shared, end);
+      List<KeyValue> near =
+          wants(nearEnd) ? read(request(cursor, nearEnd, 1)).getKvsList() : List.of();
+      if (!near.isEmpty()) {
+        listLarge(near.get(0), weight, end, depth);
+        return;
+      }
+      skipTo(nearEnd);
+    }
+    scan(end, depth);
+  }
+
+  private void listLarge(KeyValue first, long weight, ByteString end, int depth) {
+    add(first);
+    landmarks.remember(first.getKey(), weight);
+    listNearestFirst(end, depth);
+  }
+
+  private void listNearestFirst(ByteString end, int depth) {
+    isWorthRemembering = true;
     ByteString last = lastEntry().path();
     for (int shared = deepestCut(last); shared > depth; shared--) {
-      ByteString sharedEnd = KeyRange.prefix(last.substring(0, shared)).end();
-      ByteString nearEnd = sharedEnd.equals(ZERO) || !isBefore(sharedEnd, end) ? end : sharedEnd;
+      ByteString nearEnd = endOfShared(last, shared, end);
       scan(nearEnd, shared);
       skipTo(nearEnd);
     }
     scan(end, depth);
+  }
+
+  /** The end of the keys that share some first bytes with {@code key}, at most {@code end}. */
+  private static ByteString endOfShared(ByteString key, int shared, ByteString end) {
+    ByteString sharedEnd = KeyRange.prefix(key.substring(0, shared)).end();
+    return sharedEnd.equals(ZERO) || !isBefore(sharedEnd, end) ? end : sharedEnd;
   }
 
   /** Names are expected to differ no later than a byte after the last two did. */
@@ -236,13 +320,18 @@ final class LevelScan {
     return shared;
   }
 
-  private void listSmall(ByteString end) {
+  /** A store does not count, so all its buckets look small. */
+  private void listSmall(ByteString end, int depth) {
     boolean more = true;
     while (more && wants(end)) {
+      if (lastEntry().folder() && ranges >= MOST_SKIPS && usesTransactions) {
+        listNearestFirst(end, depth);
+        return;
+      }
       int limit = lastEntry().folder() ? KEYS_AFTER_FOLDER : size + 1 - entries.size();
-      RangeResponse page = read(request(cursor, end, limit));
-      page.getKvsList().forEach(this::add);
-      more = page.getMore();
+      RangeResponse keys = read(request(cursor, end, limit));
+      keys.getKvsList().forEach(this::add);
+      more = keys.getMore();
     }
   }
 
@@ -272,6 +361,7 @@ final class LevelScan {
   }
 
   private RangeResponse read(RangeRequest request) {
+    ranges++;
     RangeResponse answer = cluster.read(KVGrpc.getRangeMethod(), request);
     revision = revision == 0 ? answer.getHeader().getRevision() : revision;
     return answer;
@@ -296,6 +386,7 @@ final class LevelScan {
   private void add(KeyValue key) {
     if (ORDER.compare(key.getKey(), cursor) >= 0) {
       entries.add(TreeEntry.of(prefix, key.getKey(), key.getModRevision()));
+      firstKeys.add(key.getKey());
       cursor = lastEntry().next();
     }
   }
