@@ -19,9 +19,16 @@
     </p>
   </div>
   @template.part.prefixForm(target = frame.then("keys"), prefix = page.prefix(), button = "Search")
-  <div class="card">
+  <div id="level" class="card" data-live="${page.keysRead().isPresent() ? "until-loaded" : null}" data-source="${page.keysRead().isPresent() ? frame.here().href() : null}">
     <div class="bar-top">@template.part.crumbs(path = page.prefix(), target = frame.then("keys"))<span class="muted">revision ${Formats.number(page.revision())}</span></div>
-    @if(page.entries().isEmpty())
+    @if(page.keysRead().isPresent())
+      <div class="empty">
+        <span class="spinner"></span>
+        <h2>Reading this moment from the backup</h2>
+        <p>${page.keysRead().get() == 0 ? "Finding the keys that existed then." : Formats.count(page.keysRead().get(), "key") + " so far."} The folders below will open at once.</p>
+        <noscript><p><a href="${frame.here().href()}">Look again</a></p></noscript>
+      </div>
+    @elseif(page.entries().isEmpty())
       <div class="empty">
         <h2>${page.prefix().isEmpty() ? "There are no keys" : "No key begins like this"}${frame.moment().isPresent() ? " at this moment" : ""}</h2>
         <p>${frame.hasRepository() ? "If there were some, drag the slider to the time when they existed." : page.prefix().isEmpty() ? "Keys show here as soon as a client writes them." : "Try a shorter prefix. Upper and lower case differ."}</p>
@@ -29,12 +36,19 @@
     @else
       <ul class="tree">
         @for(var entry : page.entries())
-          <li><a class="${entry.folder() ? "folder" : "leaf"}" href="${(entry.folder() ? frame.then("keys").with("prefix", entry.path()) : frame.then("key").with("key", entry.path())).href()}"><bdi class="data">${page.name(entry)}</bdi>@if(!entry.folder())<span class="muted"><span class="unseen">changed at revision </span>${Formats.number(entry.modRevision())}</span>@endif</a></li>
+          <li><a class="${entry.folder() ? "folder" : "leaf"}" href="${(entry.folder() ? frame.then("keys").with("prefix", entry.path()) : frame.then("key").with("key", entry.path())).href()}"><bdi class="data">${page.name(entry)}</bdi>@if(!entry.folder())<span class="muted"><span class="unseen">changed at </span>rev ${Formats.number(entry.modRevision())}</span>@endif</a></li>
         @endfor
       </ul>
     @endif
-    @if(page.next().isPresent())
-      <p class="foot"><a class="button" href="${frame.here().with("from", page.next().get()).href()}">More keys</a></p>
+    @if(page.next().isPresent() || !frame.parameter("from").isEmpty())
+      <p class="foot">
+        @if(!frame.parameter("from").isEmpty())
+          <a class="button" href="${frame.here().without("from").href()}">First page</a>
+        @endif
+        @if(page.next().isPresent())
+          <a class="button" href="${frame.here().with("from", page.next().get()).href()}">More keys</a>
+        @endif
+      </p>
     @endif
   </div>
 `)

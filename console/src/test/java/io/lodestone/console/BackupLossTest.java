@@ -1,14 +1,21 @@
 package io.lodestone.console;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lodestone.backup.daemon.AgentDaemon;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.client.Endpoint;
+import io.lodestone.client.MetricsScraper;
 import io.lodestone.peers.FreePorts;
 import io.lodestone.server.EmbeddedStore;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -81,6 +88,63 @@ final class BackupLossTest {
             .until(() -> store.get("precious").equals(Optional.of("kept")));
       }
     }
+  }
+
+  @Test
+  void aMomentIsListedByTheClusterOnlyWhileThatHasTheSameHistory(@TempDir Path folder)
+      throws Exception {
+    try (Stage stage = new Stage(folder)) {
+      int port = FreePorts.take();
+      stage.settings(
+          "clusters: {prod: {source: {endpoints: 127.0.0.1:%s}, repository: 'file:FOLDER/backups', flush-interval: 100ms, idle-interval: 200ms}}",
+          port);
+      long revision;
+      String id;
+      Script api;
+      try (EmbeddedStore lost = EmbeddedStore.builder().port(port).start()) {
+        Client store = stage.client(lost.endpoint());
+        revision = store.put("precious", "kept");
+        AgentDaemon agent = stage.agent();
+        stage.awaitBackup("backups", revision);
+        stage.console();
+        api = Script.loggedIn(stage.link());
+        id = api.json("/clusters/prod").path("id").asText();
+        long later = store.deletePrefix("precious");
+        await()
+            .atMost(Stage.PATIENCE)
+            .untilAsserted(
+                () -> {
+                  double before = reads(lost);
+                  assertThat(keysAt(api, revision)).containsExactly("precious");
+                  assertThat(reads(lost) - before).as("ranges of the tree").isGreaterThan(20);
+                });
+
+        stage.awaitBackup("backups", later);
+        store.connection().compact(later);
+        assertThat(keysAt(api, revision)).containsExactly("precious");
+        agent.close();
+      }
+      awaitSummary(api, summary -> summary.path("answering").asInt() == 0);
+
+      try (EmbeddedStore other = EmbeddedStore.builder().port(port).start()) {
+        assertThat(stage.client(other.endpoint()).put("other", "history")).isEqualTo(revision);
+        awaitSummary(api, summary -> summary.path("answering").asInt() == 1);
+
+        assertThat(api.json("/clusters/prod").path("id").asText()).isEqualTo(id);
+        assertThat(keysAt(api, revision)).containsExactly("precious");
+      }
+    }
+  }
+
+  private static List<String> keysAt(Script api, long revision) throws Exception {
+    return api.json("/clusters/prod/keys?at=" + revision).findValuesAsText("path");
+  }
+
+  private static double reads(EmbeddedStore store) throws IOException {
+    String counter = "etcd_mvcc_range_total";
+    return new MetricsScraper(ClientOptions.of(store.endpoint()))
+        .sums(Endpoint.parse(store.endpoint()), Set.of(counter))
+        .get(counter);
   }
 
   private static void awaitSummary(Script api, Predicate<JsonNode> condition) {

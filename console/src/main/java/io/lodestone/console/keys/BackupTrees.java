@@ -1,50 +1,65 @@
 package io.lodestone.console.keys;
 
-import com.google.common.primitives.Longs;
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
-import io.lodestone.api.KeyRange;
-import io.lodestone.client.tree.TreeEntry;
-import io.lodestone.client.tree.TreeLevel;
 import io.lodestone.console.monitor.Cluster;
+import io.lodestone.repository.BackupContents;
 import io.lodestone.repository.Lineage;
-import io.lodestone.revisions.spill.EntryCursor;
-import io.lodestone.revisions.spill.SpillingMap;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Deque;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Lists the keys of a backup as a tree. A backup is ordered by revision, so the first level of a
- * moment takes a pass over it. That pass leaves a sorted index of the keys, which serves the levels
- * below it at once. Thread-safe.
+ * moment takes a pass over it. That pass runs in the background, and leaves a {@link MomentIndex},
+ * which serves the levels below it at once. Thread-safe.
  */
 final class BackupTrees implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(BackupTrees.class);
   private static final int MOST_INDEXES = 3;
-  private static final long INDEX_MEMORY_BYTES = 4 << 20;
+  private static final int PASSES_PER_CLUSTER = 2;
+
+  /** A page that waits asks again within this time. If it has not, its pass yields to others. */
+  private static final Duration ABANDONED = Duration.ofSeconds(3);
 
   private final Path spoolDirectory;
 
-  /** The newest last. An index is taken out while it is used. */
   @GuardedBy("this")
-  private final Deque<Index> idle = new ArrayDeque<>();
+  private final List<Use> uses = new ArrayList<>();
 
-  /** Maps the keys below a prefix to their mod revisions. */
-  private record Index(
-      String cluster, Lineage lineage, long revision, ByteString prefix, SpillingMap keys) {
-    boolean covers(Cluster wanted, Moment moment, ByteString below) {
+  /** By the cluster's name, so that a slow repository delays no other. */
+  @GuardedBy("this")
+  private final Map<String, ExecutorService> threads = new HashMap<>();
+
+  /** An index, and when it was last asked for. Guarded by the outer object. */
+  private static final class Use {
+    final String cluster;
+    final Lineage lineage;
+    final MomentIndex index;
+    Instant askedAt;
+
+    Use(String cluster, Lineage lineage, MomentIndex index, Instant askedAt) {
+      this.cluster = cluster;
+      this.lineage = lineage;
+      this.index = index;
+      this.askedAt = askedAt;
+    }
+
+    boolean covers(Cluster wanted, Moment moment, ByteString prefix) {
       return cluster.equals(wanted.name())
           && lineage.equals(moment.lineage())
-          && revision == moment.revision()
-          && below.startsWith(prefix);
+          && index.covers(moment.revision(), prefix);
     }
   }
 
@@ -52,88 +67,87 @@ final class BackupTrees implements AutoCloseable {
     this.spoolDirectory = spoolDirectory;
   }
 
-  TreeLevel level(Cluster cluster, Moment moment, ByteString prefix, ByteString from, int size)
-      throws IOException {
-    Optional<Index> known = take(cluster, moment, prefix);
-    Index index = known.isPresent() ? known.get() : build(cluster, moment, prefix);
+  /** Waits for the pass no longer than {@code patience}, which must be below three seconds. */
+  Listing level(
+      Cluster cluster,
+      Moment moment,
+      ByteString prefix,
+      ByteString from,
+      int size,
+      Duration patience)
+      throws IOException, InterruptedException {
+    Use use = use(cluster, moment, prefix);
+    removeUnwanted(cluster.clock().instant()).forEach(unwanted -> unwanted.index.close());
     try {
-      return TreeLevel.page(moment.revision(), entries(index.keys(), prefix, from, size + 1), size);
-    } finally {
-      keep(index).ifPresent(BackupTrees::delete);
-    }
-  }
-
-  private Index build(Cluster cluster, Moment moment, ByteString prefix) throws IOException {
-    Index index =
-        new Index(
-            cluster.name(),
-            moment.lineage(),
-            moment.revision(),
-            prefix,
-            new SpillingMap(spoolDirectory, INDEX_MEMORY_BYTES));
-    try {
-      cluster
-          .repository()
-          .contents(moment.lineage(), spoolDirectory)
-          .rows(
-              KeyRange.prefix(prefix),
-              moment.revision(),
-              row ->
-                  index
-                      .keys()
-                      .put(
-                          ByteString.copyFrom(row.key().asReadOnlyByteBuffer()),
-                          ByteString.copyFrom(Longs.toByteArray(row.main()))));
-      return index;
+      return new Listing(
+          use.index.level(prefix, from, size, patience), use.index.keysRead(), false);
     } catch (IOException | RuntimeException e) {
-      delete(index);
+      remove(use);
       throw e;
     }
   }
 
-  private static List<TreeEntry> entries(
-      SpillingMap keys, ByteString prefix, ByteString from, int most) throws IOException {
-    KeyRange range = KeyRange.prefix(prefix);
-    List<TreeEntry> entries = new ArrayList<>();
-    ByteString start =
-        Collections.max(
-            List.of(range.start(), from), ByteString.unsignedLexicographicalComparator());
-    EntryCursor cursor = keys.entries(new KeyRange(start, range.end()));
-    while (entries.size() < most && cursor.next()) {
-      TreeEntry entry =
-          TreeEntry.of(prefix, cursor.key(), cursor.value().asReadOnlyByteBuffer().getLong());
-      entries.add(entry);
-      if (entry.folder()) {
-        cursor = keys.entries(new KeyRange(entry.next(), range.end()));
+  /** Prefers an index that is complete, and starts a pass if there is none at all. */
+  private Use use(Cluster cluster, Moment moment, ByteString prefix) throws IOException {
+    BackupContents backup = cluster.repository().contents(moment.lineage(), spoolDirectory);
+    Instant now = cluster.clock().instant();
+    synchronized (this) {
+      Optional<Use> known =
+          uses.stream()
+              .filter(use -> use.covers(cluster, moment, prefix))
+              .max(Comparator.comparing(use -> use.index.hasEnded()));
+      if (known.isPresent()) {
+        known.get().askedAt = now;
+        return known.get();
+      }
+      MomentIndex index = new MomentIndex(backup, moment.revision(), prefix, spoolDirectory);
+      index.start(threads.computeIfAbsent(cluster.name(), any -> newThreads()));
+      Use use = new Use(cluster.name(), moment.lineage(), index, now);
+      uses.add(use);
+      return use;
+    }
+  }
+
+  private static ExecutorService newThreads() {
+    ThreadPoolExecutor threads =
+        new ThreadPoolExecutor(
+            PASSES_PER_CLUSTER,
+            PASSES_PER_CLUSTER,
+            1,
+            TimeUnit.MINUTES,
+            new LinkedBlockingQueue<>(),
+            new ThreadFactoryBuilder().setNameFormat("console-moment-%d").setDaemon(true).build());
+    threads.allowCoreThreadTimeOut(true);
+    return threads;
+  }
+
+  /** Takes out the passes that nobody waits for, and the oldest indexes beyond the limit. */
+  private synchronized List<Use> removeUnwanted(Instant now) {
+    List<Use> unwanted = new ArrayList<>();
+    int complete = 0;
+    uses.sort(Comparator.<Use, Instant>comparing(use -> use.askedAt).reversed());
+    for (Use use : uses) {
+      boolean abandoned = use.askedAt.plus(ABANDONED).isBefore(now);
+      if (use.index.hasEnded() ? ++complete > MOST_INDEXES : abandoned) {
+        unwanted.add(use);
       }
     }
-    return entries;
+    uses.removeAll(unwanted);
+    return unwanted;
   }
 
-  private synchronized Optional<Index> take(Cluster cluster, Moment moment, ByteString prefix) {
-    Optional<Index> found =
-        idle.stream().filter(index -> index.covers(cluster, moment, prefix)).findFirst();
-    found.ifPresent(idle::remove);
-    return found;
-  }
-
-  /** Returns the index that has to make room. */
-  private synchronized Optional<Index> keep(Index index) {
-    idle.addLast(index);
-    return idle.size() > MOST_INDEXES ? Optional.of(idle.removeFirst()) : Optional.empty();
-  }
-
-  private static void delete(Index index) {
-    try {
-      index.keys().close();
-    } catch (IOException e) {
-      LOG.atWarn().setCause(e).log("temporary files cannot be deleted");
+  /** Forgets a pass that has failed, so that the next request tries again. */
+  private void remove(Use failed) {
+    synchronized (this) {
+      uses.remove(failed);
     }
+    failed.index.close();
   }
 
   @Override
   public synchronized void close() {
-    idle.forEach(BackupTrees::delete);
-    idle.clear();
+    threads.values().forEach(ExecutorService::shutdownNow);
+    uses.forEach(use -> use.index.close());
+    uses.clear();
   }
 }

@@ -3,6 +3,7 @@ package io.lodestone.console.keys;
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.ErrorCode;
+import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.RangeRequest;
@@ -16,15 +17,23 @@ import io.lodestone.repository.Lineage;
 import io.lodestone.revisions.RevisionRecord;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads levels of the tree and single keys, of the present or of a moment. Thread-safe. */
 public final class KeyReader implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(KeyReader.class);
   private static final int PAGE = 100;
 
+  /** How long a page waits for the backup before it shows the progress instead. */
+  private static final Duration PATIENCE = Duration.ofMillis(150);
+
   private final Path spoolDirectory;
+  private final LiveTrees liveTrees = new LiveTrees(PAGE);
   private final BackupTrees backupTrees;
 
   public KeyReader(Path spoolDirectory) {
@@ -32,13 +41,35 @@ public final class KeyReader implements AutoCloseable {
     this.backupTrees = new BackupTrees(spoolDirectory);
   }
 
-  /** The page of entries below {@code prefix} that begins at {@code from}. */
-  public TreeLevel level(
-      Cluster cluster, Optional<Moment> moment, ByteString prefix, ByteString from)
-      throws IOException {
-    return moment.isPresent()
-        ? backupTrees.level(cluster, moment.get(), prefix, from, PAGE)
-        : cluster.tree().level(cluster.connection(), prefix, from, PAGE);
+  /**
+   * The page of entries below {@code prefix} that begins at {@code from}. If that takes a long pass
+   * over the backup, it returns the progress, and the caller asks again.
+   */
+  public Listing level(Cluster cluster, Optional<Moment> moment, ByteString prefix, ByteString from)
+      throws IOException, InterruptedException {
+    if (moment.isEmpty()) {
+      return Listing.ofCluster(liveTrees.level(cluster, 0, prefix, from));
+    }
+    long revision = moment.get().revision();
+    if (cluster.sharesHistoryWithBackup(moment.get().lineage(), revision)
+        && prefix.startsWith(cluster.config().rootPrefix())) {
+      try {
+        return Listing.ofCluster(liveTrees.level(cluster, revision, prefix, from));
+      } catch (LodestoneException e) { // as a rule, it has compacted the revision
+        LOG.atDebug().setCause(e).log("reading the moment from the backup");
+      }
+    }
+    return backupTrees.level(cluster, moment.get(), prefix, from, PAGE, PATIENCE);
+  }
+
+  /** Prepares the top of the tree in the background, since a person has opened the cluster. */
+  public void prepareTree(Cluster cluster) {
+    liveTrees.prepareTop(cluster);
+  }
+
+  /** Prepares in the background what a person may open next from a page of the cluster. */
+  public void prepareAfter(Cluster cluster, ByteString prefix, ByteString from, TreeLevel shown) {
+    liveTrees.prepareAfter(cluster, prefix, from, shown);
   }
 
   /** The key; empty if it does not exist. */
@@ -110,6 +141,7 @@ public final class KeyReader implements AutoCloseable {
 
   @Override
   public void close() {
+    liveTrees.close();
     backupTrees.close();
   }
 }

@@ -65,6 +65,11 @@ public record BackupHealth(
         Optional.of(cause));
   }
 
+  boolean canRestore(long revision) {
+    return restorable.stream()
+        .anyMatch(range -> range.firstRevision() <= revision && revision <= range.lastRevision());
+  }
+
   /** The id of the agent that writes; empty if it has stopped or is silent. */
   public Optional<String> writer() {
     return polledAt.flatMap(at -> activeWriter(tail.flatMap(LogTail::writer), at));

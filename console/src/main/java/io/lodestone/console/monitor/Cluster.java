@@ -178,6 +178,20 @@ public final class Cluster {
                     "choose one under Backups"));
   }
 
+  /**
+   * Whether the backup has a revision, and the running cluster has the same history. A restored
+   * cluster may have the old id and other keys at that revision. So an agent must have extended the
+   * lineage since the console last saw the cluster stop or go back.
+   */
+  public boolean sharesHistoryWithBackup(Lineage lineage, long revision) {
+    return backupHealth()
+        .filter(known -> known.lineage().equals(Optional.of(lineage)))
+        .filter(known -> known.canRestore(revision))
+        .flatMap(BackupHealth::tail)
+        .filter(tail -> tail.at().isAfter(members.unbrokenSince()))
+        .isPresent();
+  }
+
   private RequestException notBackedUp() {
     return RequestException.notFound(
         name() + " has no backup that the console knows of",

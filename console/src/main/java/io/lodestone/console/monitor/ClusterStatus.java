@@ -27,7 +27,11 @@ public record ClusterStatus(
   }
 
   /** The newest revision that a cluster had at some time. */
-  public record Sighting(long clusterId, long revision, Instant at) {}
+  public record Sighting(long clusterId, long revision, Instant at) {
+    boolean continues(Sighting earlier) {
+      return clusterId == earlier.clusterId && revision >= earlier.revision;
+    }
+  }
 
   /** The last revision that was seen; 0 if none was. */
   public long revision() {

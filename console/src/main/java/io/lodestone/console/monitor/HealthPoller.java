@@ -41,6 +41,7 @@ final class HealthPoller {
   private volatile List<Member> listed = List.of();
   private volatile EtcdConnection connection;
   private volatile ClusterStatus health = ClusterStatus.UNKNOWN;
+  private volatile Instant unbrokenSince = Instant.MAX;
 
   HealthPoller(ClusterConfig config, MetricHistory history, Clock clock) {
     this.config = config;
@@ -71,6 +72,14 @@ final class HealthPoller {
     return listed;
   }
 
+  /**
+   * Since when each poll has seen the same cluster, at a revision that never went back. {@link
+   * Instant#MAX} if the last poll has seen none.
+   */
+  Instant unbrokenSince() {
+    return unbrokenSince;
+  }
+
   void invalidate() {
     stale.set(true);
   }
@@ -87,6 +96,7 @@ final class HealthPoller {
             .map(StatusResponse::getHeader)
             .max(Comparator.comparingLong(ResponseHeader::getRevision))
             .map(header -> new Sighting(header.getClusterId(), header.getRevision(), now));
+    noteBreak(seen);
     if (seen.isPresent()) {
       writes.add(now, (double) seen.get().revision());
       refreshIfDue(now);
@@ -95,6 +105,14 @@ final class HealthPoller {
       reconnectIfRefused();
     }
     publish(seen, now);
+  }
+
+  private void noteBreak(Optional<Sighting> seen) {
+    if (seen.isEmpty()) {
+      unbrokenSince = Instant.MAX;
+    } else if (health.isDown() || health.lastSeen().filter(seen.get()::continues).isEmpty()) {
+      unbrokenSince = seen.get().at();
+    }
   }
 
   private Stream<StatusResponse> answers() {

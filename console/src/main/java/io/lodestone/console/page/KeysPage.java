@@ -1,10 +1,12 @@
 package io.lodestone.console.page;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.lodestone.client.tree.TreeEntry;
 import io.lodestone.client.tree.TreeLevel;
 import io.lodestone.console.keys.KubernetesKeys;
+import io.lodestone.console.keys.Listing;
 import io.lodestone.console.text.Formats;
 import java.io.IOException;
 import java.util.List;
@@ -15,26 +17,57 @@ import java.util.Optional;
  *
  * @param next the {@code from} of the next page
  * @param kubernetes whether these keys are an API server's, which the console does not write
+ * @param keysRead present while the backup is being read; there are no entries then
  */
 public record KeysPage(
     ByteString prefix,
     long revision,
     List<TreeEntry> entries,
     Optional<ByteString> next,
-    boolean kubernetes) {
-  public static KeysPage load(ConsoleRequest request) throws IOException {
-    ByteString prefix = request.prefix();
-    TreeLevel level =
-        request
-            .services()
-            .keys()
-            .level(request.cluster(), request.moment(), prefix, request.parameters().bytes("from"));
+    boolean kubernetes,
+    @JsonIgnore Optional<Long> keysRead) {
+  /** For a script: waits for the entries, however long the backup takes. */
+  public static KeysPage load(ConsoleRequest request) throws IOException, InterruptedException {
+    Listing listing = list(request);
+    while (listing.level().isEmpty()) {
+      listing = list(request);
+    }
+    return of(request, listing);
+  }
+
+  /** For a person: answers at once, and prepares what may be opened next. */
+  public static KeysPage browse(ConsoleRequest request) throws IOException, InterruptedException {
+    Listing listing = list(request);
+    if (listing.byCluster()) {
+      request
+          .services()
+          .keys()
+          .prepareAfter(
+              request.cluster(), request.prefix(), from(request), listing.level().orElseThrow());
+    }
+    return of(request, listing);
+  }
+
+  private static Listing list(ConsoleRequest request) throws IOException, InterruptedException {
+    return request
+        .services()
+        .keys()
+        .level(request.cluster(), request.moment(), request.prefix(), from(request));
+  }
+
+  private static ByteString from(ConsoleRequest request) {
+    return request.parameters().bytes("from");
+  }
+
+  private static KeysPage of(ConsoleRequest request, Listing listing) throws IOException {
+    Optional<TreeLevel> level = listing.level();
     return new KeysPage(
-        prefix,
-        level.revision(),
-        level.entries(),
-        level.next(),
-        KubernetesKeys.contains(request.cluster(), prefix));
+        request.prefix(),
+        level.isPresent() ? level.get().revision() : request.moment().orElseThrow().revision(),
+        level.map(TreeLevel::entries).orElse(List.of()),
+        level.flatMap(TreeLevel::next),
+        KubernetesKeys.contains(request.cluster(), request.prefix()),
+        level.isPresent() ? Optional.empty() : Optional.of(listing.keysRead()));
   }
 
   /** An entry's name below the last folder of the prefix. */

@@ -93,7 +93,8 @@ public final class Routes {
   private void addPolledPages(RoutesConfig routes) {
     routes.get("/", direct(show("fleet", FleetPage::load)));
     get(routes, "/clusters", direct(show("fleet", FleetPage::load)));
-    get(routes, CLUSTER, direct(show("cluster", ClusterPage::load)));
+    routes.get(CLUSTER, direct(this::openCluster));
+    routes.get(API + CLUSTER, direct(show("cluster", ClusterPage::load)));
     get(routes, CLUSTER + "/migration", direct(show("migration", MigrationPage::load)));
     get(routes, CLUSTER + "/replicas", direct(show("replicas", ReplicasPage::load)));
     routes.get(CLUSTER + "/watch", direct(show("watch", WatchPage::load)));
@@ -111,7 +112,6 @@ public final class Routes {
             Map.entry("inspections", InspectionsPage::load),
             Map.entry("users", UsersPage::load),
             Map.entry("leases", LeasesPage::load),
-            Map.entry("keys", KeysPage::load),
             Map.entry("key", KeyPage::load),
             Map.entry("history", HistoryPage::load),
             Map.entry("compare", ComparePage::load),
@@ -121,6 +121,8 @@ public final class Routes {
             Map.entry("restore", RestorePage::load));
     pages.forEach(
         (name, loader) -> get(routes, CLUSTER + "/" + name, withPermit(show(name, loader))));
+    routes.get(CLUSTER + "/keys", withPermit(show("keys", KeysPage::browse)));
+    routes.get(API + CLUSTER + "/keys", withPermit(show("keys", KeysPage::load)));
   }
 
   private void addChanges(RoutesConfig routes) {
@@ -146,6 +148,11 @@ public final class Routes {
         withPermit(
             (http, request) ->
                 responder.json(http.status(HttpStatus.ACCEPTED), start(http, request))));
+  }
+
+  private void openCluster(Context http, ConsoleRequest request) {
+    responder.show(http, "cluster", ClusterPage.load(request));
+    services.keys().prepareTree(request.cluster());
   }
 
   private static Job start(Context http, ConsoleRequest request)

@@ -27,20 +27,28 @@ function morph(old, fresh) {
 }
 
 async function refresh() {
-  const response = await fetch(location.href, {signal: AbortSignal.timeout(20000)});
+  const source = $('[data-source]')?.dataset.source ?? location.href; // "10 minutes ago" must not move
+  const response = await fetch(source, {signal: AbortSignal.timeout(20000)});
   if (response.redirected || response.status === 404) return location.reload(); // the login or the job has ended
-  if (!response.ok) throw new Error(response.statusText);
   const page = new DOMParser().parseFromString(await response.text(), 'text/html');
+  if (!response.ok) return showFailure(page);
   const focused = document.activeElement.getAttribute('href');
   for (const region of $$('[data-live]')) morph(region, page.getElementById(region.id));
   if (focused && document.activeElement === document.body) $$('main a').find((a) => a.getAttribute('href') === focused)?.focus();
   showCopyButtons();
 }
 
+// A page that was still loading becomes the failure. Any other keeps what it shows.
+function showFailure(page) {
+  const failure = page.querySelector('#failure');
+  if (!failure || !$('[data-live=until-loaded]')) throw new Error('the page cannot be refreshed');
+  $('[data-live=until-loaded]').replaceWith(failure);
+}
+
 async function keepLive() {
   for (let region; (region = $('main [data-live]')); ) {
     $('#pause').hidden = false;
-    await new Promise((wake) => setTimeout(wake, region.dataset.live === 'fast' ? 700 : 2500));
+    await new Promise((wake) => setTimeout(wake, {'until-loaded': 300, fast: 700}[region.dataset.live] ?? 2500));
     if (isPaused()) continue;
     $('#offline').hidden = await refresh().then(() => true, () => false);
   }
@@ -127,12 +135,18 @@ function switchTheme() {
   document.cookie = `lodestone-theme=${root.dataset.theme}; Path=/; Max-Age=31536000; SameSite=Lax`;
 }
 
+function showCurrentTab() {
+  const tab = $('.tabs [aria-current]');
+  tab?.closest('ul').scrollTo(tab.offsetLeft + (tab.offsetWidth - innerWidth) / 2, 0);
+}
+
 function showCopyButtons() {
   for (const button of $$('.copy')) button.hidden = !navigator.clipboard;
 }
 
 document.addEventListener('click', async (event) => {
   const control = event.target.closest('button, a');
+  if (!event.target.closest('.switcher')) $('.switcher')?.removeAttribute('open');
   if (control?.id === 'theme') switchTheme();
   if (control?.id === 'pause') control.ariaPressed = control.ariaPressed !== 'true';
   if (control?.matches('[data-back]') && history.length > 1) {
@@ -148,6 +162,10 @@ document.addEventListener('change', (event) => event.target.form?.matches('[data
 document.addEventListener('pointermove', showReadout);
 document.addEventListener('pointerout', showReadout);
 document.addEventListener('keydown', (event) => {
+  if (event.key === 'Escape' && $('.switcher[open]')) {
+    $('.switcher').open = false;
+    $('.switcher summary').focus();
+  }
   if (event.key === '/' && $('#prefix') && !event.target.matches('input, textarea')) {
     event.preventDefault();
     $('#prefix').focus();
@@ -158,7 +176,8 @@ addEventListener('pageshow', () => document.body.classList.remove('loading'));
 
 if ($('#theme')) {
   $('#theme').hidden = false;
-  $('.tabs [aria-current]')?.closest('ul').scrollTo($('.tabs [aria-current]').offsetLeft - 120, 0);
+  showCurrentTab();
+  matchMedia('(max-width: 760px)').addEventListener('change', showCurrentTab);
   document.getElementById(sessionStorage.getItem('focus'))?.focus();
   sessionStorage.removeItem('focus');
   showCopyButtons();

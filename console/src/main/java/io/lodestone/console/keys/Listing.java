@@ -1,0 +1,17 @@
+package io.lodestone.console.keys;
+
+import io.lodestone.client.tree.TreeLevel;
+import java.util.Optional;
+
+/**
+ * A page of the tree, or the progress towards it. Immutable.
+ *
+ * @param level empty while the backup is still being read
+ * @param keysRead how many keys of the backup were read so far
+ * @param byCluster whether the running cluster has listed it, and not the backup
+ */
+public record Listing(Optional<TreeLevel> level, long keysRead, boolean byCluster) {
+  static Listing ofCluster(TreeLevel level) {
+    return new Listing(Optional.of(level), 0, true);
+  }
+}
