@@ -31,7 +31,7 @@
         @endif
         <form class="row" method="post" action="${frame.here().path()}">
           @template.part.hidden(values = new Link("", page.parameters()).with("csrf", frame.csrfToken()).parameters())
-          <button class="primary" disabled="${!page.allowed()}">${page.title().startsWith("Bring back") ? "Bring back" : page.title()}</button>
+          <button class="primary ${page.destroys() ? "danger" : ""}" disabled="${!page.allowed()}">${page.title().startsWith("Bring back") ? "Bring back" : page.title()}</button>
           <a class="button" href="${frame.to("").href()}" data-back>Cancel</a>
         </form>
       </div>

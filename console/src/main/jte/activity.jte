@@ -15,7 +15,7 @@
     @if(page.audit().isEmpty())
       <div class="card empty"><h2>Nothing was changed through the console yet</h2><p>Every change shows here, with who made it and from which revision. Begin with a <a href="/">cluster</a>.</p></div>
     @else
-      <div class="card"><table class="stacks">
+      <div class="card"><table class="stacks dense audit">
         <thead><tr><th>Action</th><th>Time</th><th>User</th><th>Cluster</th><th class="number">From revision</th><th>Result</th></tr></thead>
         <tbody>
           @for(var entry : page.shown())
@@ -24,7 +24,7 @@
               <td data-label="Time">@template.part.time(frame = frame, at = entry.at())</td>
               <td data-label="User"><bdi>${KeyText.visible(entry.user())}</bdi></td>
               <td data-label="Cluster">${entry.cluster()}</td>
-              <td data-label="From revision" class="number">${Formats.number(entry.revision())}</td>
+              <td data-label="From revision" class="number">${entry.revision() == 0 ? Formats.UNKNOWN : Formats.number(entry.revision())}</td>
               <td class="wide prose"><span class="badge ${entry.result()}">${entry.result()}</span> <span class="muted">${KeyText.visible(entry.detail())}</span></td>
             </tr>
           @endfor

@@ -20,7 +20,7 @@
     <div class="card empty">
       <h2>This cluster has no backup</h2>
       <p>With one, the console shows every key at every moment, and brings back what was lost. Start one, and tell the console:</p>
-      @template.part.command(text = "lodestone backup run --endpoints HOST:2379 --repository file:/backups\nlodestone console    --endpoints HOST:2379 --repository file:/backups")
+      @template.part.command(text = "lodestone backup run --endpoints HOST:2379 --repository file:/backups\nlodestone console --endpoints HOST:2379 --repository file:/backups")
     </div>
   @elseif(page.backup().filter(known -> !known.restorable().isEmpty()).isEmpty())
     <div class="card empty">
@@ -33,9 +33,9 @@
     <dl class="card facts">
       <div><dt>Newest revision</dt><dd>${Formats.number(backup.restorable().get(backup.restorable().size() - 1).lastRevision())}</dd></div>
       <div><dt>Stored</dt><dd>${Formats.bytes((double) backup.storedBytes())} <span class="muted">in ${Formats.count(backup.objects(), "object")}</span></dd></div>
-      <div><dt>Restore proved</dt><dd>@if(backup.proof().isPresent())@template.part.time(frame = frame, at = backup.proof().get().provedAt()) <span class="muted">at ${Formats.number(backup.proof().get().revision())}</span>@else never @endif</dd></div>
+      <div><dt>Restore proved</dt><dd>@if(backup.proof().isPresent())@template.part.time(frame = frame, at = backup.proof().get().provedAt()) <span class="muted">at revision ${Formats.number(backup.proof().get().revision())}</span>@else never @endif</dd></div>
       <div><dt>Written by</dt><dd><bdi>${backup.writer().orElse("no agent")}</bdi></dd></div>
-      <div class="double"><dt>Repository</dt><dd class="data">${page.repository().get()}</dd></div>
+      <div class="full"><dt>Repository</dt><dd class="data">${page.repository().get()}</dd></div>
     </dl>
     @for(var gap : backup.gaps())
       <p class="notice warning"><b>Revisions ${Formats.number(gap.firstRevision())} to ${Formats.number(gap.lastRevision())} cannot be restored.</b> <span>The cluster compacted them before an agent read them, between ${Formats.time(gap.from())} and ${Formats.time(gap.to())}.</span></p>
@@ -43,7 +43,7 @@
     <div class="columns">
       <section class="card" aria-labelledby="bases-title">
         <h2 id="bases-title">Bases</h2>
-        <table>
+        <table class="bases">
           <thead><tr><th>Taken</th><th class="number">Revision</th><th class="number">Size</th></tr></thead>
           <tbody>
             @for(int i = backup.bases().size() - 1; i >= 0; i--)

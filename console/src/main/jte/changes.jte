@@ -34,7 +34,7 @@
     @template.part.prefixForm(target = frame.then("changes"), prefix = page.prefix(), button = "Filter")
     <div class="card">
       <div class="bar-top">
-        <p class="counts"><span class="badge deleted">${Formats.number(page.deleted())} deleted</span> <span class="badge changed">${Formats.number(page.changed())} changed</span> <span class="badge added">${Formats.number(page.added())} added</span></p>
+        <p class="counts"><span class="badge ${page.deleted() > 0 ? "deleted" : ""}">${Formats.number(page.deleted())} deleted</span> <span class="badge ${page.changed() > 0 ? "changed" : ""}">${Formats.number(page.changed())} changed</span> <span class="badge ${page.added() > 0 ? "added" : ""}">${Formats.number(page.added())} added</span></p>
         <span class="muted">revision ${Formats.number(page.from().get())} to ${Formats.number(page.to().get())}</span>
       </div>
       @if(page.changes().isEmpty())

@@ -36,7 +36,7 @@
     </ul>
     <section class="card" aria-labelledby="members-title">
       <h2 id="members-title">Members</h2>
-      <table class="stacks members">
+      <table class="stacks dense members">
         <thead><tr><th>Name</th><th>Role</th><th>Version</th><th class="number">Lag</th><th class="number">Latency</th><th>Space</th><th class="number">Free pages</th><th><span class="unseen">Actions</span></th></tr></thead>
         <tbody>
           @for(var member : page.members())
@@ -83,7 +83,7 @@
       @endfor
     </div>
   </div>
-  @if(frame.mayChange())
+  @if(frame.mayChange() && summary.answering() > 0)
     <form class="card padded row" action="${frame.action("compact").path()}">
       <label for="compact-at">Forget the history before revision</label>
       <input id="compact-at" class="short" name="revision" inputmode="numeric" value="${page.suggestedCompaction()}" required>

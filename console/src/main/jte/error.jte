@@ -4,8 +4,11 @@
 @param Failure page
 @template.part.layout(frame = frame, title = "This did not work", section = "", slider = frame.here().path().matches(".*/(keys?|changes|restore)") ? "here" : "", content = @`
   <h1>This did not work</h1>
-  @template.part.failure(failure = page)
+  <div id="failure">@template.part.failure(failure = page)</div>
   <p class="row">
+    @if(frame.cluster().filter(known -> known.answering() == 0).isPresent() && frame.timeline().isPresent() && frame.parameter("at").isEmpty())
+      <a class="button primary" href="${frame.to("keys").with("prefix", frame.parameter("prefix")).with("at", frame.timeline().get().lastRevision()).href()}">Show the keys in the backup</a>
+    @endif
     @if(frame.cluster().isPresent())
       <a class="button" href="${frame.to("").without("lineage").href()}">Overview of ${frame.cluster().get().name()}</a>
     @endif

@@ -25,7 +25,7 @@
         @template.part.command(text = "lodestone console --endpoints 10.0.0.1:2379")
       </div>
     @else
-      <div class="card"><table class="stacks fleet">
+      <div class="card"><table class="stacks dense fleet">
         <thead><tr><th>Cluster</th><th>Members</th><th>Size</th><th class="number">Writes</th><th>Alarms</th><th class="number">Would be lost</th><th>Restore proved</th><th>Migration</th></tr></thead>
         <tbody>
           @for(var cluster : page.clusters())
@@ -35,10 +35,10 @@
                 @if(cluster.verdict().isEmpty())
                   <span class="muted">asking…</span>
                 @elseif(!cluster.concerns().isEmpty())
-                  <span class="concern ${Formats.token(cluster.concerns().get(0).verdict())}">${cluster.concerns().get(0).text()}${cluster.concerns().size() > 1 ? ", +" + (cluster.concerns().size() - 1) : ""}</span>
+                  <span class="concern ${Formats.token(cluster.concerns().get(0).verdict())}">${cluster.concerns().get(0).text()}${cluster.concerns().size() > 1 ? ", and " + (cluster.concerns().size() - 1) + " more" : ""}</span>
                 @endif
               </div></div></th>
-              <td data-label="Members">${cluster.answering()}/${cluster.members()} <span class="muted"><bdi>${cluster.leader().map(name -> Formats.shortened(name, 24) + " leads").orElse("")}</bdi></span></td>
+              <td data-label="Members">${cluster.answering()}/${cluster.members()} <span class="muted optional"><bdi>${cluster.leader().map(name -> "leader: " + Formats.shortened(name, 24)).orElse("")}</bdi></span></td>
               <td data-label="Size">@if(cluster.quotaBytes() > 0)@template.part.space(size = cluster.sizeBytes(), quota = cluster.quotaBytes())@else${Formats.UNKNOWN}@endif</td>
               <td data-label="Writes" class="number">${cluster.writesPerSecond().map(rate -> Formats.decimal(rate) + " /s").orElse(Formats.UNKNOWN)}</td>
               <td data-label="Alarms">@for(String alarm : cluster.alarms())<span class="badge problem">${alarm}</span>@else<span class="muted none">${cluster.quotaBytes() > 0 ? "none" : Formats.UNKNOWN}</span>@endfor</td>

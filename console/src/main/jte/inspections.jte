@@ -14,32 +14,36 @@
   @if(page.failure().isPresent())
     @template.part.failure(failure = page.failure().get())
   @endif
-  @for(var run : page.inspections())
-    <details class="card run" open="${run.equals(page.inspections().get(0))}">
-      <summary>
-        <b>${Formats.time(run.at())}</b>
-        @if(run.problems() > 0)<span class="badge problem">${Formats.count(run.problems(), "problem")}</span>@endif
-        @if(run.warnings() > 0)<span class="badge warning">${Formats.count(run.warnings(), "warning")}</span>@endif
-        @if(run.problems() + run.warnings() == 0)<span class="badge fine">fine</span>@endif
-      </summary>
-      <table class="stacks">
-        <thead><tr><th>Inspection</th><th>Subject</th><th>Finding</th></tr></thead>
-        <tbody>
-          @for(var finding : run.findings())
-            <tr>
-              <th scope="row"><div class="named">@template.part.verdict(verdict = Optional.of(finding.verdict()))${finding.inspection()}</div></th>
-              <td class="wide data"><bdi>${finding.subject()}</bdi></td>
-              <td class="wide prose"><bdi>${finding.seen()}</bdi>@if(!finding.hint().isEmpty())<b class="hint">${Formats.sentence(finding.hint())}</b>@endif</td>
-            </tr>
-          @endfor
-        </tbody>
-      </table>
-    </details>
+  @if(!page.inspections().isEmpty())
+    <div class="card">
+      @for(var run : page.inspections())
+        <details class="run" open="${run.equals(page.inspections().get(0))}">
+          <summary>
+            <b>${Formats.time(run.at())}</b>
+            @if(run.problems() > 0)<span class="badge problem">${Formats.count(run.problems(), "problem")}</span>@endif
+            @if(run.warnings() > 0)<span class="badge warning">${Formats.count(run.warnings(), "warning")}</span>@endif
+            @if(run.problems() + run.warnings() == 0)<span class="badge fine">fine</span>@endif
+          </summary>
+          <table class="stacks">
+            <thead><tr><th>Inspection</th><th>Subject</th><th>Finding</th></tr></thead>
+            <tbody>
+              @for(var finding : run.findings())
+                <tr>
+                  <th scope="row"><div class="named">@template.part.verdict(verdict = Optional.of(finding.verdict()))${finding.inspection()}</div></th>
+                  <td class="wide data"><bdi>${finding.subject()}</bdi></td>
+                  <td class="wide prose"><bdi>${finding.seen()}</bdi>@if(!finding.hint().isEmpty())<b class="hint">${Formats.sentence(finding.hint())}</b>@endif</td>
+                </tr>
+              @endfor
+            </tbody>
+          </table>
+        </details>
+      @endfor
+    </div>
   @else
     <div class="card empty">
       <h2>This cluster was not inspected yet</h2>
       <p>An agent inspects it each hour if its settings say so, and keeps the findings with the backup:</p>
       @template.part.command(text = "schedules:\n  inspect: 0 0 * * * ?")
     </div>
-  @endfor
+  @endif
 `)

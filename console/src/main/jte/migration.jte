@@ -27,7 +27,8 @@
       </div>
       <dl class="card facts">
         <div><dt>Lag</dt><dd>${migration.replay().map(replay -> Formats.count(replay.lagRevisions(), "revision")).orElse(Formats.UNKNOWN)}</dd></div>
-        <div><dt>Written, replayed</dt><dd>${migration.replay().map(replay -> Formats.decimal(replay.writtenPerSecond()) + ", " + Formats.decimal(replay.replayedPerSecond()) + " /s").orElse(Formats.UNKNOWN)}</dd></div>
+        <div><dt>Written</dt><dd>${migration.replay().map(replay -> Formats.decimal(replay.writtenPerSecond()) + " /s").orElse(Formats.UNKNOWN)}</dd></div>
+        <div><dt>Replayed</dt><dd>${migration.replay().map(replay -> Formats.decimal(replay.replayedPerSecond()) + " /s").orElse(Formats.UNKNOWN)}</dd></div>
         <div><dt>Caught up in</dt><dd>${migration.estimate()}</dd></div>
         <div><dt>Rehearsal</dt><dd>${migration.rehearsedMillis().isPresent() ? "equal, in " + Formats.number(migration.rehearsedMillis().getAsLong()) + " ms" : "at the cutover"}</dd></div>
         <div><dt>Proof</dt><dd>${migration.proof().map(proof -> proof.equals("HASH_KV") ? "equal by HashKV" : "equal by digest").orElse(Formats.UNKNOWN)}</dd></div>
@@ -50,7 +51,7 @@
                 @if(action.getKey().equals("cutover") && migration.cutOver())
                   <p>The cutover is done.</p>
                 @else
-                  @template.part.conditions(conditions = action.getValue())
+                  @template.part.conditions(conditions = action.getValue(), notYet = action.getKey().equals("rollback") && !migration.cutOver())
                 @endif
                 @if(frame.mayChange() && action.getValue().stream().allMatch(condition -> condition.met()))
                   <p><a class="button primary" href="${frame.action(action.getKey()).href()}">${action.getKey().equals("cutover") ? "Cut over…" : "Roll back…"}</a></p>

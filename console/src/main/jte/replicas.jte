@@ -15,7 +15,7 @@
         @template.part.command(text = "console:\n  clusters:\n    " + frame.cluster().get().name() + ": {replicas: [10.0.0.9:2389]}")
       </div>
     @else
-      <div class="card"><table class="stacks">
+      <div class="card"><table class="stacks dense">
         <thead><tr><th>Replica</th><th class="number">Revision</th><th class="number">Lag</th><th class="number">Size</th><th>Last found equal</th></tr></thead>
         <tbody>
           @for(var replica : page.replicas())
@@ -27,7 +27,7 @@
                 <td data-label="Revision" class="number">${Formats.number(replica.revision())}</td>
                 <td data-label="Lag" class="number">${Formats.count(replica.lagRevisions(), "revision")}</td>
                 <td data-label="Size" class="number">${Formats.bytes((double) replica.sizeBytes())}</td>
-                <td data-label="Last found equal">@if(replica.provedAt().isPresent())@template.part.time(frame = frame, at = replica.provedAt().get()) <span class="muted">at ${Formats.number(replica.provedRevision().get())}</span>@else<span class="muted">not yet: see --verify-interval</span>@endif</td>
+                <td data-label="Last found equal" class="wide">@if(replica.provedAt().isPresent())@template.part.time(frame = frame, at = replica.provedAt().get()) <span class="muted">at revision ${Formats.number(replica.provedRevision().get())}</span>@else<span class="muted">not yet: see --verify-interval</span>@endif</td>
               @endif
             </tr>
           @endfor

@@ -38,7 +38,7 @@
       <summary><span id="cluster-state" data-live="with-others">@template.part.verdict(verdict = cluster.get().verdict())</span><b>${cluster.get().name()}</b></summary>
       <ul>
         @for(String name : frame.clusterNames())
-          <li><a href="/clusters/${name}">${name}</a></li>
+          <li><a href="/clusters/${name}" aria-current="${name.equals(cluster.get().name()) ? "true" : null}">${name}</a></li>
         @endfor
       </ul>
     </details>

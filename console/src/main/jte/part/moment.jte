@@ -11,7 +11,7 @@
   !{long end = axis.to().getEpochSecond() + 1;}
   <form id="moment" class="moment ${moment.isPresent() ? "past" : ""}" action="${target.path()}" aria-label="Moment">
     @template.part.hidden(values = target.without("at").parameters())
-    <p class="when"><b>${moment.isPresent() ? "Past" : "Now"}</b> <output id="moment-label" for="moment-slider">${moment.map(known -> "revision " + Formats.number(known.revision())).orElse("Drag back in time")}</output></p>
+    <p class="when"><b>${moment.isPresent() ? "Past" : "Now"}</b> <output id="moment-label" for="moment-slider">${moment.map(known -> "revision " + Formats.number(known.revision())).orElse(target.path().equals(frame.here().path()) ? "Drag back in time" : "Drag for past keys")}</output></p>
     <div class="track">
       <svg aria-hidden="true" width="100%" height="6">
         @for(var span : axis.restorable())

@@ -1,5 +1,6 @@
 package io.lodestone.console;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.KeyText;
@@ -10,10 +11,14 @@ import io.lodestone.api.etcdserverpb.LeaseGrpc;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.api.etcdserverpb.PutResponse;
 import io.lodestone.api.etcdserverpb.RangeRequest;
+import io.lodestone.api.etcdserverpb.TxnRequest;
+import io.lodestone.api.etcdserverpb.TxnResponse;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.client.EtcdConnection;
 import java.io.Closeable;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Reads and writes a cluster past the console. Keys are written as commands print them. */
 record Client(EtcdConnection connection) implements Closeable {
@@ -27,6 +32,16 @@ record Client(EtcdConnection connection) implements Closeable {
         .write(KVGrpc.getPutMethod(), PutRequest.newBuilder().setKey(key).setValue(value).build())
         .getHeader()
         .getRevision();
+  }
+
+  /** Puts empty keys that end with the numbers below {@code count}. */
+  void fill(String prefix, int count) {
+    for (List<Integer> batch : Lists.partition(IntStream.range(0, count).boxed().toList(), 128)) {
+      TxnRequest.Builder txn = TxnRequest.newBuilder();
+      batch.forEach(
+          i -> txn.addSuccessBuilder().getRequestPutBuilder().setKey(KeyText.parse(prefix + i)));
+      TxnResponse unused = connection.write(KVGrpc.getTxnMethod(), txn.build());
+    }
   }
 
   /** Returns the lease's id. */

@@ -50,6 +50,7 @@ final class ClustersInBrowserTest {
       stage.console();
       try (Visitor visitor = chromium.visit(stage.link())) {
         visitor.sees("No clusters yet", "lodestone console --endpoints").inspect("fleet-0");
+        visitor.follow("Activity").sees("Nothing was changed").picture("activity-0");
       }
     }
   }
@@ -74,6 +75,11 @@ final class ClustersInBrowserTest {
       stage.console();
       try (Visitor visitor = chromium.visit(stage.link())) {
         visitor.sees("3 with problems", "47 with warnings").inspect("fleet-50");
+        assertThat(visitor.page().locator("tbody th a").allInnerTexts())
+            .startsWith("eu-central-9", "eu-central-29", "eu-central-49", "eu-central-0");
+        visitor.choose("with-a-name").page().locator(".switcher summary").click();
+        visitor.picture("switcher-50").page().keyboard().press("Escape");
+        assertThat(visitor.page().locator(".switcher[open]").count()).isZero();
       }
     }
   }
@@ -93,8 +99,10 @@ final class ClustersInBrowserTest {
               lab: {source: {endpoints: %s}}
           """,
           etcd.member(0).endpoint(), stage.store("edge").endpoint(), stage.store("lab").endpoint());
+      Client client = stage.client(etcd.member(0).endpoint());
+      client.fill("many/", 30_000); // so that the page of a moment shows its progress first
       stage.agent();
-      stage.awaitBackup("backups", stage.client(etcd.member(0).endpoint()).put("precious", "kept"));
+      stage.awaitBackup("backups", client.put("precious", "kept"));
       stage.console();
       try (Visitor visitor = chromium.visit(stage.link())) {
         visitor.sees("3 with warnings", "nothing", "everything");
@@ -109,6 +117,9 @@ final class ClustersInBrowserTest {
         visitor
             .follow("Keys")
             .sees("No member of prod answers")
+            .picture("keys-down")
+            .follow("Show the keys in the backup")
+            .sees("many/")
             .follow("Restore")
             .follow("look at its keys")
             .choose("precious")
@@ -228,6 +239,7 @@ final class ClustersInBrowserTest {
                 "Migration",
                 "Replicas")) {
           assertThat(visitor.follow(page).page().locator(".empty h2").innerText()).isNotBlank();
+          visitor.picture("empty-" + page);
         }
         visitor.inspect("empty");
         stores.stop("m3");
@@ -298,6 +310,7 @@ final class ClustersInBrowserTest {
             .sees("a rollback loses nothing")
             .confirm("Cut over");
         visitor.follow("Continue").sees("equal by HashKV", "equal, in", "The cutover is done");
+        visitor.picture("migration-done");
         assertThatThrownBy(() -> source.put("moved", "too late"))
             .isInstanceOf(StoreException.class);
 

@@ -82,7 +82,10 @@ final class KeysInBrowserTest {
           .seesNo("k100")
           .follow("More keys")
           .sees("k100", "k129")
-          .seesNo("k099");
+          .seesNo("k099")
+          .picture("keys-next")
+          .follow("First page")
+          .sees("k000");
       visitor
           .type("Prefix of keys", "/tree/w")
           .press("Search")
@@ -265,6 +268,8 @@ final class KeysInBrowserTest {
           .sees("\\u202egpj.exe", "\\x00\\x1b[2J\\n", "\"><script>alert(1)</")
           .inspect("ugly-keys");
       visitor.choose("longlong").sees("The whole key").inspect("ugly-key");
+      visitor.follow("History").picture("ugly-history");
+      visitor.follow("As it is now").follow("Delete…").picture("ugly-delete");
       for (String key : keys) {
         visitor
             .open(Link.to("/clusters/prod/key").with("key", key).href())
@@ -275,6 +280,8 @@ final class KeysInBrowserTest {
             .extracting(KeyValue::getVersion, KeyValue::getValue)
             .containsExactly(2L, bytes);
       }
+      visitor.follow("Activity").picture("ugly-activity");
+      visitor.open("/clusters/prod/usage?prefix=/ugly/&measure=size").picture("ugly-usage");
     }
   }
 

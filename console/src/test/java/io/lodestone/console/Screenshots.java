@@ -55,8 +55,8 @@ final class Screenshots {
                                 .split(";", -1)
                                 .length
                             >= SAMPLES);
-        take(visitor.seesNo("No restore was proved"), "cluster", ColorScheme.DARK, 870);
-        take(visitor.follow("Clusters").sees("staging"), "fleet", ColorScheme.LIGHT, 330);
+        take(visitor.seesNo("No restore was proved"), "cluster", ColorScheme.DARK);
+        take(visitor.follow("Clusters").sees("staging"), "fleet", ColorScheme.LIGHT);
 
         Locator slider =
             visitor
@@ -64,19 +64,21 @@ final class Screenshots {
                 .page()
                 .getByLabel("Moment in the backup");
         slider.fill(Long.toString(Long.parseLong(slider.getAttribute("min")) + 5));
-        take(visitor.sees("3 deleted"), "moment", ColorScheme.LIGHT, 520);
-        take(visitor.follow("Backups"), "backups", ColorScheme.LIGHT, 810);
+        take(visitor.sees("3 deleted"), "moment", ColorScheme.LIGHT);
+        take(visitor.follow("Backups"), "backups", ColorScheme.LIGHT);
       }
     }
   }
 
-  private static void take(Visitor visitor, String name, ColorScheme colours, int height) {
+  private static void take(Visitor visitor, String name, ColorScheme colours) {
     Page page = visitor.page();
-    page.setViewportSize(1280, height);
+    page.setViewportSize(1280, 300); // the picture grows with the page
     page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(colours));
     page.mouse().move(0, 0);
     page.evaluate("document.activeElement.blur()");
     page.screenshot(
-        new Page.ScreenshotOptions().setPath(IMAGES.resolve("console-" + name + ".png")));
+        new Page.ScreenshotOptions()
+            .setFullPage(true)
+            .setPath(IMAGES.resolve("console-" + name + ".png")));
   }
 }

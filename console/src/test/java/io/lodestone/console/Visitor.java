@@ -2,6 +2,7 @@ package io.lodestone.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.deque.html.axecore.args.AxeRunOptions;
 import com.deque.html.axecore.playwright.AxeBuilder;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
@@ -142,6 +143,11 @@ final class Visitor implements AutoCloseable {
     return this;
   }
 
+  /** Inspects a variant of a page only if pictures are made, since that takes a second. */
+  Visitor picture(String name) {
+    return PICTURES.isPresent() ? inspect(name) : this;
+  }
+
   private void check(String name, int width, ColorScheme colours) {
     page.setViewportSize(width, 900);
     page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(colours));
@@ -152,7 +158,10 @@ final class Visitor implements AutoCloseable {
                 new Page.ScreenshotOptions()
                     .setPath(folder.resolve(view + ".png"))
                     .setFullPage(true)));
+    AxeRunOptions onlyViolations = new AxeRunOptions();
+    onlyViolations.setResultTypes(List.of("violations")); // describing what passes takes long
     new AxeBuilder(page)
+        .options(onlyViolations)
         .setLegacyMode(true) // without frames, it needs no second page
         .analyze()
         .getViolations()

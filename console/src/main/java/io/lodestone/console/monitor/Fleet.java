@@ -1,5 +1,6 @@
 package io.lodestone.console.monitor;
 
+import com.google.common.base.Strings;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.lodestone.console.config.ClusterConfig;
 import io.lodestone.console.request.RequestException;
@@ -12,9 +13,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.regex.Pattern;
 
 /** All clusters of the console, and the threads that poll them. Thread-safe. */
 public final class Fleet implements AutoCloseable {
+  private static final Pattern NUMBER = Pattern.compile("[0-9]+");
+
   private final Map<String, Cluster> clusters = new LinkedHashMap<>();
   private final Duration pollInterval;
   private final ScheduledExecutorService pollers;
@@ -65,8 +69,15 @@ public final class Fleet implements AutoCloseable {
   public List<ClusterSummary> summaries() {
     return clusters.values().stream()
         .map(Cluster::summary)
-        .sorted(Comparator.comparing(ClusterSummary::urgency).thenComparing(ClusterSummary::name))
+        .sorted(Comparator.comparing(ClusterSummary::urgency).thenComparing(Fleet::sortableName))
         .toList();
+  }
+
+  /** Pads the numbers in a name, so that {@code eu-9} comes before {@code eu-10}. */
+  private static String sortableName(ClusterSummary cluster) {
+    return NUMBER
+        .matcher(cluster.name())
+        .replaceAll(number -> Strings.padStart(number.group(), 20, '0'));
   }
 
   @Override

@@ -60,6 +60,11 @@ public record ActionPage(
     return conditions.stream().allMatch(Condition::met);
   }
 
+  /** Whether the action's purpose is to take data away. */
+  public boolean destroys() {
+    return action.equals("delete-key") || action.equals("compact");
+  }
+
   /** The switches that the action has, by parameter. */
   public List<Map.Entry<String, String>> options() {
     Map.Entry<String, String> overwrite =

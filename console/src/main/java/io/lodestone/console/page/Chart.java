@@ -81,9 +81,11 @@ public record Chart(Metric metric, Instant from, Instant to, List<Sample> sample
     return Formats.seconds((double) Duration.between(from, to).toSeconds());
   }
 
-  /** The SVG path of the line, which breaks where samples are missing. */
+  /** The SVG path of the line, which breaks where samples are missing. A lone one is a dash. */
   public String line() {
-    return runs().stream().map(run -> "M" + points(run) + "h0").collect(Collectors.joining());
+    return runs().stream()
+        .map(run -> "M" + points(run) + (run.size() == 1 ? "m-3,0h6" : ""))
+        .collect(Collectors.joining());
   }
 
   /** The SVG path of the area below the line. */

@@ -60,6 +60,10 @@ public final class Timeline {
     return to;
   }
 
+  public long lastRevision() {
+    return restorable.stream().mapToLong(Span::lastRevision).max().orElseThrow();
+  }
+
   /** About when the cluster had a revision. */
   public Instant timeOf(long revision) {
     Map.Entry<Long, Instant> before = anchors.floorEntry(revision);
