@@ -30,7 +30,7 @@ public final class KeyReader implements AutoCloseable {
   private static final int PAGE = 100;
 
   /** How long a page waits for the backup before it shows the progress instead. */
-  private static final Duration PATIENCE = Duration.ofMillis(150);
+  private static final Duration PATIENCE = Duration.ofMillis(100);
 
   private final Path spoolDirectory;
   private final LiveTrees liveTrees = new LiveTrees(PAGE);
