@@ -48,6 +48,12 @@ final class ConnectionLogin implements ClientInterceptor {
     return STALE.contains(code);
   }
 
+  /** Logs in now, whether or not there is a token. */
+  void renew() {
+    forget();
+    String unused = current();
+  }
+
   private String current() {
     synchronized (lock) {
       if (current.isPresent()) {

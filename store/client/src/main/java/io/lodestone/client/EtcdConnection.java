@@ -34,7 +34,11 @@ import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.api.etcdserverpb.RangeResponse;
 import io.lodestone.api.etcdserverpb.StatusRequest;
 import io.lodestone.api.etcdserverpb.StatusResponse;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -57,6 +61,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class EtcdConnection implements AutoCloseable {
   private static final int ROUNDS = 4;
   private static final long FIRST_PAUSE_MILLIS = 100;
+  private static final long CONNECT_POLL_MILLIS = 4;
+  private static final int POLLS_PER_ATTEMPT = 64;
+  private static final Duration PROBE_TIMEOUT = Duration.ofMillis(300);
 
   /**
    * Factor of the timeout for hashing or scanning the keyspace, which takes longer than a usual
@@ -112,6 +119,56 @@ public final class EtcdConnection implements AutoCloseable {
   public Channel channel(Endpoint endpoint) {
     channels.get(endpoint).revive();
     return loggedIn.get(endpoint);
+  }
+
+  /**
+   * Connects to all of {@code members} at once, and returns the first one that is connected. Later
+   * reads and writes go to it first. Members that refuse the connection are tried again.
+   *
+   * @throws UnavailableException if none is connected in time; it says why the first one is not
+   */
+  public Endpoint awaitConnected(List<Endpoint> members, Duration patience)
+      throws InterruptedException {
+    long start = System.nanoTime();
+    for (long poll = 0; System.nanoTime() - start < patience.toNanos(); poll++) {
+      for (Endpoint member : members) {
+        if (poll % POLLS_PER_ATTEMPT == 0) {
+          channels.get(member).revive();
+        }
+        if (channels.get(member).connect()) {
+          preferred.set(endpoints().indexOf(member));
+          return member;
+        }
+      }
+      TimeUnit.MILLISECONDS.sleep(CONNECT_POLL_MILLIS);
+    }
+    // Only a call learns why a channel is not connected.
+    Endpoint first = members.get(0);
+    Call<StatusRequest, StatusResponse> probe =
+        new Call<>(
+            MaintenanceGrpc.getStatusMethod(),
+            StatusRequest.getDefaultInstance(),
+            PROBE_TIMEOUT,
+            Channels.MAX_ANSWER_BYTES);
+    StatusResponse unused = once(first, probe, channels.get(first));
+    return first;
+  }
+
+  /** Logs in now, and not at the next call. Does nothing without credentials. */
+  public void logIn() {
+    if (hasCredentials()) {
+      tokens.renew();
+    }
+  }
+
+  /**
+   * Downloads a snapshot from {@code member} into the new file {@code file}, and verifies its
+   * SHA-256. Leaves no file if it fails. Does not sync the file.
+   */
+  public void downloadSnapshot(Endpoint member, Path file)
+      throws IOException, InterruptedException {
+    Instant unused =
+        new SnapshotDownload(this, member, SnapshotProgress.SILENT, Clock.systemUTC()).into(file);
   }
 
   /**

@@ -46,6 +46,11 @@ final class MemberChannel extends Channel {
     return current.channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE;
   }
 
+  /** Begins to connect if the channel is idle; returns whether it is connected already. */
+  boolean connect() {
+    return current.channel.getState(true) == ConnectivityState.READY;
+  }
+
   /** Makes the next call reconnect if the last connection attempt failed. */
   void revive() {
     if (isUnreachable()) {

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * Receives the responses of a streaming gRPC call, for one thread that takes them. At most {@code
  * prefetch} responses wait in memory. Then HTTP/2 flow control slows the server down.
  */
-final class StreamingResponses<Q, A> implements AutoCloseable {
+public final class StreamingResponses<Q, A> implements AutoCloseable {
   private final String what;
   private final ClientCall<Q, A> call;
   private final BlockingQueue<Arrival<A>> arrivals = new LinkedBlockingQueue<>();
@@ -34,14 +34,15 @@ final class StreamingResponses<Q, A> implements AutoCloseable {
   }
 
   /** Starts {@code call}; the caller still has to send its requests. */
-  static <Q, A> StreamingResponses<Q, A> start(String what, ClientCall<Q, A> call, int prefetch) {
+  public static <Q, A> StreamingResponses<Q, A> start(
+      String what, ClientCall<Q, A> call, int prefetch) {
     StreamingResponses<Q, A> inbound = new StreamingResponses<>(what, call, prefetch);
     call.start(inbound.new Listener(), new Metadata());
     call.request(prefetch);
     return inbound;
   }
 
-  void send(Q request) {
+  public void send(Q request) {
     call.sendMessage(request);
   }
 
@@ -53,7 +54,7 @@ final class StreamingResponses<Q, A> implements AutoCloseable {
    * The next response; empty if none came within {@code maxWait} or the stream is {@link #isOver}.
    * If the call has failed, throws its failure.
    */
-  Optional<A> poll(Duration maxWait) throws InterruptedException {
+  public Optional<A> poll(Duration maxWait) throws InterruptedException {
     if (over) {
       return Optional.empty();
     }
@@ -81,7 +82,7 @@ final class StreamingResponses<Q, A> implements AutoCloseable {
   }
 
   /** True once the server has ended the stream without a failure and all of it was polled. */
-  boolean isOver() {
+  public boolean isOver() {
     return over;
   }
 
