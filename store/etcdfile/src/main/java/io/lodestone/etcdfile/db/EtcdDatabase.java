@@ -102,13 +102,13 @@ public final class EtcdDatabase implements AutoCloseable {
    * never written to.
    */
   public long revision() throws IOException {
-    return Math.max(lastRowRevision(), compaction().scheduled());
+    return Math.max(1, Math.max(lastRowRevision(), compaction().scheduled()));
   }
 
-  /** The main revision of the last row, 1 without rows: what {@code snapshot status} prints. */
+  /** The main revision of the last row, 0 without rows: what {@code snapshot status} prints. */
   long lastRowRevision() throws IOException {
     BoltCursor cursor = requiredBucket(EtcdBucket.KEY).cursor();
-    return cursor.last() ? RowCursor.rowAt(cursor).main() : 1;
+    return cursor.last() ? RowCursor.rowAt(cursor).main() : 0;
   }
 
   public Compaction compaction() throws IOException {
