@@ -18,19 +18,6 @@ final class ShowSecretsOption {
 
   /** The object to print. An unreadable one says why, in a field that no API server accepts. */
   ObjectNode shown(DecodedValue value) {
-    if (value.readable()) {
-      return masks(value.object()) ? SecretMask.apply(value.object()) : value.object();
-    }
-    ObjectNode header = SecretMask.apply(value.object()).deepCopy();
-    value
-        .encryptedBy()
-        .ifPresentOrElse(
-            key ->
-                header
-                    .putObject("encrypted")
-                    .put("provider", key.provider())
-                    .put("keyName", key.name()),
-            () -> header.put("unreadable", value.problem().orElseThrow().cause()));
-    return header;
+    return show ? SecretMask.revealed(value) : SecretMask.masked(value);
   }
 }

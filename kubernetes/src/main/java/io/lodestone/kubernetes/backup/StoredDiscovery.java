@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Finds out from a backup what its API server served. The server stores an APIService for each
@@ -25,14 +26,28 @@ import java.util.Optional;
 final class StoredDiscovery implements ApiDiscovery {
   private static final String FLOW_CONTROL = "flowcontrol.apiserver.k8s.io";
 
-  private final BackupState state;
   private final KeyLayout layout;
+  private final Predicate<ByteString> base;
+  private final Predicate<ByteString> log;
   private final Map<String, Boolean> inBase = new HashMap<>();
   private final Map<String, Boolean> inLog = new HashMap<>();
 
   StoredDiscovery(BackupState state, KeyLayout layout) {
-    this.state = state;
+    this(
+        layout,
+        key -> exists(state, key, state::getFromBase),
+        key -> exists(state, key, state::get));
+  }
+
+  /** Asks a running cluster instead, which has no log to search. */
+  StoredDiscovery(KeyLayout layout, Predicate<ByteString> exists) {
+    this(layout, exists, key -> false);
+  }
+
+  private StoredDiscovery(KeyLayout layout, Predicate<ByteString> base, Predicate<ByteString> log) {
     this.layout = layout;
+    this.base = base;
+    this.log = log;
   }
 
   /** Whether an API server has used this etcd. */
@@ -44,7 +59,7 @@ final class StoredDiscovery implements ApiDiscovery {
   public boolean serves(String group, String version) {
     String name = version + "." + group;
     return isInBase(name)
-        || (!isInBase("v1.") && inLog.computeIfAbsent(name, missing -> exists(name, state::get)));
+        || (!isInBase("v1.") && inLog.computeIfAbsent(name, missing -> log.test(key(name))));
   }
 
   /** A release that left no trace counts as the one before it. */
@@ -71,15 +86,18 @@ final class StoredDiscovery implements ApiDiscovery {
   }
 
   private boolean isInBase(String name) {
-    return inBase.computeIfAbsent(name, missing -> exists(name, state::getFromBase));
+    return inBase.computeIfAbsent(name, missing -> base.test(key(name)));
   }
 
   private interface RowLookup {
     Optional<RevisionRecord> get(ByteString key) throws IOException;
   }
 
-  private boolean exists(String name, RowLookup lookup) {
-    ByteString key = layout.key("apiregistration.k8s.io/apiservices/" + name);
+  private ByteString key(String name) {
+    return layout.key("apiregistration.k8s.io/apiservices/" + name);
+  }
+
+  private static boolean exists(BackupState state, ByteString key, RowLookup lookup) {
     try {
       return state.covers(KeyRange.single(key)) && lookup.get(key).isPresent();
     } catch (IOException e) {

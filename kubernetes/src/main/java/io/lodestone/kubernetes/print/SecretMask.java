@@ -3,6 +3,7 @@ package io.lodestone.kubernetes.print;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.lodestone.kubernetes.codec.DecodedValue;
 import io.lodestone.kubernetes.codec.JsonTrees;
 import java.util.List;
 import java.util.Set;
@@ -46,6 +47,32 @@ public final class SecretMask {
     maskEntries(JsonTrees.objectAt(masked, "stringData"), name -> true);
     maskEntries(JsonTrees.objectAt(masked, "metadata", "annotations"), COPIES.asMatchPredicate());
     return masked;
+  }
+
+  /** The object to print, with the data of a Secret masked. */
+  public static ObjectNode masked(DecodedValue value) {
+    return value.readable() ? apply(value.object()) : revealed(value);
+  }
+
+  /**
+   * The object to print, unmasked. An unreadable one says why, in a field that no API server
+   * accepts.
+   */
+  public static ObjectNode revealed(DecodedValue value) {
+    if (value.readable()) {
+      return value.object();
+    }
+    ObjectNode header = apply(value.object()).deepCopy();
+    value
+        .encryptedBy()
+        .ifPresentOrElse(
+            key ->
+                header
+                    .putObject("encrypted")
+                    .put("provider", key.provider())
+                    .put("keyName", key.name()),
+            () -> header.put("unreadable", value.problem().orElseThrow().cause()));
+    return header;
   }
 
   private static void maskEntries(ObjectNode map, Predicate<String> names) {
