@@ -29,6 +29,7 @@
     <module>store/junit5</module>
     <module>repository</module>
     <module>kubernetes</module>
+    <module>ctl</module>
     <module>store/conformance</module>
     <module>restore</module>
     <module>migrator</module>
@@ -60,6 +61,8 @@
     <grpc.version>1.85.1</grpc.version>
     <!-- The newest executable of the gRPC code generator on Central; its output works with grpc.version. -->
     <grpc.generator.version>1.83.1</grpc.generator.version>
+    <!-- The one that the progress bar is made for. -->
+    <jline.version>3.29.0</jline.version>
     <netty.version>4.2.17.Final</netty.version>
     <protobuf.version>3.25.9</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
@@ -164,7 +167,17 @@
       <dependency>
         <groupId>org.jline</groupId>
         <artifactId>jline-terminal</artifactId>
-        <version>3.29.0</version>
+        <version>${jline.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jline</groupId>
+        <artifactId>jline-terminal-jni</artifactId>
+        <version>${jline.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jline</groupId>
+        <artifactId>jline-reader</artifactId>
+        <version>${jline.version}</version>
       </dependency>
       <dependency>
         <groupId>com.github.luben</groupId>

@@ -1,0 +1,2 @@
+/** The commands for authentication, users and roles. */
+package io.lodestone.ctl.auth;

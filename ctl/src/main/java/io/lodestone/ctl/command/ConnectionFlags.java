@@ -1,0 +1,121 @@
+package io.lodestone.ctl.command;
+
+import io.lodestone.client.Credentials;
+import io.lodestone.client.TlsOptions;
+import io.lodestone.ctl.connection.ConnectionSettings;
+import io.lodestone.ctl.connection.SrvDiscovery;
+import io.lodestone.ctl.exit.CtlFailure;
+import io.lodestone.ctl.syntax.Flag;
+import io.lodestone.ctl.syntax.FlagValues;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The flags that say how to secure the connection to one cluster. Immutable.
+ *
+ * @param prompt asks for the password if no flag has it
+ */
+public record ConnectionFlags(
+    Flag caFile,
+    Flag certificate,
+    Flag key,
+    Flag insecureTransport,
+    Flag user,
+    Flag password,
+    String prompt) {
+  public static final ConnectionFlags GLOBAL =
+      new ConnectionFlags(
+          GlobalFlags.CACERT,
+          GlobalFlags.CERT,
+          GlobalFlags.KEY,
+          GlobalFlags.INSECURE_TRANSPORT,
+          GlobalFlags.USER,
+          GlobalFlags.PASSWORD,
+          "Password: ");
+
+  /** The settings for the cluster that the global flags name. */
+  static ConnectionSettings global(FlagValues flags, CtlHost host) throws IOException {
+    Optional<String> domain = flags.nonEmpty(GlobalFlags.DISCOVERY_SRV);
+    boolean onlyTls = !flags.isOn(GlobalFlags.INSECURE_DISCOVERY);
+    List<String> endpoints =
+        domain
+            .map(
+                name ->
+                    SrvDiscovery.SYSTEM
+                        .clientUrls(name, flags.text(GlobalFlags.DISCOVERY_SRV_NAME))
+                        .stream()
+                        .filter(url -> !onlyTls || url.startsWith("https:"))
+                        .toList())
+            .filter(found -> !found.isEmpty())
+            .orElseGet(() -> flags.items(GlobalFlags.ENDPOINTS));
+    TlsOptions tls = GLOBAL.tls(flags, host);
+    if (onlyTls && domain.isPresent()) {
+      tls = tls.withServerName(domain.get());
+    }
+    boolean tlsByDefault = GLOBAL.wantsTls(flags, tls);
+    return new ConnectionSettings(
+        endpoints,
+        flags.isOn(GlobalFlags.SKIP_VERIFY) ? tls.withoutVerification() : tls,
+        tlsByDefault,
+        GLOBAL.credentials(flags, host),
+        flags.duration(GlobalFlags.DIAL_TIMEOUT));
+  }
+
+  /** The settings for a further cluster, which has these flags of its own. */
+  public ConnectionSettings settings(String endpoint, FlagValues flags, CtlHost host)
+      throws IOException {
+    TlsOptions tls = tls(flags, host);
+    return new ConnectionSettings(
+        List.of(endpoint),
+        tls,
+        wantsTls(flags, tls),
+        credentials(flags, host),
+        flags.duration(GlobalFlags.DIAL_TIMEOUT));
+  }
+
+  private boolean wantsTls(FlagValues flags, TlsOptions tls) {
+    return !tls.equals(TlsOptions.ofPlatform()) || !flags.isOn(insecureTransport);
+  }
+
+  private TlsOptions tls(FlagValues flags, CtlHost host) {
+    Optional<Path> certificateFile = file(certificate, flags, host);
+    Optional<Path> keyFile = file(key, flags, host);
+    if (certificateFile.isPresent() != keyFile.isPresent()) {
+      throw CtlFailure.badArguments(certificate + " and " + key + " go together");
+    }
+    return new TlsOptions(
+        file(caFile, flags, host), certificateFile, keyFile, Optional.empty(), false);
+  }
+
+  private Optional<Path> file(Flag flag, FlagValues flags, CtlHost host) {
+    Optional<Path> file = flags.nonEmpty(flag).map(host.directory()::resolve);
+    if (file.isEmpty() && flags.has(flag) && equals(GLOBAL)) {
+      throw CtlFailure.badArguments(flag + " is empty");
+    }
+    if (file.isPresent() && !Files.isReadable(file.get())) {
+      throw CtlFailure.badArguments(flag + ": there is no readable file " + file.get());
+    }
+    return file;
+  }
+
+  /** Asks for the password now if it is missing, and returns flags that have it. */
+  public FlagValues withPassword(FlagValues flags, CtlHost host) throws IOException {
+    String name = flags.text(user);
+    if (name.isEmpty() || name.contains(":") || flags.nonEmpty(password).isPresent()) {
+      return flags;
+    }
+    return flags.with(user, name + ":" + host.readPassword(prompt));
+  }
+
+  /** Without a password there is no login, as in etcdctl. */
+  private Optional<Credentials> credentials(FlagValues given, CtlHost host) throws IOException {
+    FlagValues flags = withPassword(given, host);
+    return flags
+        .nonEmpty(user)
+        .flatMap(name -> Credentials.of(name, flags.nonEmpty(password)))
+        .filter(login -> !login.user().isEmpty() && !login.password().isEmpty());
+  }
+}

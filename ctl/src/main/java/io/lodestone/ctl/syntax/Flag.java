@@ -1,0 +1,76 @@
+package io.lodestone.ctl.syntax;
+
+import java.util.Locale;
+
+/**
+ * The definition of a flag. Immutable.
+ *
+ * @param name the long name, without dashes
+ * @param letter the short name; empty if there is none
+ */
+public record Flag(String name, String letter, Kind kind, String byDefault, String help) {
+  /** What the value of a flag is. */
+  public enum Kind {
+    SWITCH,
+    TEXT,
+    SECRET,
+    LIST,
+    NUMBER,
+    DURATION;
+
+    /** Fails with an {@link IllegalArgumentException} that says what is expected. */
+    void check(String value) {
+      Object unused =
+          switch (this) {
+            case SWITCH -> GoValues.parseBoolean(value);
+            case NUMBER -> GoValues.parseInteger(value);
+            case DURATION -> GoDurations.parse(value);
+            case TEXT, SECRET, LIST -> value;
+          };
+    }
+  }
+
+  public static Flag toggle(String name, String help) {
+    return new Flag(name, "", Kind.SWITCH, "false", help);
+  }
+
+  public static Flag text(String name, String help) {
+    return new Flag(name, "", Kind.TEXT, "", help);
+  }
+
+  /** A text that must not be printed or kept in the history. */
+  public static Flag secret(String name, String help) {
+    return new Flag(name, "", Kind.SECRET, "", help);
+  }
+
+  /** Values between commas. If the flag is repeated, they add up. */
+  public static Flag list(String name, String help) {
+    return new Flag(name, "", Kind.LIST, "", help);
+  }
+
+  public static Flag number(String name, String help) {
+    return new Flag(name, "", Kind.NUMBER, "0", help);
+  }
+
+  public static Flag duration(String name, String help) {
+    return new Flag(name, "", Kind.DURATION, "0", help);
+  }
+
+  public Flag withLetter(String shortName) {
+    return new Flag(name, shortName, kind, byDefault, help);
+  }
+
+  public Flag withDefault(String value) {
+    return new Flag(name, letter, kind, value, help);
+  }
+
+  /** The environment variable that stands for this flag. */
+  public String variable() {
+    return "ETCDCTL_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
+  }
+
+  @Override
+  public String toString() {
+    return "--" + name;
+  }
+}

@@ -1,0 +1,22 @@
+package io.lodestone.ctl.view;
+
+import io.lodestone.repository.BackupContents;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.Optional;
+
+/** Opens repositories, and reads moments, by the rules of the program's other commands. */
+public interface BackupOpener {
+  /** The values of {@code --repository}, {@code --keyset} and {@code --lineage}. Immutable. */
+  record Location(String repository, Optional<String> keyset, Optional<String> lineage) {}
+
+  /** One cluster's history in an open repository. */
+  interface History extends Closeable {
+    BackupContents contents();
+
+    /** The revision that {@code moment} names: itself, or that of a time. */
+    long revision(String moment) throws IOException;
+  }
+
+  History open(Location location) throws IOException;
+}
