@@ -71,6 +71,8 @@ final class ArchitectureTest {
         .definedBy("io.lodestone.proxy..")
         .layer("console")
         .definedBy("io.lodestone.console..")
+        .layer("ctl")
+        .definedBy("io.lodestone.ctl..")
         .layer("operator")
         .definedBy("io.lodestone.operator..")
         .layer("cli")
@@ -87,6 +89,8 @@ final class ArchitectureTest {
         .mayOnlyBeAccessedByLayers("cli")
         .whereLayer("console")
         .mayOnlyBeAccessedByLayers("cli")
+        .whereLayer("ctl")
+        .mayOnlyBeAccessedByLayers("cli")
         .whereLayer("operator")
         .mayOnlyBeAccessedByLayers("cli")
         .whereLayer("replica")
@@ -94,7 +98,7 @@ final class ArchitectureTest {
         .whereLayer("inspect")
         .mayOnlyBeAccessedByLayers("backup", "operator", "console", "cli")
         .whereLayer("kubernetes")
-        .mayOnlyBeAccessedByLayers("inspect", "console", "cli")
+        .mayOnlyBeAccessedByLayers("inspect", "console", "ctl", "cli")
         .whereLayer("migrate")
         .mayOnlyBeAccessedByLayers("inspect", "operator", "console", "cli")
         .whereLayer("backup")
@@ -118,6 +122,7 @@ final class ArchitectureTest {
             "replica",
             "operator",
             "console",
+            "ctl",
             "cli")
         .whereLayer("tls")
         .mayOnlyBeAccessedByLayers(
@@ -126,7 +131,7 @@ final class ArchitectureTest {
         .mayOnlyBeAccessedByLayers("server", "restore", "replica", "cli")
         .whereLayer("etcdfile")
         .mayOnlyBeAccessedByLayers(
-            "server", "restore", "backup", "replica", "migrate", "operator", "cli")
+            "server", "restore", "backup", "replica", "migrate", "operator", "ctl", "cli")
         .whereLayer("client")
         .mayOnlyBeAccessedByLayers(
             "proxy",
@@ -137,10 +142,11 @@ final class ArchitectureTest {
             "inspect",
             "operator",
             "console",
+            "ctl",
             "cli")
         .whereLayer("repository")
         .mayOnlyBeAccessedByLayers(
-            "kubernetes", "restore", "backup", "inspect", "operator", "console", "cli")
+            "kubernetes", "restore", "backup", "inspect", "operator", "console", "ctl", "cli")
         .check(HOUSE);
   }
 

@@ -46,9 +46,8 @@ final class GatewayCommand implements Callable<Integer> {
       names = "--endpoints",
       split = ",",
       preprocessor = CommaList.class,
-      required = true,
       paramLabel = "HOST:PORT",
-      description = "client addresses of the members, by commas")
+      description = "client addresses of the members, by commas; default: ETCDCTL_ENDPOINTS")
   private List<String> endpoints = List.of();
 
   @Option(
@@ -107,11 +106,15 @@ final class GatewayCommand implements Callable<Integer> {
       throw new ParameterException(
           command.commandLine(), "there is no 'gateway " + start.get() + "'; only 'start'");
     }
+    List<String> named = endpoints.isEmpty() ? EtcdctlVariables.ofProcess().endpoints() : endpoints;
+    if (named.isEmpty()) {
+      throw new ParameterException(command.commandLine(), "name the members with --endpoints");
+    }
     List<InetSocketAddress> members =
         UsageErrors.in(
             "--endpoints",
             () ->
-                endpoints.stream()
+                named.stream()
                     .map(Endpoint::parse)
                     .map(member -> InetSocketAddress.createUnresolved(member.host(), member.port()))
                     .toList());

@@ -1,6 +1,7 @@
 package io.lodestone.cli;
 
 import io.lodestone.client.Credentials;
+import io.lodestone.ctl.command.GlobalFlags;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.settings.TextFile;
 import java.nio.file.Path;
@@ -36,23 +37,47 @@ final class LoginOptions {
    * The user's name may be followed by a colon and the password, unless an option gives the
    * password.
    */
-  Optional<Credentials> credentials() {
+  Optional<Credentials> credentials(EtcdctlVariables variables) {
     if (user.isEmpty()) {
       return Optional.empty();
     }
     Optional<String> given =
         passwordFile.map(file -> TextFile.secret(file, file.toString())).or(() -> password);
-    int colon = user.get().indexOf(':');
-    if (given.isEmpty() && colon >= 0) {
-      return Optional.of(
-          new Credentials(user.get().substring(0, colon), user.get().substring(colon + 1)));
-    }
-    return Optional.of(new Credentials(user.get(), given.orElseGet(this::ofEnvironment)));
+    return Credentials.of(user.get(), given)
+        .or(() -> Optional.of(new Credentials(user.get(), ofEnvironment(variables))));
   }
 
-  private String ofEnvironment() {
+  /** The login of {@code ETCDCTL_USER}; empty if there is none, or no password for it. */
+  Optional<Credentials> credentialsOf(EtcdctlVariables variables) {
+    Optional<String> name = variables.text(GlobalFlags.USER);
+    if (name.isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<String> secret =
+        passwordFile
+            .map(file -> TextFile.secret(file, file.toString()))
+            .or(() -> password)
+            .or(() -> variables.text(GlobalFlags.PASSWORD));
+    Optional<Credentials> login = Credentials.of(name.get(), secret);
+    if (login.isEmpty()) {
+      EtcdctlVariables.ignore(GlobalFlags.USER, "there is no password for it");
+    }
+    return login;
+  }
+
+  private String ofEnvironment(EtcdctlVariables variables) {
     return Optional.ofNullable(System.getenv(VARIABLE))
         .filter(password -> !password.isEmpty())
+        .or(
+            () ->
+                variables
+                    .text(GlobalFlags.PASSWORD)
+                    .filter(
+                        any ->
+                            variables
+                                .text(GlobalFlags.USER)
+                                .map(user.orElseThrow()::equals)
+                                .orElse(true)))
         .orElseThrow(
             () ->
                 new InvalidConfigException(
