@@ -7,20 +7,31 @@ import io.grpc.StatusRuntimeException;
 import io.lodestone.api.DnsCacheSettings;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.PutRequest;
+import io.lodestone.ctl.Ctl;
+import io.lodestone.ctl.ProcessHost;
+import io.lodestone.ctl.StreamHost;
+import io.lodestone.ctl.command.CtlHost;
 import io.lodestone.peers.FreePorts;
 import io.lodestone.server.EmbeddedCluster;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jline.terminal.Terminal;
+import org.jline.terminal.impl.ExternalTerminal;
 
 /**
  * Runs a few commands in one process, so that the JVM can save the classes that they load in an
  * archive (AppCDS). Every later start of the program reads this archive and is quicker. The
- * launcher runs this class once for each JDK. The commands are a restore, a store, a backup and a
- * replica of that store, and a cluster with one member that was down for long.
+ * launcher runs this class once for each JDK. The commands are a restore, a store, a backup, a
+ * shell of ctl and a replica of that store, and a cluster with one member that was down for long.
  *
  * <p>Argument: an empty directory for all files that this class needs and makes.
  */
@@ -86,7 +97,7 @@ public final class ClassArchiveTraining {
     }
   }
 
-  private static void store(Path dataDir, Path folder) throws InterruptedException {
+  private static void store(Path dataDir, Path folder) throws IOException, InterruptedException {
     String endpoint = "127.0.0.1:" + FreePorts.take();
     Server store =
         new Server(
@@ -102,8 +113,38 @@ public final class ClassArchiveTraining {
     put(endpoint, 1);
     String repository = "file:" + folder.resolve("backups");
     run("backup", "snapshot", "--endpoints", endpoint, "--repository", repository);
+    ctl(endpoint, folder);
     replica(endpoint, folder.resolve("replica"));
     store.stop();
+  }
+
+  private static void ctl(String endpoint, Path folder) throws IOException {
+    ProcessHost process = new ProcessHost();
+    // There is no terminal here, but looking for one loads the classes for it.
+    Optional<Terminal> none = process.openTerminal();
+    if (none.isPresent()) {
+      none.get().close();
+    }
+    String typed =
+        "put /a/b c\nget /a/\t -w json\nls\nendpoint health\nendpoint status\nmember list\nhelp\nwatch a\ndel /a/b\nexit\n";
+    Terminal terminal =
+        new ExternalTerminal(
+            "training",
+            "xterm",
+            new ByteArrayInputStream(typed.getBytes(StandardCharsets.UTF_8)),
+            OutputStream.nullOutputStream(),
+            StandardCharsets.UTF_8);
+    CtlHost host =
+        new StreamHost(
+            InputStream.nullInputStream(),
+            process.out(),
+            process.err(),
+            Map.of("ETCDCTL_ENDPOINTS", endpoint, "HOME", folder.toString()),
+            folder,
+            Optional.of(terminal));
+    if (Ctl.run(List.of(), host, new CtlBackups()) != 0) {
+      throw new IllegalStateException("the shell of ctl has failed");
+    }
   }
 
   private static void replica(String source, Path dataDir) throws InterruptedException {

@@ -29,6 +29,7 @@ final class Commands {
               MigrateCommand.class,
               ProxyCommand.class,
               GatewayCommand.class,
+              CtlCommand.class,
               InspectCommand.class,
               ConsoleCommand.class,
               OperatorCommand.class,

@@ -1,5 +1,8 @@
 package io.lodestone.cli;
 
+import io.lodestone.ctl.Ctl;
+import io.lodestone.ctl.command.CommandNode;
+import io.lodestone.ctl.syntax.Flag;
 import io.lodestone.server.config.StoreConfig;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,6 +30,10 @@ record Completion(String path, String description, List<Word> options, List<Comp
   /** Flags of a store that take a file or a directory, by the end of their name. */
   private static final String STORE_FILES = ".*-(file|dir)";
 
+  /** The same for the flags of {@code ctl}. */
+  private static final String CTL_FILES =
+      "(dest-)?(cacert|cert|key)|.*-(dir|config)|keyset|repository";
+
   /**
    * An option.
    *
@@ -51,6 +58,9 @@ record Completion(String path, String description, List<Word> options, List<Comp
   private static Completion of(CommandLine line, String parent) {
     CommandSpec command = line.getCommandSpec();
     String path = (parent + " " + command.name()).strip();
+    if (command.userObject() instanceof CtlCommand) {
+      return of(Ctl.commands(), parent, List.of());
+    }
     List<Word> options = new ArrayList<>();
     command.options().stream()
         .filter(option -> !option.hidden())
@@ -61,6 +71,24 @@ record Completion(String path, String description, List<Word> options, List<Comp
     List<Completion> below =
         line.getSubcommands().values().stream().map(each -> of(each, path)).toList();
     return new Completion(path, first(command.usageMessage().description()), options, below);
+  }
+
+  private static Completion of(CommandNode command, String parent, List<Flag> inherited) {
+    String path = parent + " " + command.name();
+    List<Flag> flags = Stream.concat(command.flags().stream(), inherited.stream()).toList();
+    return new Completion(
+        path,
+        first(command.summary()),
+        flags.stream().map(Completion::word).toList(),
+        command.children().stream().map(each -> of(each, path, flags)).toList());
+  }
+
+  private static Word word(Flag flag) {
+    Value value =
+        flag.kind() == Flag.Kind.SWITCH
+            ? Value.NOTHING
+            : flag.name().matches(CTL_FILES) ? Value.FILE : Value.ANYTHING;
+    return new Word(flag.toString(), first(flag.help()), value, List.of());
   }
 
   private static List<Word> words(OptionSpec option) {

@@ -18,7 +18,15 @@ final class KeysetOption {
       description =
           "the keys that contents are encrypted with: /path or file:/path of a keyset in Tink's JSON, or env:NAME"
               + " for a variable that holds it; default: the address in LODESTONE_KEYSET, else none")
-  private Optional<String> address = Optional.empty();
+  private Optional<String> address;
+
+  KeysetOption() {
+    this(Optional.empty());
+  }
+
+  KeysetOption(Optional<String> address) {
+    this.address = address;
+  }
 
   /** The address that the option names; empty if it is left to the environment. */
   Optional<String> address() {

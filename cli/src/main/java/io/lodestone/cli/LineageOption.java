@@ -16,7 +16,15 @@ final class LineageOption {
       paramLabel = "ID",
       description =
           "which history, as 'backup list' names it; default: the newest, if the repository has but one cluster")
-  private Optional<String> named = Optional.empty();
+  private Optional<String> named;
+
+  LineageOption() {
+    this(Optional.empty());
+  }
+
+  LineageOption(Optional<String> named) {
+    this.named = named;
+  }
 
   /**
    * The lineage that was named, or else the newest one. Fails if the repository has several

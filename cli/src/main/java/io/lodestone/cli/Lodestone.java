@@ -5,6 +5,7 @@ import io.lodestone.settings.SmartPunctuation;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -33,6 +34,7 @@ import picocli.CommandLine.RunLast;
       "      --initial-cluster m1=http://10.0.0.1:2380 --data-dir /var/lib/etcd-new",
       "  lodestone replica --endpoints 10.0.0.1:2379 --data-dir /var/lib/replica",
       "  lodestone migrate run --config migration.yaml",
+      "  lodestone ctl --endpoints 10.0.0.1:2379 get --prefix /config/",
       "",
       "Exit codes:",
       "  0  done                            3  damage found, or a proof failed",
@@ -54,6 +56,9 @@ public final class Lodestone {
     // digits.
     Locale.setDefault(Locale.ROOT);
     DnsCacheSettings.keepShortly();
+    if (arguments.length > 0 && arguments[0].equals(CtlCommand.NAME)) {
+      System.exit(CtlCommand.run(List.of(arguments).subList(1, arguments.length)));
+    }
     PrintWriter out = new PrintWriter(new StandardOutput(), false, StandardCharsets.UTF_8);
     PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
     Shutdown shutdown = new Shutdown();

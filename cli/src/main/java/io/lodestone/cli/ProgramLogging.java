@@ -39,7 +39,7 @@ public final class ProgramLogging extends ContextAwareBase implements Configurat
   private static final java.util.logging.Logger CHANNELS =
       java.util.logging.Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
 
-  private static final String LEVEL = "LODESTONE_LOG_LEVEL";
+  static final String LEVEL = "LODESTONE_LOG_LEVEL";
   private static final String LEVELS = "TRACE, DEBUG, INFO, WARN, ERROR and OFF";
 
   /** Called by Logback. */

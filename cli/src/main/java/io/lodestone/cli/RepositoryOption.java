@@ -19,9 +19,18 @@ final class RepositoryOption {
       paramLabel = "URI",
       converter = Converters.Repository.class,
       description = HELP)
-  private String uri = "";
+  private String uri;
 
-  @Mixin private final KeysetOption keyset = new KeysetOption();
+  @Mixin private final KeysetOption keyset;
+
+  RepositoryOption() {
+    this("", new KeysetOption());
+  }
+
+  RepositoryOption(String uri, KeysetOption keyset) {
+    this.uri = uri;
+    this.keyset = keyset;
+  }
 
   /** Opens the repository. Fails with a hint if there is none. */
   Repository open() throws IOException {
