@@ -32,6 +32,12 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
+      <groupId>io.lodestone</groupId>
+      <artifactId>lodestone-ctl</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <!-- Decodes the snapshots that both sides send. -->
       <groupId>io.lodestone</groupId>
       <artifactId>lodestone-etcdfile</artifactId>

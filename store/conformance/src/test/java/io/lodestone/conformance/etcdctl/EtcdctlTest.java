@@ -1,7 +1,6 @@
 package io.lodestone.conformance.etcdctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.lodestone.conformance.Contestant;
@@ -10,7 +9,6 @@ import io.lodestone.peers.EtcdRelease;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -23,9 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** The same commands typed at both sides: the same output, the same errors, the same exit code. */
 @Tag("once")
 final class EtcdctlTest {
-  /** Steps that may show a learner beside the member. */
-  private static final List<String> TWO_MEMBERS = List.of("member add", "member list");
-
   @TempDir static Path folder;
 
   private Contestant reference;
@@ -65,23 +60,12 @@ final class EtcdctlTest {
 
   private static void compare(Step step, Shell first, Shell second)
       throws IOException, InterruptedException {
-    if (step.later()) {
-      long now = Instant.now().getEpochSecond();
-      await().until(() -> Instant.now().getEpochSecond() > now);
-    }
-    Shell.Running left = first.start(step);
-    Shell.Running right = second.start(step);
-    Outcome expected = mask(step, left.finish());
-    Outcome actual = mask(step, right.finish());
+    List<Outcome> outcomes = first.runBeside(second, step);
+    Outcome expected = Masks.mask(step, outcomes.get(0));
+    Outcome actual = Masks.mask(step, outcomes.get(1));
     if (System.getProperty("lodestone.conformance.show") != null) {
       System.out.println("$ " + step + "\n" + expected);
     }
     assertThat(actual.toString()).isEqualTo(expected.toString());
-  }
-
-  private static Outcome mask(Step step, Outcome outcome) {
-    return TWO_MEMBERS.stream().anyMatch(step.toString()::contains)
-        ? Masks.maskMembers(outcome)
-        : Masks.mask(outcome, step.measured());
   }
 }

@@ -2,6 +2,7 @@ package io.lodestone.conformance.etcdctl;
 
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -31,9 +32,18 @@ final class Masks {
     {" {2,}", " "},
   };
 
+  /** Steps that may show a learner beside the member. */
+  private static final List<String> TWO_MEMBERS = List.of("member add", "member list");
+
   private Masks() {}
 
-  static Outcome mask(Outcome outcome, boolean measured) {
+  static Outcome mask(Step step, Outcome outcome) {
+    return TWO_MEMBERS.stream().anyMatch(step.toString()::contains)
+        ? maskMembers(outcome)
+        : mask(outcome, step.measured());
+  }
+
+  private static Outcome mask(Outcome outcome, boolean measured) {
     Map<String, String> ids = new HashMap<>();
     return new Outcome(
         outcome.exitCode(),
@@ -42,7 +52,7 @@ final class Masks {
   }
 
   /** Members stand in the order of ids that the servers draw: their lines and lists get sorted. */
-  static Outcome maskMembers(Outcome outcome) {
+  private static Outcome maskMembers(Outcome outcome) {
     return new Outcome(
         outcome.exitCode(), sortedMembers(outcome.output()), sortedMembers(outcome.errors()));
   }

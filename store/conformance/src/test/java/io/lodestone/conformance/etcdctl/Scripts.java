@@ -26,7 +26,7 @@ final class Scripts {
     return steps;
   }
 
-  private static List<Step> inAllFormats(String command) {
+  static List<Step> inAllFormats(String command) {
     List<Step> steps = new ArrayList<>();
     for (String format : FORMATS) {
       steps.add(etcdctl(command + " -w " + format));

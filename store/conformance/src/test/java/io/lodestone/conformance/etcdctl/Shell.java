@@ -1,12 +1,17 @@
 package io.lodestone.conformance.etcdctl;
 
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
 import io.lodestone.conformance.Contestant;
 import io.lodestone.peers.EtcdRelease;
+import io.lodestone.peers.FreePorts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,22 +27,44 @@ final class Shell {
   /** A tool that was stopped says with its exit code only that it was stopped. */
   private static final int STOPPED = -1;
 
-  private final EtcdRelease tools;
+  private final Tools tools;
   private final Contestant contestant;
   private final Path folder;
   private final Map<String, String> captured = new HashMap<>();
 
+  /** Starts etcdctl, or what stands in for it. */
+  interface Tools {
+    /**
+     * Starts one tool.
+     *
+     * @param program has the tool's name as its first word, and a file for its errors
+     */
+    Process start(ProcessBuilder program) throws IOException;
+
+    static Tools of(EtcdRelease release) {
+      return program -> {
+        program.command().set(0, release.bin().resolve(program.command().get(0)).toString());
+        return program.start();
+      };
+    }
+  }
+
   /** {@code folder}, which exists, is the tools' working directory. */
   Shell(EtcdRelease tools, Contestant contestant, Path folder) {
+    this(Tools.of(tools), contestant, folder);
+  }
+
+  Shell(Tools tools, Contestant contestant, Path folder) {
     this.tools = tools;
     this.contestant = contestant;
     this.folder = folder;
     captured.put("endpoint", contestant.endpoint());
+    captured.put("nobody", "127.0.0.1:" + FreePorts.take());
   }
 
   /** Starts the step; {@link Running#finish} waits for it. */
   Running start(Step step) throws IOException {
-    List<String> command = new ArrayList<>(List.of(tools.bin().resolve(step.tool()).toString()));
+    List<String> command = new ArrayList<>(List.of(step.tool()));
     step.words().forEach(word -> command.add(filledIn(word)));
     Path errors = Files.createTempFile(folder, "errors", ".txt");
     ProcessBuilder builder =
@@ -45,10 +72,22 @@ final class Shell {
     if (step.tool().equals("etcdctl")) {
       builder.environment().put("ETCDCTL_ENDPOINTS", contestant.endpoint());
     }
-    Process process = builder.start();
+    step.variables().forEach((name, value) -> builder.environment().put(name, filledIn(value)));
+    Process process = tools.start(builder);
     process.getOutputStream().write(step.input().getBytes(StandardCharsets.UTF_8));
     process.getOutputStream().close();
     return new Running(step, process, errors);
+  }
+
+  /** Runs the step in this shell and in another at once, and returns both outcomes. */
+  List<Outcome> runBeside(Shell other, Step step) throws IOException, InterruptedException {
+    if (step.later()) {
+      long now = Instant.now().getEpochSecond();
+      await().until(() -> Instant.now().getEpochSecond() > now);
+    }
+    Running here = start(step);
+    Running there = other.start(step);
+    return List.of(here.finish(), there.finish());
   }
 
   private String filledIn(String word) {
@@ -84,7 +123,10 @@ final class Shell {
     }
 
     private String everything() throws IOException {
-      return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      // Other bytes than UTF-8 stay distinct, so that they are compared too.
+      ByteString bytes = ByteString.readFrom(process.getInputStream());
+      return bytes.toString(
+          bytes.isValidUtf8() ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1);
     }
 
     private String someLines() throws IOException {

@@ -3,6 +3,7 @@ package io.lodestone.conformance.etcdctl;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
@@ -16,6 +17,7 @@ import java.util.regex.Pattern;
  * @param captures by name, patterns whose first group is found in the output
  * @param measured whether numbers in the output are measurements, which are not compared
  * @param later whether to begin in a later second than the step before
+ * @param variables of the tool's environment
  */
 record Step(
     String tool,
@@ -24,36 +26,50 @@ record Step(
     int lines,
     Map<String, Pattern> captures,
     boolean measured,
-    boolean later) {
+    boolean later,
+    Map<String, String> variables) {
 
   /** {@code command} is split at blanks; an underscore alone is an empty word. */
   static Step etcdctl(String command) {
-    return new Step("etcdctl", split(command), "", 0, Map.of(), false, false);
+    return new Step("etcdctl", split(command), "", 0, Map.of(), false, false, Map.of());
   }
 
   static Step etcdutl(String command) {
-    return new Step("etcdutl", split(command), "", 0, Map.of(), false, false);
+    return new Step("etcdutl", split(command), "", 0, Map.of(), false, false, Map.of());
   }
 
   Step reading(String text) {
-    return new Step(tool, words, text, lines, captures, measured, later);
+    return new Step(tool, words, text, lines, captures, measured, later, variables);
   }
 
   Step untilLines(int count) {
-    return new Step(tool, words, input, count, captures, measured, later);
+    return new Step(tool, words, input, count, captures, measured, later, variables);
   }
 
   Step capturing(String name, String pattern) {
     return new Step(
-        tool, words, input, lines, Map.of(name, Pattern.compile(pattern)), measured, later);
+        tool,
+        words,
+        input,
+        lines,
+        Map.of(name, Pattern.compile(pattern)),
+        measured,
+        later,
+        variables);
   }
 
   Step measuring() {
-    return new Step(tool, words, input, lines, captures, true, later);
+    return new Step(tool, words, input, lines, captures, true, later, variables);
   }
 
   Step inALaterSecond() {
-    return new Step(tool, words, input, lines, captures, measured, true);
+    return new Step(tool, words, input, lines, captures, measured, true, variables);
+  }
+
+  Step setting(String variable, String value) {
+    Map<String, String> more = new TreeMap<>(variables);
+    more.put(variable, value);
+    return new Step(tool, words, input, lines, captures, measured, later, more);
   }
 
   private static List<String> split(String command) {
@@ -66,6 +82,6 @@ record Step(
 
   @Override
   public String toString() {
-    return tool + " " + String.join(" ", words);
+    return (variables.isEmpty() ? "" : variables + " ") + tool + " " + String.join(" ", words);
   }
 }

@@ -9,6 +9,9 @@
  * are told to measure hide every number: status, remaining time, the hash of a snapshot file.
  * {@code -Dlodestone.conformance.show=1} prints what was said.
  *
+ * <p>{@link io.lodestone.conformance.etcdctl.CtlTest} turns this around: stock etcd is on both
+ * sides, and {@code lodestone ctl} takes etcdctl's place on one of them.
+ *
  * <p>{@code endpoint hashkv} stands before the leases, since etcdctl cannot choose the id of a
  * lease and the id is hashed with the key that holds it.
  */
