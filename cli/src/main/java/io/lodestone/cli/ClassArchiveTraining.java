@@ -119,6 +119,9 @@ public final class ClassArchiveTraining {
   }
 
   private static void ctl(String endpoint, Path folder) throws IOException {
+    if (CtlCommand.run(List.of("--endpoints", endpoint, "get", "some")) != 0) {
+      throw new IllegalStateException("ctl has failed");
+    }
     ProcessHost process = new ProcessHost();
     // There is no terminal here, but looking for one loads the classes for it.
     Optional<Terminal> none = process.openTerminal();

@@ -263,7 +263,9 @@ final class CommandLineTest {
   }
 
   private static Credentials login(String... options) {
-    return CommandLine.populateCommand(new LoginOptions(), options).credentials().orElseThrow();
+    return CommandLine.populateCommand(new LoginOptions(), options)
+        .credentials(EtcdctlVariables.NONE)
+        .orElseThrow();
   }
 
   @Test

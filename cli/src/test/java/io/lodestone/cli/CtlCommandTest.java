@@ -135,13 +135,13 @@ final class CtlCommandTest {
   void theShellRunsInATerminalAndShowsAnyMomentOfABackup() throws Exception {
     etcd.etcdctl("put", "/app/limit", "live");
     Path screen = folder.resolve("screen");
+    // This terminal has no size, like that of a container which has just been started.
     Process terminal =
         start(
             screen,
             "script",
             "-qfec",
-            "stty cols 100 rows 40; exec ./lodestone ctl --user ann --repository "
-                + folder.resolve("backups"),
+            "exec ./lodestone ctl --user ann --repository " + folder.resolve("backups"),
             "/dev/null");
     try (Writer keys = terminal.outputWriter(UTF_8)) {
       Typist typist = new Typist(keys, screen);

@@ -132,6 +132,8 @@ final class ShellTest {
       shell.type("lock held\n").expect("held/");
       shell.type("\003").expect("ctl> ");
       assertThat(etcd.etcdctl("get", "held/", "--prefix")).isBlank();
+      shell.type("lock held yes endless\n").expect("endless\nendless\n");
+      shell.type("\003").expect("ctl> ");
       shell.type("put typed\n").expect("... ");
       shell.type("half\n").expect("... ");
       shell.type("\003").expect("ctl> ");

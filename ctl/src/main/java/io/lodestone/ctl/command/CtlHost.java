@@ -68,9 +68,13 @@ public interface CtlHost {
    */
   default int run(ProcessBuilder program) throws IOException {
     Process process = program.redirectErrorStream(true).start();
-    process.getOutputStream().close();
-    process.getInputStream().transferTo(out());
-    out().flush();
-    return process.onExit().join().exitValue();
+    try (InputStream output = process.getInputStream()) {
+      process.getOutputStream().close();
+      output.transferTo(out());
+      out().flush();
+    } finally {
+      process.onExit().join(); // a lock must outlast its program
+    }
+    return process.exitValue();
   }
 }

@@ -14,7 +14,6 @@ import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.util.Optional;
 
@@ -50,12 +49,16 @@ public final class FailureReport {
       return print(e.getCause(), host);
     } catch (IOException e) {
       return print(e, host);
-    } catch (InvalidPathException e) {
+    } catch (IllegalArgumentException e) {
+      // The JDK refuses a zero byte in a path or a variable.
       return print(new CtlFailure(CtlFailure.BAD_ARGUMENTS, e.getMessage(), e), host);
     }
   }
 
   private static int print(IOException failure, CtlHost host) {
+    if (failure instanceof InterruptedIOException) {
+      return INTERRUPTED;
+    }
     if (String.valueOf(failure.getMessage()).contains("Broken pipe")) {
       return NOBODY_READS;
     }
@@ -73,14 +76,19 @@ public final class FailureReport {
   }
 
   private static int print(CtlFailure failure, CtlHost host) {
-    new CtlOutput(host.err(), Presentation.RAW)
-        .atomically(
-            err -> {
-              cause(failure).ifPresent(err::line);
-              if (!failure.getMessage().isEmpty()) {
-                err.line("Error: ", RedactedAddresses.text(failure.getMessage()));
-              }
-            });
+    boolean unused = Thread.interrupted(); // the command has ended, and its message is still wanted
+    try {
+      new CtlOutput(host.err(), Presentation.RAW)
+          .atomically(
+              err -> {
+                cause(failure).ifPresent(err::line);
+                if (!failure.getMessage().isEmpty()) {
+                  err.line("Error: ", RedactedAddresses.text(failure.getMessage()));
+                }
+              });
+    } catch (UncheckedIOException e) {
+      // Standard error is lost too, so the exit code is all that can be told.
+    }
     return failure.exitCode();
   }
 

@@ -25,12 +25,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import org.jline.terminal.Terminal;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reads command lines and runs them, with one connection for all. Confined to one thread. */
 public final class CtlShell {
-  private static final Logger LOG = LoggerFactory.getLogger(CtlShell.class);
 
   /** Lets the first prompt appear before the classes of the connection are loaded. */
   private static final long CONNECT_DELAY_MILLIS = 200;
@@ -82,7 +80,7 @@ public final class CtlShell {
             "Shows the keys as they were, from --repository; 'at now' returns to the cluster.",
             this::at));
     for (CommandNode command : etcdctl.children()) {
-      if (command.equals(WatchCommand.COMMAND)) {
+      if (command.name().equals(WatchCommand.COMMAND.name())) {
         commands.addAll(watches.commands());
       } else {
         commands.add(command);
@@ -185,7 +183,9 @@ public final class CtlShell {
                             StatusRequest.getDefaultInstance(),
                             call.timeout());
               } catch (IOException | InterruptedException | CtlFailure | LodestoneException e) {
-                LOG.atDebug()
+                // Not in a constant: the start of the logging would delay the prompt.
+                LoggerFactory.getLogger(CtlShell.class)
+                    .atDebug()
                     .setCause(e)
                     .log("not connected yet; the first command tries again, and reports a failure");
               }

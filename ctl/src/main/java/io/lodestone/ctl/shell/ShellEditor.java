@@ -12,6 +12,7 @@ import org.jline.reader.EndOfFileException;
 import org.jline.reader.LineReader;
 import org.jline.reader.UserInterruptException;
 import org.jline.reader.impl.LineReaderImpl;
+import org.jline.terminal.Size;
 import org.jline.terminal.Terminal;
 
 /**
@@ -20,6 +21,7 @@ import org.jline.terminal.Terminal;
  */
 final class ShellEditor {
   private static final int USUAL_COLUMNS = 80;
+  private static final int USUAL_ROWS = 24;
 
   private final Terminal terminal;
   private final CtlHost process;
@@ -30,6 +32,10 @@ final class ShellEditor {
   ShellEditor(Terminal terminal, CtlHost process) throws IOException {
     this.terminal = terminal;
     this.process = process;
+    if (terminal.getWidth() <= 0 || terminal.getHeight() <= 0) {
+      terminal.setSize(
+          new Size(USUAL_COLUMNS, USUAL_ROWS)); // without a size, JLine shows no prompt
+    }
     this.reader = new LineReaderImpl(terminal, "lodestone");
     this.history =
         ShellHistory.of(process.environment(), note -> reader.printAbove(KeyText.visible(note)));
@@ -51,7 +57,7 @@ final class ShellEditor {
   }
 
   int columns() {
-    return terminal.getWidth() > 0 ? terminal.getWidth() : USUAL_COLUMNS;
+    return terminal.getWidth();
   }
 
   /** Empty after Ctrl-D. Ctrl-C discards what was typed. */

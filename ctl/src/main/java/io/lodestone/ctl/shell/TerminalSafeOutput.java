@@ -39,6 +39,7 @@ final class TerminalSafeOutput extends OutputStream {
   @Override
   public synchronized void write(byte[] bytes, int offset, int length) throws IOException {
     if (Thread.currentThread().isInterrupted()) {
+      pending.setLength(0);
       throw new InterruptedIOException("the command was stopped");
     }
     String more = new String(bytes, offset, length, ISO_8859_1);

@@ -69,6 +69,20 @@ public record Flag(String name, String letter, Kind kind, String byDefault, Stri
     return "ETCDCTL_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
   }
 
+  /**
+   * A command has one flag of each name. The methods of a record would also take the JVM 30 ms to
+   * link.
+   */
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Flag flag && name.equals(flag.name);
+  }
+
+  @Override
+  public int hashCode() {
+    return name.hashCode();
+  }
+
   @Override
   public String toString() {
     return "--" + name;
