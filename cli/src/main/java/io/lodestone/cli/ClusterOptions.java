@@ -5,7 +5,7 @@ import io.lodestone.client.Credentials;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.TlsOptions;
 import io.lodestone.ctl.command.GlobalFlags;
-import io.lodestone.ctl.syntax.Flag;
+import io.lodestone.ctl.syntax.CtlFlag;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -137,7 +137,7 @@ final class ClusterOptions {
    * A variable only prolongs the timeout: what is enough for one key may not be for a backup's
    * requests.
    */
-  private Duration timeout(EtcdctlVariables variables, Flag flag) {
+  private Duration timeout(EtcdctlVariables variables, CtlFlag flag) {
     Duration wanted = variables.values(flag).duration(flag);
     return timeout.orElse(
         wanted.compareTo(DEFAULT_TIMEOUT) > 0 && wanted.toDays() == 0 ? wanted : DEFAULT_TIMEOUT);

@@ -2,7 +2,7 @@ package io.lodestone.cli;
 
 import io.lodestone.ctl.Ctl;
 import io.lodestone.ctl.command.CommandNode;
-import io.lodestone.ctl.syntax.Flag;
+import io.lodestone.ctl.syntax.CtlFlag;
 import io.lodestone.server.config.StoreConfig;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -73,9 +73,9 @@ record Completion(String path, String description, List<Word> options, List<Comp
     return new Completion(path, first(command.usageMessage().description()), options, below);
   }
 
-  private static Completion of(CommandNode command, String parent, List<Flag> inherited) {
+  private static Completion of(CommandNode command, String parent, List<CtlFlag> inherited) {
     String path = parent + " " + command.name();
-    List<Flag> flags = Stream.concat(command.flags().stream(), inherited.stream()).toList();
+    List<CtlFlag> flags = Stream.concat(command.flags().stream(), inherited.stream()).toList();
     return new Completion(
         path,
         first(command.summary()),
@@ -83,9 +83,9 @@ record Completion(String path, String description, List<Word> options, List<Comp
         command.children().stream().map(each -> of(each, path, flags)).toList());
   }
 
-  private static Word word(Flag flag) {
+  private static Word word(CtlFlag flag) {
     Value value =
-        flag.kind() == Flag.Kind.SWITCH
+        flag.kind() == CtlFlag.Kind.SWITCH
             ? Value.NOTHING
             : flag.name().matches(CTL_FILES) ? Value.FILE : Value.ANYTHING;
     return new Word(flag.toString(), first(flag.help()), value, List.of());

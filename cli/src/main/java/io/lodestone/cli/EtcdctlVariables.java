@@ -1,10 +1,10 @@
 package io.lodestone.cli;
 
 import io.lodestone.api.RedactedAddresses;
+import io.lodestone.client.SrvDiscovery;
 import io.lodestone.ctl.command.GlobalFlags;
-import io.lodestone.ctl.connection.SrvDiscovery;
-import io.lodestone.ctl.syntax.Flag;
-import io.lodestone.ctl.syntax.FlagValues;
+import io.lodestone.ctl.syntax.CtlFlag;
+import io.lodestone.ctl.syntax.CtlFlags;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -77,12 +77,12 @@ record EtcdctlVariables(Map<String, String> environment) {
     return endpoints.stream().map(endpoint -> endpoint.replaceAll("^\\w+://|/$", "")).toList();
   }
 
-  Optional<String> text(Flag flag) {
+  Optional<String> text(CtlFlag flag) {
     return Optional.ofNullable(environment.get(flag.variable())).filter(value -> !value.isEmpty());
   }
 
   /** A file that does not exist counts as none. */
-  Optional<Path> file(Flag flag) {
+  Optional<Path> file(CtlFlag flag) {
     Optional<Path> file = text(flag).map(Path::of);
     if (file.isPresent() && !Files.isReadable(file.get())) {
       ignore(flag, "its file cannot be read");
@@ -92,17 +92,17 @@ record EtcdctlVariables(Map<String, String> environment) {
   }
 
   /** The value of one variable, or else etcdctl's default. */
-  FlagValues values(Flag flag) {
+  CtlFlags values(CtlFlag flag) {
     try {
-      return text(flag).map(value -> FlagValues.NONE.with(flag, value)).orElse(FlagValues.NONE);
+      return text(flag).map(value -> CtlFlags.NONE.with(flag, value)).orElse(CtlFlags.NONE);
     } catch (IllegalArgumentException e) {
       ignore(flag, e.getMessage());
-      return FlagValues.NONE;
+      return CtlFlags.NONE;
     }
   }
 
   /** Warns that a variable is not used. */
-  static void ignore(Flag flag, String reason) {
+  static void ignore(CtlFlag flag, String reason) {
     LOG.atWarn()
         .addKeyValue("variable", flag.variable())
         .addKeyValue("reason", reason)

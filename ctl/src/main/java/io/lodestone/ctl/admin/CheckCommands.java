@@ -17,7 +17,7 @@ import io.lodestone.ctl.command.CommandNode;
 import io.lodestone.ctl.command.Invocation;
 import io.lodestone.ctl.connection.CtlCluster;
 import io.lodestone.ctl.exit.CtlFailure;
-import io.lodestone.ctl.syntax.Flag;
+import io.lodestone.ctl.syntax.CtlFlag;
 import io.lodestone.ctl.syntax.GoStrings;
 import java.io.IOException;
 import java.time.Duration;
@@ -34,15 +34,15 @@ import java.util.Set;
 public final class CheckCommands {
   static final Duration SLOW_CALL = Duration.ofSeconds(30);
 
-  private static final Flag LOAD = Flag.text("load", "s, m, l or xl").withDefault("s");
-  private static final Flag PERF_PREFIX =
-      Flag.text("prefix", "what the keys of the check begin with")
+  private static final CtlFlag LOAD = CtlFlag.text("load", "s, m, l or xl").withDefault("s");
+  private static final CtlFlag PERF_PREFIX =
+      CtlFlag.text("prefix", "what the keys of the check begin with")
           .withDefault("/etcdctl-check-perf/");
-  private static final Flag SCALE_PREFIX = PERF_PREFIX.withDefault("/etcdctl-check-datascale/");
-  private static final Flag COMPACT =
-      Flag.toggle("auto-compact", "afterwards, drop all of the cluster's history");
-  private static final Flag DEFRAGMENT =
-      Flag.toggle("auto-defrag", "afterwards, defragment the members");
+  private static final CtlFlag SCALE_PREFIX = PERF_PREFIX.withDefault("/etcdctl-check-datascale/");
+  private static final CtlFlag COMPACT =
+      CtlFlag.toggle("auto-compact", "afterwards, drop all of the cluster's history");
+  private static final CtlFlag DEFRAGMENT =
+      CtlFlag.toggle("auto-defrag", "afterwards, defragment the members");
   private static final String MEMORY = "process_resident_memory_bytes";
 
   private record Load(int writesPerSecond, int keys, int clients) {

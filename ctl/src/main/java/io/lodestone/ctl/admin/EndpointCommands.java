@@ -17,7 +17,7 @@ import io.lodestone.ctl.output.CtlOutput;
 import io.lodestone.ctl.output.CtlReply;
 import io.lodestone.ctl.output.GoJson;
 import io.lodestone.ctl.output.TextTable;
-import io.lodestone.ctl.syntax.Flag;
+import io.lodestone.ctl.syntax.CtlFlag;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,9 +27,10 @@ import java.util.stream.Stream;
 
 /** Implements the commands of {@code endpoint}, which ask each member by itself. */
 public final class EndpointCommands {
-  static final Flag CLUSTER =
-      Flag.toggle("cluster", "ask all members of the cluster, not only the endpoints");
-  private static final Flag REVISION = Flag.number("rev", "hash the history up to this revision");
+  static final CtlFlag CLUSTER =
+      CtlFlag.toggle("cluster", "ask all members of the cluster, not only the endpoints");
+  private static final CtlFlag REVISION =
+      CtlFlag.number("rev", "hash the history up to this revision");
 
   public static final CommandNode GROUP =
       CommandNode.group(

@@ -14,18 +14,18 @@ import io.lodestone.ctl.connection.CtlCluster;
 import io.lodestone.ctl.connection.RpcFailure;
 import io.lodestone.ctl.exit.CtlFailure;
 import io.lodestone.ctl.output.CtlReply;
+import io.lodestone.ctl.syntax.CtlFlag;
 import io.lodestone.ctl.syntax.CtlNumbers;
-import io.lodestone.ctl.syntax.Flag;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
 /** Implements {@code alarm}, {@code compaction} and {@code defrag}. */
 public final class MaintenanceCommands {
-  private static final Flag PHYSICAL =
-      Flag.toggle("physical", "wait until the old versions are deleted");
-  private static final Flag DATA_DIR =
-      Flag.text("data-dir", "defragment this data directory of a stopped etcd instead");
+  private static final CtlFlag PHYSICAL =
+      CtlFlag.toggle("physical", "wait until the old versions are deleted");
+  private static final CtlFlag DATA_DIR =
+      CtlFlag.text("data-dir", "defragment this data directory of a stopped etcd instead");
 
   public static final CommandNode ALARM =
       CommandNode.group(

@@ -27,8 +27,8 @@ import io.lodestone.ctl.exit.CtlFailure;
 import io.lodestone.ctl.output.CtlReply;
 import io.lodestone.ctl.output.GoJson;
 import io.lodestone.ctl.output.TextTable;
+import io.lodestone.ctl.syntax.CtlFlag;
 import io.lodestone.ctl.syntax.CtlNumbers;
-import io.lodestone.ctl.syntax.Flag;
 import io.lodestone.ctl.syntax.GoStrings;
 import io.lodestone.settings.MemberUrls;
 import java.io.IOException;
@@ -40,9 +40,10 @@ import java.util.stream.Collectors;
 
 /** Implements the commands of {@code member}, and {@code move-leader}. */
 public final class MemberCommands {
-  private static final Flag PEER_URLS =
-      Flag.text("peer-urls", "where the other members reach it, by commas");
-  private static final Flag LEARNER = Flag.toggle("learner", "it has no vote until it is promoted");
+  private static final CtlFlag PEER_URLS =
+      CtlFlag.text("peer-urls", "where the other members reach it, by commas");
+  private static final CtlFlag LEARNER =
+      CtlFlag.toggle("learner", "it has no vote until it is promoted");
 
   public static final CommandNode GROUP =
       CommandNode.group(

@@ -14,8 +14,8 @@ import io.lodestone.ctl.exit.CtlFailure;
 import io.lodestone.ctl.output.CtlReply;
 import io.lodestone.ctl.output.GoJson;
 import io.lodestone.ctl.output.TextTable;
-import io.lodestone.ctl.syntax.Flag;
-import io.lodestone.ctl.syntax.FlagValues;
+import io.lodestone.ctl.syntax.CtlFlag;
+import io.lodestone.ctl.syntax.CtlFlags;
 import io.lodestone.ctl.syntax.GoStrings;
 import io.lodestone.etcdfile.db.DatabaseStatus;
 import io.lodestone.etcdfile.db.EtcdDatabase;
@@ -50,28 +50,29 @@ import java.util.stream.Collectors;
 
 /** Implements the commands of {@code snapshot}. */
 public final class SnapshotCommands {
-  private static final Flag DATA_DIR =
-      Flag.text("data-dir", "the data directory to write; default: NAME.etcd");
-  private static final Flag WAL_DIR =
-      Flag.text("wal-dir", "where to write the Raft log, if not into the data directory");
-  private static final Flag NAME = Flag.text("name", "this member's name").withDefault("default");
-  private static final Flag CLUSTER =
-      Flag.text("initial-cluster", "NAME=URL of each member of the new cluster")
+  private static final CtlFlag DATA_DIR =
+      CtlFlag.text("data-dir", "the data directory to write; default: NAME.etcd");
+  private static final CtlFlag WAL_DIR =
+      CtlFlag.text("wal-dir", "where to write the Raft log, if not into the data directory");
+  private static final CtlFlag NAME =
+      CtlFlag.text("name", "this member's name").withDefault("default");
+  private static final CtlFlag CLUSTER =
+      CtlFlag.text("initial-cluster", "NAME=URL of each member of the new cluster")
           .withDefault("default=http://localhost:2380");
-  private static final Flag TOKEN =
-      Flag.text("initial-cluster-token", "makes the new cluster's ID differ from others")
+  private static final CtlFlag TOKEN =
+      CtlFlag.text("initial-cluster-token", "makes the new cluster's ID differ from others")
           .withDefault("etcd-cluster");
-  private static final Flag PEER_URLS =
-      Flag.text("initial-advertise-peer-urls", "this member's URLs in the new cluster")
+  private static final CtlFlag PEER_URLS =
+      CtlFlag.text("initial-advertise-peer-urls", "this member's URLs in the new cluster")
           .withDefault("http://localhost:2380");
-  private static final Flag SKIP_HASH =
-      Flag.toggle(
+  private static final CtlFlag SKIP_HASH =
+      CtlFlag.toggle(
           "skip-hash-check",
           "do not verify the file; for a db that was copied from a data directory");
-  private static final Flag BUMP =
-      Flag.number("bump-revision", "continue so many revisions higher");
-  private static final Flag MARK_COMPACTED =
-      Flag.toggle("mark-compacted", "mark the history as compacted; goes with --bump-revision");
+  private static final CtlFlag BUMP =
+      CtlFlag.number("bump-revision", "continue so many revisions higher");
+  private static final CtlFlag MARK_COMPACTED =
+      CtlFlag.toggle("mark-compacted", "mark the history as compacted; goes with --bump-revision");
 
   public static final CommandNode GROUP =
       CommandNode.group(
@@ -92,7 +93,7 @@ public final class SnapshotCommands {
                   SKIP_HASH,
                   BUMP,
                   MARK_COMPACTED,
-                  Flag.number("initial-memory-map-size", "without effect: no file is mapped"))
+                  CtlFlag.number("initial-memory-map-size", "without effect: no file is mapped"))
               .reaching(CommandNode.Reach.NOTHING),
           CommandNode.command(
                   "status FILE",
@@ -192,7 +193,7 @@ public final class SnapshotCommands {
 
   private static void restore(Invocation call) throws IOException, InterruptedException {
     call.requireOperands(1);
-    FlagValues flags = call.flags();
+    CtlFlags flags = call.flags();
     if (flags.number(BUMP) < 0) {
       throw CtlFailure.failed(BUMP + " is negative");
     }
@@ -237,7 +238,7 @@ public final class SnapshotCommands {
     }
   }
 
-  private static ClusterSpec newCluster(FlagValues flags) {
+  private static ClusterSpec newCluster(CtlFlags flags) {
     Map<String, List<String>> members = MemberUrls.cluster(flags.text(CLUSTER));
     List<String> own = members.get(flags.text(NAME));
     if (own == null) {

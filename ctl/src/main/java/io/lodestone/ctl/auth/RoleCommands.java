@@ -21,7 +21,7 @@ import io.lodestone.ctl.command.Invocation;
 import io.lodestone.ctl.exit.CtlFailure;
 import io.lodestone.ctl.output.CtlOutput;
 import io.lodestone.ctl.output.CtlReply;
-import io.lodestone.ctl.syntax.Flag;
+import io.lodestone.ctl.syntax.CtlFlag;
 import io.lodestone.ctl.syntax.GoStrings;
 import java.io.IOException;
 import java.util.List;
@@ -30,10 +30,10 @@ import java.util.stream.Collectors;
 
 /** Implements the commands of {@code role}. */
 public final class RoleCommands {
-  private static final Flag PREFIX =
-      Flag.toggle("prefix", "the permission is for all keys that begin with KEY");
-  private static final Flag FROM_KEY =
-      Flag.toggle("from-key", "the permission is for all keys from KEY on");
+  private static final CtlFlag PREFIX =
+      CtlFlag.toggle("prefix", "the permission is for all keys that begin with KEY");
+  private static final CtlFlag FROM_KEY =
+      CtlFlag.toggle("from-key", "the permission is for all keys from KEY on");
 
   public static final CommandNode GROUP =
       CommandNode.group(

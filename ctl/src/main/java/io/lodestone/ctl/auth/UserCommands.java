@@ -22,23 +22,24 @@ import io.lodestone.ctl.command.CommandNode;
 import io.lodestone.ctl.command.Invocation;
 import io.lodestone.ctl.exit.CtlFailure;
 import io.lodestone.ctl.output.CtlReply;
-import io.lodestone.ctl.syntax.Flag;
+import io.lodestone.ctl.syntax.CtlFlag;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Implements the commands of {@code user}. */
 public final class UserCommands {
-  private static final Flag INTERACTIVE =
-      Flag.toggle(
+  private static final CtlFlag INTERACTIVE =
+      CtlFlag.toggle(
               "interactive",
               "false: read the password from standard input, once and without a prompt")
           .withDefault("true");
-  private static final Flag PASSWORD = Flag.secret("new-user-password", "the new user's password");
-  private static final Flag NO_PASSWORD =
-      Flag.toggle("no-password", "the user has none, and is known by a certificate");
-  private static final Flag DETAIL =
-      Flag.toggle("detail", "also print the permissions of the roles");
+  private static final CtlFlag PASSWORD =
+      CtlFlag.secret("new-user-password", "the new user's password");
+  private static final CtlFlag NO_PASSWORD =
+      CtlFlag.toggle("no-password", "the user has none, and is known by a certificate");
+  private static final CtlFlag DETAIL =
+      CtlFlag.toggle("detail", "also print the permissions of the roles");
 
   public static final CommandNode GROUP =
       CommandNode.group(

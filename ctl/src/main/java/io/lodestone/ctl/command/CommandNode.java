@@ -1,6 +1,6 @@
 package io.lodestone.ctl.command;
 
-import io.lodestone.ctl.syntax.Flag;
+import io.lodestone.ctl.syntax.CtlFlag;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +16,7 @@ public record CommandNode(
     String name,
     String operands,
     String summary,
-    List<Flag> flags,
+    List<CtlFlag> flags,
     List<CommandNode> children,
     Optional<Action> action,
     Reach reach) {
@@ -45,7 +45,7 @@ public record CommandNode(
    *
    * @param usage the name, and after a blank its operands
    */
-  public static CommandNode command(String usage, String summary, Action action, Flag... flags) {
+  public static CommandNode command(String usage, String summary, Action action, CtlFlag... flags) {
     String[] parts = (usage + " ").split(" ", 2);
     return new CommandNode(
         parts[0],
@@ -62,7 +62,7 @@ public record CommandNode(
         name, "COMMAND", summary, List.of(), List.of(children), Optional.empty(), Reach.NOTHING);
   }
 
-  public CommandNode withFlags(List<Flag> others) {
+  public CommandNode withFlags(List<CtlFlag> others) {
     return new CommandNode(name, operands, summary, others, children, action, reach);
   }
 

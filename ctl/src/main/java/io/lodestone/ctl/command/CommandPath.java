@@ -3,7 +3,7 @@ package io.lodestone.ctl.command;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.lodestone.ctl.syntax.Argument;
-import io.lodestone.ctl.syntax.Flag;
+import io.lodestone.ctl.syntax.CtlFlag;
 import io.lodestone.ctl.syntax.FlagParser;
 import io.lodestone.ctl.syntax.ParsedArguments;
 import java.util.ArrayList;
@@ -77,7 +77,7 @@ public record CommandPath(List<CommandNode> nodes, List<Argument> rest) {
         && flags().stream()
             .noneMatch(
                 flag ->
-                    flag.kind() == Flag.Kind.SWITCH
+                    flag.kind() == CtlFlag.Kind.SWITCH
                         && (text.equals("--" + flag.name()) || text.equals("-" + flag.letter())));
   }
 
@@ -91,12 +91,12 @@ public record CommandPath(List<CommandNode> nodes, List<Argument> rest) {
   }
 
   /** The command's own flags, then those of the groups above it. */
-  public List<Flag> flags() {
+  public List<CtlFlag> flags() {
     return Lists.reverse(nodes).stream().flatMap(node -> node.flags().stream()).toList();
   }
 
   /** The flags of the groups above the command; for the root, its own. */
-  List<Flag> inheritedFlags() {
+  List<CtlFlag> inheritedFlags() {
     return nodes.stream()
         .limit(Math.max(1, nodes.size() - 1))
         .flatMap(node -> node.flags().stream())

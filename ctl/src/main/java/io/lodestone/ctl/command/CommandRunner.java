@@ -8,8 +8,8 @@ import io.lodestone.ctl.output.CtlOutput;
 import io.lodestone.ctl.output.OutputFormat;
 import io.lodestone.ctl.output.Presentation;
 import io.lodestone.ctl.syntax.Argument;
-import io.lodestone.ctl.syntax.Flag;
-import io.lodestone.ctl.syntax.FlagValues;
+import io.lodestone.ctl.syntax.CtlFlag;
+import io.lodestone.ctl.syntax.CtlFlags;
 import io.lodestone.ctl.syntax.GoStrings;
 import io.lodestone.ctl.syntax.ParsedArguments;
 import java.io.IOException;
@@ -38,11 +38,11 @@ public record CommandRunner(
   }
 
   /** Parses a line of the shell, whose flags win over those with which the shell was opened. */
-  public Invocation parse(List<Argument> words, FlagValues defaults) {
+  public Invocation parse(List<Argument> words, CtlFlags defaults) {
     CommandPath path = find(words);
     ParsedArguments arguments = path.parse();
     // One user's password is never sent for another.
-    FlagValues below =
+    CtlFlags below =
         arguments.flags().has(GlobalFlags.USER) ? defaults.without(GlobalFlags.PASSWORD) : defaults;
     return invocation(path, arguments, arguments.flags().over(below));
   }
@@ -58,7 +58,7 @@ public record CommandRunner(
     return path;
   }
 
-  private Invocation invocation(CommandPath path, ParsedArguments arguments, FlagValues flags) {
+  private Invocation invocation(CommandPath path, ParsedArguments arguments, CtlFlags flags) {
     return new Invocation(
         path,
         new ParsedArguments(flags, arguments.operands(), arguments.dashesAt()),
@@ -92,8 +92,8 @@ public record CommandRunner(
 
   private static void debug(CommandNode.Action action, Invocation call)
       throws IOException, InterruptedException {
-    for (Flag flag : GlobalFlags.OF_ETCDCTL) {
-      boolean hidden = flag.kind() == Flag.Kind.SECRET && call.flags().has(flag);
+    for (CtlFlag flag : GlobalFlags.OF_ETCDCTL) {
+      boolean hidden = flag.kind() == CtlFlag.Kind.SECRET && call.flags().has(flag);
       call.printError(
           flag.variable(),
           "=",

@@ -1,12 +1,12 @@
 package io.lodestone.ctl.command;
 
 import io.lodestone.client.Credentials;
+import io.lodestone.client.SrvDiscovery;
 import io.lodestone.client.TlsOptions;
 import io.lodestone.ctl.connection.ConnectionSettings;
-import io.lodestone.ctl.connection.SrvDiscovery;
 import io.lodestone.ctl.exit.CtlFailure;
-import io.lodestone.ctl.syntax.Flag;
-import io.lodestone.ctl.syntax.FlagValues;
+import io.lodestone.ctl.syntax.CtlFlag;
+import io.lodestone.ctl.syntax.CtlFlags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,12 +19,12 @@ import java.util.Optional;
  * @param prompt asks for the password if no flag has it
  */
 public record ConnectionFlags(
-    Flag caFile,
-    Flag certificate,
-    Flag key,
-    Flag insecureTransport,
-    Flag user,
-    Flag password,
+    CtlFlag caFile,
+    CtlFlag certificate,
+    CtlFlag key,
+    CtlFlag insecureTransport,
+    CtlFlag user,
+    CtlFlag password,
     String prompt) {
   public static final ConnectionFlags GLOBAL =
       new ConnectionFlags(
@@ -37,7 +37,7 @@ public record ConnectionFlags(
           "Password: ");
 
   /** The settings for the cluster that the global flags name. */
-  static ConnectionSettings global(FlagValues flags, CtlHost host) throws IOException {
+  static ConnectionSettings global(CtlFlags flags, CtlHost host) throws IOException {
     Optional<String> domain = flags.nonEmpty(GlobalFlags.DISCOVERY_SRV);
     boolean onlyTls = !flags.isOn(GlobalFlags.INSECURE_DISCOVERY);
     List<String> endpoints =
@@ -65,7 +65,7 @@ public record ConnectionFlags(
   }
 
   /** The settings for a further cluster, which has these flags of its own. */
-  public ConnectionSettings settings(String endpoint, FlagValues flags, CtlHost host)
+  public ConnectionSettings settings(String endpoint, CtlFlags flags, CtlHost host)
       throws IOException {
     TlsOptions tls = tls(flags, host);
     return new ConnectionSettings(
@@ -76,11 +76,11 @@ public record ConnectionFlags(
         flags.duration(GlobalFlags.DIAL_TIMEOUT));
   }
 
-  private boolean wantsTls(FlagValues flags, TlsOptions tls) {
+  private boolean wantsTls(CtlFlags flags, TlsOptions tls) {
     return !tls.equals(TlsOptions.ofPlatform()) || !flags.isOn(insecureTransport);
   }
 
-  private TlsOptions tls(FlagValues flags, CtlHost host) {
+  private TlsOptions tls(CtlFlags flags, CtlHost host) {
     Optional<Path> certificateFile = file(certificate, flags, host);
     Optional<Path> keyFile = file(key, flags, host);
     if (certificateFile.isPresent() != keyFile.isPresent()) {
@@ -90,7 +90,7 @@ public record ConnectionFlags(
         file(caFile, flags, host), certificateFile, keyFile, Optional.empty(), false);
   }
 
-  private Optional<Path> file(Flag flag, FlagValues flags, CtlHost host) {
+  private Optional<Path> file(CtlFlag flag, CtlFlags flags, CtlHost host) {
     Optional<Path> file = flags.nonEmpty(flag).map(host.directory()::resolve);
     if (file.isEmpty() && flags.has(flag) && equals(GLOBAL)) {
       throw CtlFailure.badArguments(flag + " is empty");
@@ -102,7 +102,7 @@ public record ConnectionFlags(
   }
 
   /** Asks for the password now if it is missing, and returns flags that have it. */
-  public FlagValues withPassword(FlagValues flags, CtlHost host) throws IOException {
+  public CtlFlags withPassword(CtlFlags flags, CtlHost host) throws IOException {
     String name = flags.text(user);
     if (name.isEmpty() || name.contains(":") || flags.nonEmpty(password).isPresent()) {
       return flags;
@@ -111,8 +111,8 @@ public record ConnectionFlags(
   }
 
   /** Without a password there is no login, as in etcdctl. */
-  private Optional<Credentials> credentials(FlagValues given, CtlHost host) throws IOException {
-    FlagValues flags = withPassword(given, host);
+  private Optional<Credentials> credentials(CtlFlags given, CtlHost host) throws IOException {
+    CtlFlags flags = withPassword(given, host);
     return flags
         .nonEmpty(user)
         .flatMap(name -> Credentials.of(name, flags.nonEmpty(password)))

@@ -1,8 +1,8 @@
 package io.lodestone.ctl.command;
 
 import io.lodestone.ctl.exit.CtlFailure;
-import io.lodestone.ctl.syntax.Flag;
-import io.lodestone.ctl.syntax.FlagValues;
+import io.lodestone.ctl.syntax.CtlFlag;
+import io.lodestone.ctl.syntax.CtlFlags;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -20,18 +20,18 @@ final class FlagVariables {
   private FlagVariables() {}
 
   /** Adds the variables to the flags that were given. As in etcdctl, it is an error to set both. */
-  static FlagValues addTo(
-      FlagValues given,
+  static CtlFlags addTo(
+      CtlFlags given,
       CommandPath path,
       Map<String, String> environment,
       Consumer<String> warnings) {
-    Map<String, Flag> flags =
+    Map<String, CtlFlag> flags =
         path.inheritedFlags().stream()
             .filter(flag -> !GlobalFlags.OURS.contains(flag))
-            .collect(Collectors.toMap(Flag::variable, flag -> flag));
-    FlagValues all = given;
+            .collect(Collectors.toMap(CtlFlag::variable, flag -> flag));
+    CtlFlags all = given;
     for (String name : new TreeSet<>(environment.keySet())) {
-      Flag flag = flags.get(name);
+      CtlFlag flag = flags.get(name);
       if (flag == null) {
         if (name.startsWith("ETCDCTL_") && !WITHOUT_FLAG.contains(name)) {
           warnings.accept(name + " is no variable of this command");

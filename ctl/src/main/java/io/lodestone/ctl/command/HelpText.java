@@ -2,7 +2,7 @@ package io.lodestone.ctl.command;
 
 import com.google.common.base.Strings;
 import io.lodestone.ctl.syntax.Argument;
-import io.lodestone.ctl.syntax.Flag;
+import io.lodestone.ctl.syntax.CtlFlag;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -39,7 +39,7 @@ public final class HelpText {
     lines.add(command.summary());
     section(lines, "Commands:", command.children(), CommandNode::name, CommandNode::summary);
     boolean isRoot = path.name().isEmpty();
-    List<Flag> flags =
+    List<CtlFlag> flags =
         path.flags().stream().filter(flag -> isRoot || !GlobalFlags.all().contains(flag)).toList();
     section(lines, "Flags:", flags, HelpText::label, HelpText::meaning);
     lines.add("");
@@ -69,11 +69,11 @@ public final class HelpText {
             lines.add("  " + Strings.padEnd(label.apply(item), width + 2, ' ') + text.apply(item)));
   }
 
-  private static String label(Flag flag) {
+  private static String label(CtlFlag flag) {
     return (flag.letter().isEmpty() ? "    " : "-" + flag.letter() + ", ") + flag;
   }
 
-  private static String meaning(Flag flag) {
+  private static String meaning(CtlFlag flag) {
     return flag.help()
         + (Set.of("", "0", "false").contains(flag.byDefault())
             ? ""

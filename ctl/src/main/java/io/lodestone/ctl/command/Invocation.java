@@ -8,8 +8,8 @@ import io.lodestone.ctl.exit.CtlFailure;
 import io.lodestone.ctl.output.CtlOutput;
 import io.lodestone.ctl.output.CtlReply;
 import io.lodestone.ctl.output.OutputFormat;
-import io.lodestone.ctl.syntax.Flag;
-import io.lodestone.ctl.syntax.FlagValues;
+import io.lodestone.ctl.syntax.CtlFlag;
+import io.lodestone.ctl.syntax.CtlFlags;
 import io.lodestone.ctl.syntax.ParsedArguments;
 import io.lodestone.ctl.view.BackupOpener;
 import io.lodestone.ctl.view.BackupView;
@@ -72,7 +72,7 @@ public final class Invocation {
     return style;
   }
 
-  public FlagValues flags() {
+  public CtlFlags flags() {
     return arguments.flags();
   }
 
@@ -106,7 +106,7 @@ public final class Invocation {
   }
 
   /** Fails if both switches are on. */
-  public void requireAtMostOne(Flag first, Flag second) {
+  public void requireAtMostOne(CtlFlag first, CtlFlag second) {
     if (flags().isOn(first) && flags().isOn(second)) {
       throw CtlFailure.badArguments(first + " and " + second + " exclude each other");
     }

@@ -7,13 +7,13 @@ import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.ctl.command.CommandNode;
 import io.lodestone.ctl.command.Invocation;
 import io.lodestone.ctl.output.CtlReply;
-import io.lodestone.ctl.syntax.Flag;
+import io.lodestone.ctl.syntax.CtlFlag;
 import java.io.IOException;
 
 /** Implements {@code del}. */
 public final class CtlDelete {
-  private static final Flag PREVIOUS =
-      Flag.toggle("prev-kv", "also print the keys that were deleted");
+  private static final CtlFlag PREVIOUS =
+      CtlFlag.toggle("prev-kv", "also print the keys that were deleted");
 
   public static final CommandNode COMMAND =
       CommandNode.command(
@@ -23,7 +23,7 @@ public final class CtlDelete {
           RangeOperands.PREFIX,
           RangeOperands.FROM_KEY,
           PREVIOUS,
-          Flag.toggle("range", "says that RANGE_END is meant; without effect"));
+          CtlFlag.toggle("range", "says that RANGE_END is meant; without effect"));
 
   private CtlDelete() {}
 

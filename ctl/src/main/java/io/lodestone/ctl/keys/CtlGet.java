@@ -10,8 +10,8 @@ import io.lodestone.ctl.command.Invocation;
 import io.lodestone.ctl.exit.CtlFailure;
 import io.lodestone.ctl.output.CtlReply;
 import io.lodestone.ctl.output.OutputFormat;
-import io.lodestone.ctl.syntax.Flag;
-import io.lodestone.ctl.syntax.FlagValues;
+import io.lodestone.ctl.syntax.CtlFlag;
+import io.lodestone.ctl.syntax.CtlFlags;
 import io.lodestone.ctl.syntax.GoStrings;
 import java.io.IOException;
 import java.util.Locale;
@@ -19,18 +19,20 @@ import java.util.Map;
 
 /** Implements {@code get}. */
 public final class CtlGet {
-  public static final Flag KEYS_ONLY = Flag.toggle("keys-only", "leave out the values");
-  private static final Flag CONSISTENCY =
-      Flag.text("consistency", "l for a linearizable read, s for a serializable one")
+  public static final CtlFlag KEYS_ONLY = CtlFlag.toggle("keys-only", "leave out the values");
+  private static final CtlFlag CONSISTENCY =
+      CtlFlag.text("consistency", "l for a linearizable read, s for a serializable one")
           .withDefault("l");
-  private static final Flag ORDER = Flag.text("order", "ASCEND or DESCEND");
-  private static final Flag SORT_BY = Flag.text("sort-by", "KEY, VALUE, VERSION, CREATE or MODIFY");
-  private static final Flag LIMIT = Flag.number("limit", "at most so many keys");
-  private static final Flag REVISION = Flag.number("rev", "the keys as they were at this revision");
-  private static final Flag COUNT_ONLY =
-      Flag.toggle("count-only", "only the number of keys; needs -w fields");
-  private static final Flag VALUE_ONLY =
-      Flag.toggle("print-value-only", "leave out the keys; needs -w simple");
+  private static final CtlFlag ORDER = CtlFlag.text("order", "ASCEND or DESCEND");
+  private static final CtlFlag SORT_BY =
+      CtlFlag.text("sort-by", "KEY, VALUE, VERSION, CREATE or MODIFY");
+  private static final CtlFlag LIMIT = CtlFlag.number("limit", "at most so many keys");
+  private static final CtlFlag REVISION =
+      CtlFlag.number("rev", "the keys as they were at this revision");
+  private static final CtlFlag COUNT_ONLY =
+      CtlFlag.toggle("count-only", "only the number of keys; needs -w fields");
+  private static final CtlFlag VALUE_ONLY =
+      CtlFlag.toggle("print-value-only", "leave out the keys; needs -w simple");
 
   public static final CommandNode COMMAND =
       CommandNode.command(
@@ -67,7 +69,7 @@ public final class CtlGet {
     call.print(reply);
   }
 
-  private static void requireFormat(Invocation call, Flag flag, OutputFormat format) {
+  private static void requireFormat(Invocation call, CtlFlag flag, OutputFormat format) {
     if (call.format() != format) {
       throw CtlFailure.badArguments(flag + " needs --write-out=" + format);
     }
@@ -76,7 +78,7 @@ public final class CtlGet {
   static RangeRequest request(Invocation call) {
     call.requireOperands(1, Integer.MAX_VALUE); // etcdctl ignores a third one
     call.requireAtMostOne(KEYS_ONLY, COUNT_ONLY);
-    FlagValues flags = call.flags();
+    CtlFlags flags = call.flags();
     KeyRange keys = RangeOperands.of(call);
     SortTarget target =
         choice(
@@ -117,7 +119,7 @@ public final class CtlGet {
         .build();
   }
 
-  private static <T> T choice(Flag flag, String typed, Map<String, T> choices) {
+  private static <T> T choice(CtlFlag flag, String typed, Map<String, T> choices) {
     if (!choices.containsKey(typed)) {
       throw new CtlFailure(
           CtlFailure.UNSUPPORTED,

@@ -9,20 +9,23 @@ import io.lodestone.ctl.command.CommandNode;
 import io.lodestone.ctl.command.Invocation;
 import io.lodestone.ctl.exit.CtlFailure;
 import io.lodestone.ctl.output.CtlReply;
+import io.lodestone.ctl.syntax.CtlFlag;
+import io.lodestone.ctl.syntax.CtlFlags;
 import io.lodestone.ctl.syntax.CtlNumbers;
-import io.lodestone.ctl.syntax.Flag;
-import io.lodestone.ctl.syntax.FlagValues;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
 
 /** Implements {@code put}. */
 public final class CtlPut {
-  private static final Flag LEASE =
-      Flag.text("lease", "the lease to attach the key to, in hexadecimal").withDefault("0");
-  private static final Flag PREVIOUS = Flag.toggle("prev-kv", "also print what the key was before");
-  private static final Flag IGNORE_VALUE = Flag.toggle("ignore-value", "keep the key's value");
-  private static final Flag IGNORE_LEASE = Flag.toggle("ignore-lease", "keep the key's lease");
+  private static final CtlFlag LEASE =
+      CtlFlag.text("lease", "the lease to attach the key to, in hexadecimal").withDefault("0");
+  private static final CtlFlag PREVIOUS =
+      CtlFlag.toggle("prev-kv", "also print what the key was before");
+  private static final CtlFlag IGNORE_VALUE =
+      CtlFlag.toggle("ignore-value", "keep the key's value");
+  private static final CtlFlag IGNORE_LEASE =
+      CtlFlag.toggle("ignore-lease", "keep the key's lease");
 
   public static final CommandNode COMMAND =
       CommandNode.command(
@@ -46,7 +49,7 @@ public final class CtlPut {
    */
   static PutRequest request(Invocation call, InputStream input) throws IOException {
     call.requireOperands(1, Integer.MAX_VALUE); // etcdctl ignores a third one
-    FlagValues flags = call.flags();
+    CtlFlags flags = call.flags();
     return PutRequest.newBuilder()
         .setKey(call.style().key(call.operands().get(0)))
         .setValue(value(call, input))

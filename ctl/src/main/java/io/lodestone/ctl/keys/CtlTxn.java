@@ -19,8 +19,8 @@ import io.lodestone.ctl.connection.CtlCluster;
 import io.lodestone.ctl.exit.CtlFailure;
 import io.lodestone.ctl.output.CtlReply;
 import io.lodestone.ctl.output.OutputFormat;
+import io.lodestone.ctl.syntax.CtlFlag;
 import io.lodestone.ctl.syntax.CtlNumbers;
-import io.lodestone.ctl.syntax.Flag;
 import io.lodestone.ctl.syntax.GoStrings;
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,8 +44,8 @@ import java.util.regex.Pattern;
  * </pre>
  */
 public final class CtlTxn {
-  private static final Flag INTERACTIVE =
-      Flag.toggle("interactive", "print a prompt before each block").withLetter("i");
+  private static final CtlFlag INTERACTIVE =
+      CtlFlag.toggle("interactive", "print a prompt before each block").withLetter("i");
 
   public static final CommandNode COMMAND =
       CommandNode.command(

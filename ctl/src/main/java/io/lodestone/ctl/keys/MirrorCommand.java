@@ -20,8 +20,8 @@ import io.lodestone.ctl.command.Invocation;
 import io.lodestone.ctl.connection.CtlCluster;
 import io.lodestone.ctl.connection.CtlWatch;
 import io.lodestone.ctl.exit.CtlFailure;
-import io.lodestone.ctl.syntax.Flag;
-import io.lodestone.ctl.syntax.FlagValues;
+import io.lodestone.ctl.syntax.CtlFlag;
+import io.lodestone.ctl.syntax.CtlFlags;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -39,19 +39,21 @@ import java.util.stream.Collectors;
  * and stores no checkpoint there.
  */
 public final class MirrorCommand {
-  private static final Flag PREFIX = Flag.text("prefix", "copy only the keys that begin with this");
-  private static final Flag NEW_PREFIX =
-      Flag.text("dest-prefix", "what the copies begin with instead");
-  private static final Flag NO_PREFIX = Flag.toggle("no-dest-prefix", "the copies lose the prefix");
+  private static final CtlFlag PREFIX =
+      CtlFlag.text("prefix", "copy only the keys that begin with this");
+  private static final CtlFlag NEW_PREFIX =
+      CtlFlag.text("dest-prefix", "what the copies begin with instead");
+  private static final CtlFlag NO_PREFIX =
+      CtlFlag.toggle("no-dest-prefix", "the copies lose the prefix");
   private static final ConnectionFlags DESTINATION =
       new ConnectionFlags(
-          Flag.text("dest-cacert", "as --cacert, for the destination"),
-          Flag.text("dest-cert", "as --cert, for the destination"),
-          Flag.text("dest-key", "as --key, for the destination"),
-          Flag.toggle("dest-insecure-transport", "as --insecure-transport, for the destination")
+          CtlFlag.text("dest-cacert", "as --cacert, for the destination"),
+          CtlFlag.text("dest-cert", "as --cert, for the destination"),
+          CtlFlag.text("dest-key", "as --key, for the destination"),
+          CtlFlag.toggle("dest-insecure-transport", "as --insecure-transport, for the destination")
               .withDefault("true"),
-          Flag.secret("dest-user", "as --user, for the destination"),
-          Flag.secret("dest-password", "as --password, for the destination"),
+          CtlFlag.secret("dest-user", "as --user, for the destination"),
+          CtlFlag.secret("dest-password", "as --password, for the destination"),
           "Destination Password: ");
 
   public static final CommandNode COMMAND =
@@ -78,7 +80,7 @@ public final class MirrorCommand {
   private final AtomicLong copied = new AtomicLong();
 
   private MirrorCommand(Invocation call) throws IOException, InterruptedException {
-    FlagValues flags = call.flags();
+    CtlFlags flags = call.flags();
     this.destination = call.cluster(DESTINATION.settings(call.text(0), flags, call.host()));
     this.source = call.cluster();
     this.prefix = flags.bytes(PREFIX);

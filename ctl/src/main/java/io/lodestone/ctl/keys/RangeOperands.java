@@ -4,13 +4,13 @@ import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.ctl.command.Invocation;
 import io.lodestone.ctl.exit.CtlFailure;
-import io.lodestone.ctl.syntax.Flag;
+import io.lodestone.ctl.syntax.CtlFlag;
 
 /** The keys that the operands of {@code get} and {@code del} name. */
 final class RangeOperands {
-  static final Flag PREFIX = Flag.toggle("prefix", "all keys that begin with KEY");
-  static final Flag FROM_KEY =
-      Flag.toggle("from-key", "all keys from KEY on, in the order of their bytes");
+  static final CtlFlag PREFIX = CtlFlag.toggle("prefix", "all keys that begin with KEY");
+  static final CtlFlag FROM_KEY =
+      CtlFlag.toggle("from-key", "all keys from KEY on, in the order of their bytes");
 
   private RangeOperands() {}
 

@@ -12,8 +12,8 @@ import io.lodestone.ctl.connection.CtlCluster;
 import io.lodestone.ctl.connection.CtlWatch;
 import io.lodestone.ctl.exit.CtlFailure;
 import io.lodestone.ctl.syntax.Argument;
-import io.lodestone.ctl.syntax.Flag;
-import io.lodestone.ctl.syntax.FlagValues;
+import io.lodestone.ctl.syntax.CtlFlag;
+import io.lodestone.ctl.syntax.CtlFlags;
 import io.lodestone.ctl.syntax.GoStrings;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -32,14 +32,14 @@ import java.util.stream.Stream;
  * a thread of its own.
  */
 public final class WatchCommand {
-  public static final Flag INTERACTIVE =
-      Flag.toggle("interactive", "read lines 'watch ...' and 'progress' from standard input")
+  public static final CtlFlag INTERACTIVE =
+      CtlFlag.toggle("interactive", "read lines 'watch ...' and 'progress' from standard input")
           .withLetter("i");
-  private static final Flag REVISION = Flag.number("rev", "begin at this revision");
-  private static final Flag PREVIOUS =
-      Flag.toggle("prev-kv", "also print what each key was before");
-  private static final Flag PROGRESS =
-      Flag.toggle("progress-notify", "print the revision now and then while nothing changes");
+  private static final CtlFlag REVISION = CtlFlag.number("rev", "begin at this revision");
+  private static final CtlFlag PREVIOUS =
+      CtlFlag.toggle("prev-kv", "also print what each key was before");
+  private static final CtlFlag PROGRESS =
+      CtlFlag.toggle("progress-notify", "print the revision now and then while nothing changes");
 
   public static final CommandNode COMMAND =
       CommandNode.command(
@@ -85,7 +85,7 @@ public final class WatchCommand {
       throw line.wrongUsage();
     }
     KeyRange keys = keys(line, operands.subList(0, dashesAt));
-    FlagValues flags = line.flags();
+    CtlFlags flags = line.flags();
     WatchCreateRequest request =
         WatchCreateRequest.newBuilder()
             .setKey(keys.start())

@@ -15,7 +15,7 @@ import io.lodestone.ctl.connection.CtlCluster;
 import io.lodestone.ctl.connection.CtlWatch;
 import io.lodestone.ctl.exit.CtlFailure;
 import io.lodestone.ctl.keys.CtlGet;
-import io.lodestone.ctl.syntax.Flag;
+import io.lodestone.ctl.syntax.CtlFlag;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -23,11 +23,11 @@ import java.util.Optional;
 
 /** Implements {@code lock} and {@code elect}. */
 public final class CoordinationCommands {
-  private static final Flag TTL =
-      Flag.number("ttl", "seconds after which the lock is free if this program dies")
+  private static final CtlFlag TTL =
+      CtlFlag.number("ttl", "seconds after which the lock is free if this program dies")
           .withDefault("10");
-  private static final Flag LISTEN =
-      Flag.toggle("listen", "print each leader, and do not stand").withLetter("l");
+  private static final CtlFlag LISTEN =
+      CtlFlag.toggle("listen", "print each leader, and do not stand").withLetter("l");
   private static final long DEFAULT_TTL_SECONDS = 60;
 
   public static final CommandNode LOCK =

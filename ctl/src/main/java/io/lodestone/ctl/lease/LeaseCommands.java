@@ -22,8 +22,8 @@ import io.lodestone.ctl.exit.CtlFailure;
 import io.lodestone.ctl.output.CtlReply;
 import io.lodestone.ctl.output.GoJson;
 import io.lodestone.ctl.output.OutputFormat;
+import io.lodestone.ctl.syntax.CtlFlag;
 import io.lodestone.ctl.syntax.CtlNumbers;
-import io.lodestone.ctl.syntax.Flag;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -36,9 +36,9 @@ import java.util.Locale;
  * their JSON has the header's fields at the top, and their protobuf is only the header.
  */
 public final class LeaseCommands {
-  private static final Flag KEYS =
-      Flag.toggle("keys", "also print the keys that are attached to it");
-  private static final Flag ONCE = Flag.toggle("once", "renew it once, and end");
+  private static final CtlFlag KEYS =
+      CtlFlag.toggle("keys", "also print the keys that are attached to it");
+  private static final CtlFlag ONCE = CtlFlag.toggle("once", "renew it once, and end");
 
   public static final CommandNode GROUP =
       CommandNode.group(

@@ -15,8 +15,8 @@ import io.lodestone.ctl.command.GlobalFlags;
 import io.lodestone.ctl.command.Invocation;
 import io.lodestone.ctl.exit.CtlFailure;
 import io.lodestone.ctl.keys.WatchCommand;
-import io.lodestone.ctl.syntax.Flag;
-import io.lodestone.ctl.syntax.FlagValues;
+import io.lodestone.ctl.syntax.CtlFlag;
+import io.lodestone.ctl.syntax.CtlFlags;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +37,7 @@ public final class CtlShell {
   private final CtlHost host;
   private final CommandRunner runner;
   private final BackgroundWatches watches = new BackgroundWatches();
-  private FlagValues defaults;
+  private CtlFlags defaults;
   private boolean ended;
 
   private CtlShell(CommandNode etcdctl, Invocation opening, CtlHost host, IntSupplier columns)
@@ -212,7 +212,7 @@ public final class CtlShell {
   /** Keeps the revision, since a time such as "10 minutes ago" would move on. */
   private void moveTo(Invocation call, String moment) throws IOException {
     String revision = Long.toString(call.backup(moment).revision());
-    for (Flag flag : GlobalFlags.OF_REPOSITORY) {
+    for (CtlFlag flag : GlobalFlags.OF_REPOSITORY) {
       defaults = defaults.with(flag, call.flags().bytes(flag));
     }
     defaults = defaults.with(GlobalFlags.AT, revision);

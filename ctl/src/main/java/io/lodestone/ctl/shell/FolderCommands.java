@@ -10,7 +10,7 @@ import io.lodestone.ctl.command.Invocation;
 import io.lodestone.ctl.exit.CtlFailure;
 import io.lodestone.ctl.output.CtlReply;
 import io.lodestone.ctl.output.TextTable;
-import io.lodestone.ctl.syntax.Flag;
+import io.lodestone.ctl.syntax.CtlFlag;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Function;
@@ -22,10 +22,10 @@ import java.util.stream.IntStream;
  * folders.
  */
 final class FolderCommands {
-  private static final Flag LONG =
-      Flag.toggle("long", "a table with the revision of each key's last change").withLetter("l");
-  private static final Flag LIMIT =
-      Flag.number("limit", "at most so many entries").withDefault("1000");
+  private static final CtlFlag LONG =
+      CtlFlag.toggle("long", "a table with the revision of each key's last change").withLetter("l");
+  private static final CtlFlag LIMIT =
+      CtlFlag.number("limit", "at most so many entries").withDefault("1000");
   private static final int MOST_ENTRIES = 1_000_000;
   private static final int GAP = 2;
 

@@ -12,8 +12,8 @@ import io.lodestone.ctl.command.FailureReport;
 import io.lodestone.ctl.command.GlobalFlags;
 import io.lodestone.ctl.command.Invocation;
 import io.lodestone.ctl.syntax.Argument;
-import io.lodestone.ctl.syntax.Flag;
-import io.lodestone.ctl.syntax.FlagValues;
+import io.lodestone.ctl.syntax.CtlFlag;
+import io.lodestone.ctl.syntax.CtlFlags;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,10 +39,10 @@ final class ShellCompleter implements Completer {
       Map.of("get", 2, "del", 2, "watch", 2, "put", 1, "ls", 1, "cd", 1);
 
   private final CommandRunner runner;
-  private final Supplier<FlagValues> defaults;
+  private final Supplier<CtlFlags> defaults;
   private final ShellStyle style;
 
-  ShellCompleter(CommandRunner runner, Supplier<FlagValues> defaults, ShellStyle style) {
+  ShellCompleter(CommandRunner runner, Supplier<CtlFlags> defaults, ShellStyle style) {
     this.runner = runner;
     this.defaults = defaults;
     this.style = style;
@@ -62,7 +62,7 @@ final class ShellCompleter implements Completer {
       return List.of();
     }
     if (typed.startsWith("-")) {
-      return words(path.flags().stream().map(Flag::toString), typed);
+      return words(path.flags().stream().map(CtlFlag::toString), typed);
     }
     if (path.name().equals("help")) {
       path = CommandPath.find(runner.root(), path.rest());

@@ -18,17 +18,17 @@ import java.util.function.Predicate;
  * switch takes a value only after {@code =}. Used once.
  */
 public final class FlagParser {
-  private final List<Flag> known;
+  private final List<CtlFlag> known;
   private final Deque<Argument> words;
-  private FlagValues values = FlagValues.NONE;
+  private CtlFlags values = CtlFlags.NONE;
 
-  private FlagParser(List<Flag> known, List<Argument> words) {
+  private FlagParser(List<CtlFlag> known, List<Argument> words) {
     this.known = known;
     this.words = new ArrayDeque<>(words);
   }
 
   /** Fails with a {@link CtlFailure} for an unknown flag, or a value that does not fit. */
-  public static ParsedArguments parse(List<Flag> known, List<Argument> words) {
+  public static ParsedArguments parse(List<CtlFlag> known, List<Argument> words) {
     return new FlagParser(known, words).parse();
   }
 
@@ -56,10 +56,10 @@ public final class FlagParser {
   private void parseLong(String text) {
     int equals = text.indexOf('=');
     String name = equals < 0 ? text : text.substring(0, equals);
-    Flag flag = find(candidate -> candidate.name().equals(name), "--" + name);
+    CtlFlag flag = find(candidate -> candidate.name().equals(name), "--" + name);
     if (equals >= 0) {
       set(flag, text.substring(equals + 1));
-    } else if (flag.kind() == Flag.Kind.SWITCH) {
+    } else if (flag.kind() == CtlFlag.Kind.SWITCH) {
       set(flag, "true");
     } else {
       setToNextWord(flag);
@@ -69,13 +69,13 @@ public final class FlagParser {
   private void parseShort(String letters) {
     for (int i = 0; i < letters.length(); i++) {
       String letter = letters.substring(i, i + 1);
-      Flag flag = find(candidate -> candidate.letter().equals(letter), "-" + letter);
+      CtlFlag flag = find(candidate -> candidate.letter().equals(letter), "-" + letter);
       String rest = letters.substring(i + 1);
       if (rest.length() > 1 && rest.startsWith("=")) {
         set(flag, rest.substring(1));
         return;
       }
-      if (flag.kind() == Flag.Kind.SWITCH) {
+      if (flag.kind() == CtlFlag.Kind.SWITCH) {
         set(flag, "true");
       } else if (rest.isEmpty()) {
         setToNextWord(flag);
@@ -86,7 +86,7 @@ public final class FlagParser {
     }
   }
 
-  private Flag find(Predicate<Flag> named, String typed) {
+  private CtlFlag find(Predicate<CtlFlag> named, String typed) {
     return known.stream()
         .filter(named)
         .findFirst()
@@ -96,14 +96,14 @@ public final class FlagParser {
                     "unknown flag: " + KeyText.ofValue(ByteString.copyFrom(typed, ISO_8859_1))));
   }
 
-  private void setToNextWord(Flag flag) {
+  private void setToNextWord(CtlFlag flag) {
     if (words.isEmpty()) {
       throw CtlFailure.failed(flag + " needs a value");
     }
     set(flag, words.pop().bytes().toString(ISO_8859_1));
   }
 
-  private void set(Flag flag, String value) {
+  private void set(CtlFlag flag, String value) {
     try {
       values = values.with(flag, ByteString.copyFrom(value, ISO_8859_1));
     } catch (IllegalArgumentException e) {

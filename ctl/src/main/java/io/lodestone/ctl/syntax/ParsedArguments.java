@@ -9,7 +9,7 @@ import java.util.OptionalInt;
  *
  * @param dashesAt the number of operands before {@code --}; empty without it
  */
-public record ParsedArguments(FlagValues flags, List<ByteString> operands, OptionalInt dashesAt) {
+public record ParsedArguments(CtlFlags flags, List<ByteString> operands, OptionalInt dashesAt) {
   public ParsedArguments {
     operands = List.copyOf(operands);
   }

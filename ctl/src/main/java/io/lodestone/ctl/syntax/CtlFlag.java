@@ -8,7 +8,7 @@ import java.util.Locale;
  * @param name the long name, without dashes
  * @param letter the short name; empty if there is none
  */
-public record Flag(String name, String letter, Kind kind, String byDefault, String help) {
+public record CtlFlag(String name, String letter, Kind kind, String byDefault, String help) {
   /** What the value of a flag is. */
   public enum Kind {
     SWITCH,
@@ -30,38 +30,38 @@ public record Flag(String name, String letter, Kind kind, String byDefault, Stri
     }
   }
 
-  public static Flag toggle(String name, String help) {
-    return new Flag(name, "", Kind.SWITCH, "false", help);
+  public static CtlFlag toggle(String name, String help) {
+    return new CtlFlag(name, "", Kind.SWITCH, "false", help);
   }
 
-  public static Flag text(String name, String help) {
-    return new Flag(name, "", Kind.TEXT, "", help);
+  public static CtlFlag text(String name, String help) {
+    return new CtlFlag(name, "", Kind.TEXT, "", help);
   }
 
   /** A text that must not be printed or kept in the history. */
-  public static Flag secret(String name, String help) {
-    return new Flag(name, "", Kind.SECRET, "", help);
+  public static CtlFlag secret(String name, String help) {
+    return new CtlFlag(name, "", Kind.SECRET, "", help);
   }
 
   /** Values between commas. If the flag is repeated, they add up. */
-  public static Flag list(String name, String help) {
-    return new Flag(name, "", Kind.LIST, "", help);
+  public static CtlFlag list(String name, String help) {
+    return new CtlFlag(name, "", Kind.LIST, "", help);
   }
 
-  public static Flag number(String name, String help) {
-    return new Flag(name, "", Kind.NUMBER, "0", help);
+  public static CtlFlag number(String name, String help) {
+    return new CtlFlag(name, "", Kind.NUMBER, "0", help);
   }
 
-  public static Flag duration(String name, String help) {
-    return new Flag(name, "", Kind.DURATION, "0", help);
+  public static CtlFlag duration(String name, String help) {
+    return new CtlFlag(name, "", Kind.DURATION, "0", help);
   }
 
-  public Flag withLetter(String shortName) {
-    return new Flag(name, shortName, kind, byDefault, help);
+  public CtlFlag withLetter(String shortName) {
+    return new CtlFlag(name, shortName, kind, byDefault, help);
   }
 
-  public Flag withDefault(String value) {
-    return new Flag(name, letter, kind, value, help);
+  public CtlFlag withDefault(String value) {
+    return new CtlFlag(name, letter, kind, value, help);
   }
 
   /** The environment variable that stands for this flag. */
@@ -75,7 +75,7 @@ public record Flag(String name, String letter, Kind kind, String byDefault, Stri
    */
   @Override
   public boolean equals(Object other) {
-    return other instanceof Flag flag && name.equals(flag.name);
+    return other instanceof CtlFlag flag && name.equals(flag.name);
   }
 
   @Override
