@@ -108,7 +108,8 @@ final class GatewayCommand implements Callable<Integer> {
     }
     List<String> named = endpoints.isEmpty() ? EtcdctlVariables.ofProcess().endpoints() : endpoints;
     if (named.isEmpty()) {
-      throw new ParameterException(command.commandLine(), "name the members with --endpoints");
+      throw new ParameterException(
+          command.commandLine(), "Missing required option: '--endpoints=HOST:PORT'");
     }
     List<InetSocketAddress> members =
         UsageErrors.in(
