@@ -184,6 +184,13 @@ final class ShellTest {
   }
 
   @Test
+  void aValueOfAMegabyteIsTakenInTime() throws Exception {
+    try (RunningCtl shell = RunningCtl.start(home, etcd.endpoints(), "shell")) {
+      shell.type("put /large/value " + "x".repeat(1_000_000) + "\n").expect("OK\n");
+    }
+  }
+
+  @Test
   void withoutATerminalItFailsAsItsLastCommand() throws Exception {
     try (RunningCtl shell = RunningCtl.start(home, etcd.endpoints(), "shell")) {
       assertThat(shell.type("# a comment\nget 'open\nls /app\nget\n\n").exitCode()).isEqualTo(128);

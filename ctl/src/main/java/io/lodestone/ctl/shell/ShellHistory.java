@@ -30,6 +30,9 @@ import org.jline.reader.impl.history.DefaultHistory;
 final class ShellHistory extends DefaultHistory {
   private static final int KEPT_LINES = 500;
 
+  /** A longer line has a pasted value, which would take minutes to search for addresses. */
+  private static final int LONGEST_LINE = 4096;
+
   /** For lines that are no command: the flags with passwords, and USER:PASSWORD. */
   private static final Pattern MAY_HAVE_PASSWORD =
       Pattern.compile("-\\S*(user|pass)|\\S:(?!//)\\S");
@@ -89,7 +92,7 @@ final class ShellHistory extends DefaultHistory {
   public void add(Instant time, String line) {}
 
   void rememberMistake(String line) {
-    if (!MAY_HAVE_PASSWORD.matcher(line).find() && !hasSecretAddress(line)) {
+    if (!mayHaveSecretAddress(line) && !MAY_HAVE_PASSWORD.matcher(line).find()) {
       keepInMemory(line);
     }
   }
@@ -105,7 +108,7 @@ final class ShellHistory extends DefaultHistory {
         || line.startsWith(" ")
         || ofUser
         || call.path().parse().flags().hasSecret()
-        || hasSecretAddress(line)) {
+        || mayHaveSecretAddress(line)) {
       return;
     }
     keepInMemory(line);
@@ -124,8 +127,8 @@ final class ShellHistory extends DefaultHistory {
     }
   }
 
-  private static boolean hasSecretAddress(String line) {
-    return !RedactedAddresses.text(line).equals(line);
+  private static boolean mayHaveSecretAddress(String line) {
+    return line.length() > LONGEST_LINE || !RedactedAddresses.text(line).equals(line);
   }
 
   private void keepInMemory(String line) {
