@@ -10,7 +10,9 @@ import java.util.regex.Pattern;
  */
 public final class RedactedAddresses {
   private static final String HIDDEN = "***";
-  private static final String SCHEME = "(?i)[a-z][a-z0-9+.-]*://";
+
+  /** Its length is bounded, or the search would take quadratic time in a long word. */
+  private static final String SCHEME = "(?i)[a-z][a-z0-9+.-]{0,31}://";
 
   /** An address within a text. */
   private static final Pattern QUOTED = Pattern.compile(SCHEME + "[^\\s'\",]*");

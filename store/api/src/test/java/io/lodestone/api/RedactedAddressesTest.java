@@ -84,4 +84,11 @@ final class RedactedAddressesTest {
         "cannot read 'a' in s3://bucket/x?endpoint=http://127.0.0.1:9000: no route to a@b";
     assertThat(RedactedAddresses.text(text)).isEqualTo(text);
   }
+
+  @Test
+  void anAddressIsFoundAtTheEndOfAVeryLongWord() {
+    String word = "x".repeat(1 << 20);
+
+    assertThat(RedactedAddresses.text(word + "://ann:secret@host")).isEqualTo(word + "://***@host");
+  }
 }
