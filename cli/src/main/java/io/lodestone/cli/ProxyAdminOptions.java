@@ -29,7 +29,7 @@ final class ProxyAdminOptions {
   int run(Function<ProxyAdminClient, ProxyStatusResponse> call) throws IOException {
     ClientOptions options = proxies.toClientOptions();
     Optional<String> token = Optional.of(TextFile.secret(tokenFile, tokenFile.toString()));
-    Report report = new Report().list("proxies");
+    Report report = new Report();
     try {
       for (Endpoint proxy : options.endpoints()) {
         try (ProxyAdminClient client = new ProxyAdminClient(proxy, options, token)) {
@@ -37,7 +37,10 @@ final class ProxyAdminOptions {
         }
       }
     } finally {
-      output.print(report); // after a failure, it shows which proxies were reached
+      // After a failure, the report shows which proxies were reached.
+      if (!report.tree().isEmpty()) {
+        output.print(report);
+      }
     }
     return ExitCodes.DONE;
   }

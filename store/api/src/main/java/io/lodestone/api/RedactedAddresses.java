@@ -60,8 +60,15 @@ public final class RedactedAddresses {
     return QUOTED.matcher(message).replaceAll(found -> Matcher.quoteReplacement(quoted(found)));
   }
 
+  /** A colon at the end belongs to the message, as in {@code cannot listen on URL: reason}. */
   private static String quoted(MatchResult found) {
-    String address = found.group();
+    String word = found.group();
+    return word.endsWith(":")
+        ? unlessHarmless(word.substring(0, word.length() - 1)) + ":"
+        : unlessHarmless(word);
+  }
+
+  private static String unlessHarmless(String address) {
     String withoutOptions = address.split("\\?", 2)[0];
     boolean harmless =
         !TO_LAST_AT.matcher(address).lookingAt()

@@ -91,4 +91,12 @@ final class RedactedAddressesTest {
 
     assertThat(RedactedAddresses.text(word + "://ann:secret@host")).isEqualTo(word + "://***@host");
   }
+
+  @Test
+  void aColonAfterAnAddressHidesNoPortAndShowsNoSecret() {
+    assertThat(RedactedAddresses.text("cannot listen on http://127.0.0.1:2379: in use"))
+        .isEqualTo("cannot listen on http://127.0.0.1:2379: in use");
+    assertThat(RedactedAddresses.text("s3://key:secret: refused"))
+        .isEqualTo("s3://key:***: refused");
+  }
 }

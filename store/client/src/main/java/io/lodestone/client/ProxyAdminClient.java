@@ -2,7 +2,6 @@ package io.lodestone.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.common.base.Throwables;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -107,17 +106,21 @@ public final class ProxyAdminClient implements AutoCloseable {
     return switch (e.getStatus().getCode()) {
       case UNIMPLEMENTED ->
           new LodestoneException(
-              proxy + " is no lodestone proxy", "name the --listen-addr of a proxy", e);
+              proxy + " is no lodestone proxy", "name the --listen-addr of a proxy");
       case PERMISSION_DENIED ->
           new LodestoneException(
               said,
-              "start the proxy with --admin-token-file, and name a file with the same token here",
-              e);
-      case INVALID_ARGUMENT, FAILED_PRECONDITION, ABORTED ->
-          new LodestoneException(said, "remove the cause, and try again", e);
+              "start the proxy with --admin-token-file, and name a file with the same token here");
+      case OUT_OF_RANGE ->
+          new LodestoneException(
+              said, "check --to-endpoints; --force switches anyway, and watches then miss changes");
+      case ABORTED -> new LodestoneException(said, "see lodestone proxy status, and try again");
+      case INVALID_ARGUMENT, FAILED_PRECONDITION ->
+          new LodestoneException(
+              said, "this proxy has not changed; remove the cause, and try again");
       default ->
           new LodestoneException(
-              "proxy " + proxy + " cannot be reached: " + Throwables.getRootCause(e).getMessage(),
+              "proxy " + proxy + " cannot be reached",
               "check its address, that it runs, and the TLS options",
               e);
     };
