@@ -30,12 +30,18 @@ final class ProxySwitchCommand implements Callable<Integer> {
           "the new cluster's members as the proxies reach them, by commas; https:// for TLS")
   private List<String> endpoints = List.of();
 
+  @Option(
+      names = "--force",
+      description =
+          "switch even if the new cluster has a lower revision; watches then miss changes")
+  private boolean force;
+
   @Mixin private final ProxyAdminOptions proxies = new ProxyAdminOptions();
 
   @Override
   public Integer call() throws IOException {
     List<Endpoint> members =
         UsageErrors.in("--to-endpoints", () -> endpoints.stream().map(Endpoint::parse).toList());
-    return proxies.run(proxy -> proxy.switchCluster(members));
+    return proxies.run(proxy -> force ? proxy.forceSwitch(members) : proxy.switchCluster(members));
   }
 }

@@ -59,7 +59,8 @@ public record ProxyFleet(ClientOptions proxies, String adminToken) {
    * then.
    */
   void switchTo(List<Endpoint> cluster) {
-    forEach(proxy -> proxy.switchCluster(cluster));
+    // The migration has compared both sides. Since then, leases may have expired on the old one.
+    forEach(proxy -> proxy.forceSwitch(cluster));
     releaseWrites();
   }
 

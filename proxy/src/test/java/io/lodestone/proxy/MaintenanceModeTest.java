@@ -6,6 +6,7 @@ import io.lodestone.api.etcdserverpb.PutResponse;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.ProxyAdminClient;
+import io.lodestone.peers.EtcdCluster;
 import io.lodestone.peers.FlakyTcpProxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,6 +80,22 @@ final class MaintenanceModeTest extends SharedEtcdTestBase {
 
   private static ProxyAdminClient admin(String endpoint, Optional<String> token) {
     return new ProxyAdminClient(Endpoint.parse(endpoint), ClientOptions.of(endpoint), token);
+  }
+
+  @Test
+  void aSwitchToAClusterWithFewerRevisionsMustBeForced(@TempDir Path dataDir) throws Exception {
+    direct.put("before", "");
+    try (EtcdCluster empty = TestProxy.etcd(dataDir).token("empty").start();
+        TestProxy proxy = new TestProxy(etcd.endpoints(), dataDir)) {
+      List<Endpoint> endpoints = List.of(Endpoint.parse(empty.member(0).endpoint()));
+      proxy.awaitMetric("upstream_healthy", 1);
+
+      assertFails(() -> proxy.admin.switchCluster(endpoints), "the new cluster is at revision 1,");
+
+      assertThat(proxy.client().read(TestClient.key("before"))).hasSize(1);
+      proxy.admin.forceSwitch(endpoints);
+      assertThat(proxy.client().read(TestClient.key("before"))).isEmpty();
+    }
   }
 
   @Test

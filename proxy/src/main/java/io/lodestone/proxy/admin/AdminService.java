@@ -135,7 +135,8 @@ public final class AdminService implements BindableService {
       throw invalid("the new cluster has no endpoints");
     }
     try {
-      return clusterSwitch.to(request.getEndpointsList().stream().map(Endpoint::parse).toList());
+      return clusterSwitch.to(
+          request.getEndpointsList().stream().map(Endpoint::parse).toList(), request.getForce());
     } catch (LodestoneException e) {
       throw invalid(e.getMessage());
     }

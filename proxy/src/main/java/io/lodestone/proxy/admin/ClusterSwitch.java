@@ -47,13 +47,17 @@ public final class ClusterSwitch {
     this.switched = switched;
   }
 
-  CompletableFuture<Void> to(List<Endpoint> endpoints) {
+  /**
+   * @param force whether the new cluster may have a lower revision
+   */
+  CompletableFuture<Void> to(List<Endpoint> endpoints, boolean force) {
     if (Set.copyOf(endpoints).equals(Set.copyOf(upstream.endpoints()))) {
       return CompletableFuture.completedFuture(null);
     }
     check.accept(endpoints);
     return upstream
         .prepareSwitch(endpoints)
+        .thenRun(force ? () -> {} : upstream::requireNotBehind)
         .thenRunAsync(() -> record(endpoints), blocking)
         .whenCompleteAsync(
             (done, failure) -> {

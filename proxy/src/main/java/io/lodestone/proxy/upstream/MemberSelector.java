@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -47,6 +48,11 @@ final class MemberSelector {
 
   boolean isHealthy() {
     return members.stream().anyMatch(UpstreamMember::isHealthy);
+  }
+
+  /** The newest revision that a probe has seen. */
+  OptionalLong revision() {
+    return members.stream().flatMapToLong(member -> member.revision().stream()).max();
   }
 
   /** The member for the next call; empty if none is connected. */

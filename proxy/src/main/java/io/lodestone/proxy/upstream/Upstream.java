@@ -180,6 +180,24 @@ public final class Upstream {
     return pending.get().reached();
   }
 
+  /**
+   * Fails if the prepared cluster is known to lack revisions of the current one. Watches would skip
+   * as many changes there, without a sign.
+   */
+  public void requireNotBehind() {
+    long current = cluster.revision().orElse(0);
+    long next = pending.orElseThrow().cluster().revision().orElse(current);
+    if (next < current) {
+      throw Status.OUT_OF_RANGE
+          .withDescription(
+              "the new cluster is at revision "
+                  + next
+                  + ", but the current one has reached "
+                  + current)
+          .asRuntimeException();
+    }
+  }
+
   /** Moves all calls that can be repeated to the prepared cluster. */
   public void commitSwitch() {
     MemberSelector previous = cluster;

@@ -17,6 +17,7 @@ import io.lodestone.proxy.call.CallMetadata;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -41,6 +42,7 @@ final class UpstreamMember {
   private final Runnable changed;
   private final Set<UpstreamCall<?, ?>> calls = new LinkedHashSet<>();
   private boolean probing;
+  private OptionalLong revision = OptionalLong.empty();
   private Optional<Status> lastProbe = Optional.empty();
 
   /**
@@ -92,6 +94,11 @@ final class UpstreamMember {
     return isConnected() && lastProbe.filter(Status::isOk).isPresent();
   }
 
+  /** The revision at the last probe that was answered; empty if reads need a login. */
+  OptionalLong revision() {
+    return revision;
+  }
+
   /** Why it is not healthy, for people. */
   String problem() {
     return endpoint
@@ -126,6 +133,11 @@ final class UpstreamMember {
             CallOptions.DEFAULT.withDeadlineAfter(PROBE_TIMEOUT_SECONDS, TimeUnit.SECONDS));
     call.start(
         new ClientCall.Listener<>() {
+          @Override
+          public void onMessage(RangeResponse response) {
+            revision = OptionalLong.of(response.getHeader().getRevision());
+          }
+
           @Override
           public void onClose(Status status, Metadata trailers) {
             probing = false;

@@ -76,12 +76,23 @@ public final class ProxyAdminClient implements AutoCloseable {
     return call(() -> stub(Duration.ZERO).releaseWrites(ReleaseWritesRequest.getDefaultInstance()));
   }
 
-  /** When this returns, the proxy uses the other cluster, also after a restart. */
+  /**
+   * When this returns, the proxy uses the other cluster, also after a restart. Refused if that is
+   * known to have a lower revision.
+   */
   public ProxyStatusResponse switchCluster(List<Endpoint> endpoints) {
+    return switchCluster(endpoints, SwitchClusterRequest.newBuilder());
+  }
+
+  /** The same, whatever revision the other cluster has. */
+  public ProxyStatusResponse forceSwitch(List<Endpoint> endpoints) {
+    return switchCluster(endpoints, SwitchClusterRequest.newBuilder().setForce(true));
+  }
+
+  private ProxyStatusResponse switchCluster(
+      List<Endpoint> endpoints, SwitchClusterRequest.Builder builder) {
     SwitchClusterRequest request =
-        SwitchClusterRequest.newBuilder()
-            .addAllEndpoints(endpoints.stream().map(Endpoint::toString).toList())
-            .build();
+        builder.addAllEndpoints(endpoints.stream().map(Endpoint::toString).toList()).build();
     return call(() -> stub(SWITCH_TIME).switchCluster(request));
   }
 
