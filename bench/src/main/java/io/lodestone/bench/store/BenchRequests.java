@@ -1,5 +1,6 @@
 package io.lodestone.bench.store;
 
+import com.google.common.base.Strings;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.api.etcdserverpb.RangeRequest;
@@ -18,8 +19,9 @@ final class BenchRequests {
 
   private static final String PREFIX = "bench/";
 
-  private final int keys;
-  private final ByteString value;
+  private static final ByteString NOISE = noise(4 << 20);
+
+private final int keys; private final int valueBytes;
 
   BenchRequests(int keys) {
     this(keys, VALUE_BYTES);
@@ -27,21 +29,23 @@ final class BenchRequests {
 
   BenchRequests(int keys, int valueBytes) {
     this.keys = keys;
-    byte[] noise = new byte[valueBytes];
-    new Random(1).nextBytes(noise);
-    this.value = ByteString.copyFrom(noise);
+    this.valueBytes = valueBytes; }
+
+private static ByteString noise(int bytes) { byte[] noise = new byte[bytes]; new Random(1).nextBytes(noise); return ByteString.copyFrom(noise);
   }
 
   static ByteString key(int number) {
-    return ByteString.copyFromUtf8(PREFIX + String.format(Locale.ROOT, "%08d", number));
-  }
+    return ByteString.copyFromUtf8(PREFIX + Strings.padStart(Integer.toString(number), 8, '0')); }
+
+/** A value that does not compress. Each is another piece of the same noise, so that neighbouring values do not compress either. */
+ByteString value() { int from = ThreadLocalRandom.current().nextInt(NOISE.size() - valueBytes); return NOISE.substring(from, from + valueBytes); }
 
   Supplier<byte[]> puts() {
     return () -> put(random());
   }
 
   byte[] put(int number) {
-    return PutRequest.newBuilder().setKey(key(number)).setValue(value).build().toByteArray();
+    return PutRequest.newBuilder().setKey(key(number)).setValue(value()).build().toByteArray();
   }
 
   /** Puts whose value begins with the time they were made at, in nanoseconds. */
@@ -52,7 +56,7 @@ final class BenchRequests {
               String.format(Locale.ROOT, "%020d", System.nanoTime()), StandardCharsets.US_ASCII);
       return PutRequest.newBuilder()
           .setKey(key(random()))
-          .setValue(stamp.concat(value.substring(stamp.size())))
+          .setValue(stamp.concat(value().substring(stamp.size())))
           .build()
           .toByteArray();
     };

@@ -20,12 +20,11 @@ import org.HdrHistogram.Histogram;
  * So many clients, each of which sends its next call when the last one is answered. Calls answered
  * while the load warms up are not counted.
  */
-final class ClosedLoop {
+final class ClosedLoop implements Load {
   private static final long LONGEST_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final List<ManagedChannel> connections;
-  private final MethodDescriptor<byte[], byte[]> method;
-  private final Supplier<byte[]> requests;
+  private final Workload workload;
   private final Histogram latencies = new ConcurrentHistogram(LONGEST_NANOS, 3);
   private final AtomicReference<Status> failure = new AtomicReference<>();
   private final LongAdder answered = new LongAdder();
@@ -38,16 +37,13 @@ final class ClosedLoop {
       List<ManagedChannel> connections,
       MethodDescriptor<byte[], byte[]> method,
       int clients,
-      Supplier<byte[]> requests) {
-    this.connections = connections;
-    this.method = method;
-    this.clients = clients;
-    this.requests = requests;
+      Supplier<byte[]> requests) { this(connections, clients, Workload.of(method, requests)); }
+
+ClosedLoop(List<ManagedChannel> connections, int clients, Workload workload) {this.connections = connections; this.clients = clients; this.workload = workload;
     this.running = new CountDownLatch(clients);
   }
 
-  /** Runs the load; an {@link IllegalStateException} where any call fails. */
-  Rate run(Duration warmUp, Duration window) throws InterruptedException {
+  @Override public Rate run(Duration warmUp, Duration window) throws InterruptedException {
     for (int client = 0; client < clients; client++) {
       new Client(connections.get(client % connections.size())).next();
     }
@@ -60,17 +56,16 @@ final class ClosedLoop {
     stopping = true;
     running.await();
     if (failure.get() != null) {
-      throw new IllegalStateException(method.getFullMethodName() + " failed: " + failure.get());
+      throw new IllegalStateException("a call failed: " + failure.get());
     }
     return Rate.of(latencies, Duration.ofNanos(elapsed));
   }
 
-  /** How many calls were answered, those that were not counted among them. */
-  long calls() {
+  @Override public long calls() {
     return answered.sum();
   }
 
-  private final class Client extends ClientCall.Listener<byte[]> {
+  private final class Client {
     private final ManagedChannel connection;
     private long sentAt;
 
@@ -79,16 +74,9 @@ final class ClosedLoop {
     }
 
     void next() {
-      ClientCall<byte[], byte[]> call = connection.newCall(method, CallOptions.DEFAULT);
-      sentAt = System.nanoTime();
-      call.start(this, new Metadata());
-      call.request(2);
-      call.sendMessage(requests.get());
-      call.halfClose();
-    }
+      sentAt = System.nanoTime(); workload.call(connection, this::ended); }
 
-    @Override
-    public void onClose(Status status, Metadata trailers) {
+private void ended(Status status) {
       answered.increment();
       if (!status.isOk()) {
         failure.compareAndSet(null, status);

@@ -85,7 +85,7 @@ public final class ClusterBench {
       }
     }
     out.println(Rivals.HEADER);
-    Match match = new Match(us, them, divisor);
+    Match<Members> match = new Match<>(us, them, divisor);
     if (wanted.contains("puts")) {
       for (int leader : LEADERS) {
         us.lead(leader);

@@ -137,9 +137,9 @@ final class Contender implements AutoCloseable, Match.Side {
   }
 
   @Override
-  public Duration cpuTime() {
-    return ProcessHandle.of(pid()).flatMap(one -> one.info().totalCpuDuration()).orElseThrow();
-  }
+  public List<Long> pids() { return List.of(pid()); }
+
+int port() { return port; }
 
   long pid() {
     return process.pid();

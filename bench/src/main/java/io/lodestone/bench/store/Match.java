@@ -5,6 +5,7 @@ import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -12,7 +13,7 @@ import java.util.function.Supplier;
  *
  * @param divisor of the times
  */
-record Match(Side ours, Side theirs, int divisor) {
+record Match<S extends Match.Side>(S ours, S theirs, int divisor) {
   static final int ROUNDS = 3;
 
   /** One server, or several that are one cluster. */
@@ -20,29 +21,29 @@ record Match(Side ours, Side theirs, int divisor) {
     /** For so many clients. */
     List<ManagedChannel> connections(int clients);
 
-    /** What its processes have computed so far. */
-    Duration cpuTime();
+    /** Its processes. */
+    List<Long> pids();
   }
 
   Rivals play(
       String what, MethodDescriptor<byte[], byte[]> method, int clients, Supplier<byte[]> load)
       throws InterruptedException {
+    return play(what, side -> new ClosedLoop(side.connections(clients), method, clients, load));
+  }
+
+  Rivals play(String what, Function<S, Load> loads) throws InterruptedException {
     List<Rate> first = new ArrayList<>();
     List<Rate> second = new ArrayList<>();
     for (int round = 0; round < ROUNDS; round++) {
-      first.add(run(ours, method, clients, load));
-      second.add(run(theirs, method, clients, load));
+      first.add(run(ours, loads.apply(ours)));
+      second.add(run(theirs, loads.apply(theirs)));
     }
     return new Rivals(what, first, second, 1);
   }
 
-  private Rate run(
-      Side side, MethodDescriptor<byte[], byte[]> method, int clients, Supplier<byte[]> load)
-      throws InterruptedException {
-    ClosedLoop loop = new ClosedLoop(side.connections(clients), method, clients, load);
-    Duration before = side.cpuTime();
-    Rate rate = loop.run(warm(), window());
-    return rate.with(side.cpuTime().minus(before), loop.calls());
+  private Rate run(Side side, Load load) throws InterruptedException {
+    ResourceMeter meter = ResourceMeter.start(side.pids());
+    return load.run(warm(), window()).with(meter.usage(load.calls()));
   }
 
   Duration warm() {

@@ -1,5 +1,6 @@
 package io.lodestone.bench.store;
 
+import java.util.stream.IntStream;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.lodestone.api.etcdserverpb.KVGrpc;
@@ -58,9 +59,10 @@ final class Members implements AutoCloseable, Match.Side {
   }
 
   @Override
-  public Duration cpuTime() {
-    return all.stream().map(Contender::cpuTime).reduce(Duration.ZERO, Duration::plus);
-  }
+  public List<Long> pids() { return all.stream().map(Contender::pid).toList(); }
+
+/** The port of each of {@link #connections}. */
+List<Integer> ports(int clients) { return IntStream.range(0, connections(clients).size()).mapToObj(i -> all.get(i % all.size()).port()).toList(); }
 
   /** To all but {@code member}. */
   List<ManagedChannel> connectionsBut(Contender member) {

@@ -1,65 +1,71 @@
 package io.lodestone.bench.store;
 
-import com.google.common.util.concurrent.FutureCallback;
-import com.google.common.util.concurrent.Futures;
-import com.google.common.util.concurrent.MoreExecutors;
-import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
-import io.grpc.MethodDescriptor;
-import io.grpc.stub.ClientCalls;
+import io.grpc.Status;
 import java.time.Duration;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.List;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import org.HdrHistogram.ConcurrentHistogram;
+import org.HdrHistogram.Histogram;
 
-/** Puts at a steady pace, whether or not the earlier ones are answered. */
-final class PacedPuts {
-  private final ManagedChannel connection;
-  private final MethodDescriptor<byte[], byte[]> method;
-  private final Supplier<byte[]> requests;
-  private final AtomicReference<Throwable> failure = new AtomicReference<>();
+/**
+ * Puts at a steady pace, whether or not the earlier ones are answered. A latency counts from the
+ * moment at which the put was due.
+ */
+final class PacedPuts implements Load {
+  private static final long LONGEST_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  PacedPuts(
-      ManagedChannel connection,
-      MethodDescriptor<byte[], byte[]> method,
-      Supplier<byte[]> requests) {
-    this.connection = connection;
-    this.method = method;
-    this.requests = requests;
+  private final List<ManagedChannel> connections;
+  private final Workload puts;
+  private final long periodNanos;
+  private final Histogram latencies = new ConcurrentHistogram(LONGEST_NANOS, 3);
+  private final Semaphore answered = new Semaphore(0);
+  private final AtomicReference<Status> failure = new AtomicReference<>();
+  private int sent;
+
+  PacedPuts(List<ManagedChannel> connections, Supplier<byte[]> requests, int perSecond) {
+    this.connections = connections;
+    this.puts = Workload.of(Call.PUT, requests);
+    this.periodNanos = TimeUnit.SECONDS.toNanos(1) / perSecond;
   }
 
-  /** Returns after {@code window}; an {@link IllegalStateException} where a put failed. */
-  void run(int perSecond, Duration window) throws InterruptedException {
-    ScheduledExecutorService pace = Executors.newSingleThreadScheduledExecutor();
-    try {
-      long period = TimeUnit.SECONDS.toNanos(1) / perSecond;
-      var unused = pace.scheduleAtFixedRate(this::put, 0, period, TimeUnit.NANOSECONDS);
-      TimeUnit.NANOSECONDS.sleep(window.toNanos());
-    } finally {
-      pace.shutdown();
+  @Override
+  public Rate run(Duration warmUp, Duration window) throws InterruptedException {
+    long start = System.nanoTime();
+    for (long at = 0; at < warmUp.plus(window).toNanos(); at += periodNanos) {
+      while (System.nanoTime() - start < at) {
+        LockSupport.parkNanos(start + at - System.nanoTime());
+      }
+      put(start + at, at >= warmUp.toNanos());
+    }
+    if (!answered.tryAcquire(sent, LONGEST_NANOS, TimeUnit.NANOSECONDS)) {
+      throw new IllegalStateException("not all puts were answered");
     }
     if (failure.get() != null) {
-      throw new IllegalStateException("a put failed", failure.get());
+      throw new IllegalStateException("a put failed: " + failure.get());
     }
+    return Rate.of(latencies, window);
   }
 
-  private void put() {
-    var answer =
-        ClientCalls.futureUnaryCall(
-            connection.newCall(method, CallOptions.DEFAULT), requests.get());
-    Futures.addCallback(
-        answer,
-        new FutureCallback<byte[]>() {
-          @Override
-          public void onSuccess(byte[] response) {}
-
-          @Override
-          public void onFailure(Throwable cause) {
-            failure.compareAndSet(null, cause);
+  private void put(long dueNanos, boolean counts) {
+    puts.call(
+        connections.get(sent++ % connections.size()),
+        status -> {
+          if (!status.isOk()) {
+            failure.compareAndSet(null, status);
+          } else if (counts) {
+            latencies.recordValue(Math.min(LONGEST_NANOS, System.nanoTime() - dueNanos));
           }
-        },
-        MoreExecutors.directExecutor());
+          answered.release();
+        });
+  }
+
+  @Override
+  public long calls() {
+    return sent;
   }
 }

@@ -53,15 +53,9 @@ final class ProxiedEtcd implements AutoCloseable {
   }
 
   /** Of the proxy alone. */
-  Duration cpuTime() {
-    return ProcessHandle.of(proxy.pid())
-        .flatMap(process -> process.info().totalCpuDuration())
-        .orElseThrow();
-  }
+  long proxyPid() { return proxy.pid(); }
 
-  long peakBytes() {
-    return MeasuredProcess.highWaterMark(proxy.pid());
-  }
+  
 
   Upstream upstream() throws IOException {
     String metrics =

@@ -33,21 +33,21 @@ public final class ProxyBench {
   private final int clients;
   private final Duration warmUp;
   private final Duration window;
-  private final Map<String, Load> loads = new LinkedHashMap<>();
+  private final Map<String, Requests> loads = new LinkedHashMap<>();
 
-  private record Load(MethodDescriptor<byte[], byte[]> method, Supplier<byte[]> requests) {}
+  private record Requests(MethodDescriptor<byte[], byte[]> method, Supplier<byte[]> requests) {}
 
   private ProxyBench(int clients, int divisor) {
     this.clients = clients;
     this.warmUp = Duration.ofMillis(2_000 / divisor);
     this.window = Duration.ofMillis(5_000 / divisor);
     BenchRequests all = new BenchRequests(KEYS);
-    loads.put("linearizable gets of 10,000 keys", new Load(Call.GET, all.gets(false)));
+    loads.put("linearizable gets of 10,000 keys", new Requests(Call.GET, all.gets(false)));
     loads.put(
-        "linearizable gets of 10 keys", new Load(Call.GET, new BenchRequests(10).gets(false)));
-    loads.put("serializable gets of 10,000 keys", new Load(Call.GET, all.gets(true)));
-    loads.put("serializable gets of 10 keys", new Load(Call.GET, new BenchRequests(10).gets(true)));
-    loads.put("puts", new Load(Call.PUT, all.puts()));
+        "linearizable gets of 10 keys", new Requests(Call.GET, new BenchRequests(10).gets(false)));
+    loads.put("serializable gets of 10,000 keys", new Requests(Call.GET, all.gets(true)));
+    loads.put("serializable gets of 10 keys", new Requests(Call.GET, new BenchRequests(10).gets(true)));
+    loads.put("puts", new Requests(Call.PUT, all.puts()));
   }
 
   public static void main(String[] arguments) throws Exception {
@@ -83,6 +83,8 @@ public final class ProxyBench {
           .get(ROUNDS / 2);
     }
 
+    double peakMib() { return rates.values().stream().flatMap(List::stream).mapToDouble(rate -> rate.usage().peakMib()).max().orElseThrow(); }
+
     String cells(String load) {
       DoubleSummaryStatistics range =
           rates.get(load).stream().mapToDouble(Rate::perSecond).summaryStatistics();
@@ -92,7 +94,7 @@ public final class ProxyBench {
           median(load).perSecond(),
           range.getMin(),
           range.getMax(),
-          median(load).cpuMicros());
+          median(load).usage().cpuMicros());
     }
   }
 
@@ -118,9 +120,9 @@ public final class ProxyBench {
     }
     System.out.printf(
         Locale.ROOT,
-        "| peak memory, MiB | %d | | %d | | |%n",
-        ours.peakBytes() >> 20,
-        theirs.peakBytes() >> 20);
+        "| peak memory, MiB | %.0f | | %.0f | | |%n",
+        first.peakMib(),
+        second.peakMib());
     System.out.printf(
         Locale.ROOT,
         "| streams, watchers at etcd | %s | | %s | | |%n",
@@ -135,13 +137,13 @@ public final class ProxyBench {
 
   private void run(ProxiedEtcd side, Results results) throws IOException, InterruptedException {
     try (ClientCrowd crowd = new ClientCrowd(side.endpoint(), clients)) {
-      for (Map.Entry<String, Load> load : loads.entrySet()) {
+      for (Map.Entry<String, Requests> load : loads.entrySet()) {
         ClosedLoop loop =
             new ClosedLoop(
                 crowd.connections(), load.getValue().method(), clients, load.getValue().requests());
-        Duration before = side.cpuTime();
+        ResourceMeter meter = ResourceMeter.start(List.of(side.proxyPid()));
         Rate rate = loop.run(warmUp, window);
-        results.add(load.getKey(), rate.with(side.cpuTime().minus(before), loop.calls()));
+        results.add(load.getKey(), rate.with(meter.usage(loop.calls())));
       }
       results.upstream = side.upstream();
       results.add(EVENTS, events(side, crowd));
@@ -158,12 +160,11 @@ public final class ProxyBench {
             .build()
             .toByteArray();
     ClosedLoop writers = new ClosedLoop(crowd.connections(), Call.PUT, EVENT_WRITERS, () -> put);
-    Duration before = side.cpuTime();
+    ResourceMeter meter = ResourceMeter.start(List.of(side.proxyPid()));
     long start = System.nanoTime();
     writers.run(Duration.ZERO, window);
     long events = writers.calls() * clients;
     crowd.awaitEvents(events);
-    return new Rate(events * 1e9 / (System.nanoTime() - start), 0, 0, 0)
-        .with(side.cpuTime().minus(before), events);
+    return new Rate(events * 1e9 / (System.nanoTime() - start), 0, 0, meter.usage(events));
   }
 }

@@ -9,9 +9,8 @@ import org.HdrHistogram.Histogram;
  *
  * @param p50Micros median latency in microseconds
  * @param p99Micros 99th percentile in microseconds
- * @param cpuMicros what the servers computed for each call, all together; NaN where nobody looked
  */
-record Rate(double perSecond, double p50Micros, double p99Micros, double cpuMicros) {
+record Rate(double perSecond, double p50Micros, double p99Micros, ResourceMeter.Usage usage) {
   private static final double NANOS = 1e9;
 
   static Rate of(Histogram nanos, Duration elapsed) {
@@ -19,10 +18,8 @@ record Rate(double perSecond, double p50Micros, double p99Micros, double cpuMicr
         nanos.getTotalCount() * NANOS / elapsed.toNanos(),
         nanos.getValueAtPercentile(50) / 1e3,
         nanos.getValueAtPercentile(99) / 1e3,
-        Double.NaN);
+        ResourceMeter.Usage.UNKNOWN);
   }
 
-  Rate with(Duration cpu, long calls) {
-    return new Rate(perSecond, p50Micros, p99Micros, cpu.toNanos() / 1e3 / calls);
-  }
+  Rate with(ResourceMeter.Usage used) { return new Rate(perSecond, p50Micros, p99Micros, used); }
 }

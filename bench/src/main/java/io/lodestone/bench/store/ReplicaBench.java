@@ -198,7 +198,7 @@ public final class ReplicaBench {
 
   private void puts(Members source, Duration howLong) throws InterruptedException {
     ManagedChannel writer = source.leader().connections(1).get(0);
-    new PacedPuts(writer, Call.PUT, requests.puts()).run(pace, howLong);
+    new PacedPuts(List.of(writer), requests.puts(), pace).run(Duration.ZERO, howLong);
   }
 
   private static String format(Histogram lag) {

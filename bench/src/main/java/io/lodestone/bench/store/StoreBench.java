@@ -1,5 +1,7 @@
 package io.lodestone.bench.store;
 
+import io.lodestone.bench.MeasuredProcess;
+import io.grpc.ManagedChannel;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.PutRequest;
@@ -43,10 +45,10 @@ public final class StoreBench {
   private final int divisor;
   private final PrintStream out;
   private final BenchRequests requests;
-  private final Match match;
+  private final Match<Contender> match;
   private boolean held = true;
 
-  private StoreBench(Match match, PrintStream out) {
+  private StoreBench(Match<Contender> match, PrintStream out) {
     this.match = match;
     this.divisor = match.divisor();
     this.out = out;
@@ -67,7 +69,7 @@ public final class StoreBench {
     boolean held;
     try (Contender us = new Contender("ours", ours, folder);
         Contender them = new Contender("etcd", etcd, folder)) {
-      StoreBench bench = new StoreBench(new Match(us, them, divisor), System.out);
+      StoreBench bench = new StoreBench(new Match<>(us, them, divisor), System.out);
       bench.run(us, them, wanted);
       held = bench.held;
     }
@@ -192,12 +194,10 @@ public final class StoreBench {
   private Rate watched(Contender server, boolean paced) throws InterruptedException {
     try (WatchLoad watchers = new WatchLoad(server.connections(Integer.MAX_VALUE), WATCHERS)) {
       if (paced) {
-        PacedPuts puts =
-            new PacedPuts(server.connections(1).get(0), Call.PUT, requests.stampedPuts());
-        puts.run(PACE, match.warm());
+        List<ManagedChannel> writer = server.connections(1); new PacedPuts(writer, requests.stampedPuts(), PACE).run(Duration.ZERO, match.warm());
         long start = System.nanoTime();
         watchers.count(true);
-        puts.run(PACE, match.window());
+        new PacedPuts(writer, requests.stampedPuts(), PACE).run(Duration.ZERO, match.window());
         watchers.count(false);
         return rate(watchers.journeys(), start);
       }
@@ -229,7 +229,7 @@ public final class StoreBench {
                   1,
                   new BenchRequests(MANY_KEYS / divisor).gets(false))
               .run(Duration.ZERO, Duration.ofSeconds(1));
-      long resident = resident(server.pid());
+      long resident = MeasuredProcess.highWaterMark(server.pid());
       out.printf(
           Locale.ROOT,
           "%s: open with %,d keys: %.2f s, %.0f MiB resident after a second of gets (%,.0f/s)%n",
@@ -244,13 +244,7 @@ public final class StoreBench {
     }
   }
 
-  private static long resident(long pid) throws IOException {
-    return Files.readAllLines(Path.of("/proc", Long.toString(pid), "status")).stream()
-        .filter(line -> line.startsWith("VmHWM:"))
-        .mapToLong(line -> 1024 * Long.parseLong(line.replaceAll("[^0-9]", "")))
-        .findFirst()
-        .orElseThrow();
-  }
+  
 
   /** Puts every key once. */
   private void fill(Contender server, int keys, int valueBytes) throws InterruptedException {

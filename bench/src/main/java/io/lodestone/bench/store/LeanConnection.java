@@ -1,0 +1,182 @@
+package io.lodestone.bench.store;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.DefaultHttp2HeadersEncoder;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2Flags;
+import io.netty.handler.codec.http2.Http2FrameTypes;
+import io.netty.handler.codec.http2.Http2Headers;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.function.LongConsumer;
+
+/**
+ * Makes unary calls of one gRPC method by writing HTTP/2 frames (RFC 9113) directly. Request
+ * headers are encoded once, and response headers are not decoded: a call has succeeded if its
+ * response has a message. Requests and responses must fit into one frame. Confined to one thread.
+ */
+final class LeanConnection implements AutoCloseable {
+  private static final int BUFFER_BYTES = 1 << 20;
+  private static final int FRAME_HEADER = Http2CodecUtil.FRAME_HEADER_LENGTH;
+
+  /** gRPC's prefix of a message: whether it is compressed, and its length. */
+  private static final int MESSAGE_HEADER = 5;
+
+  private final SocketChannel socket;
+  private final SelectionKey selection;
+  private final ByteBuffer in = ByteBuffer.allocateDirect(BUFFER_BYTES);
+  private final ByteBuffer out = ByteBuffer.allocateDirect(BUFFER_BYTES);
+  private final Queue<byte[]> unsent = new ArrayDeque<>();
+  private final Map<Integer, Long> sentNanos = new HashMap<>();
+
+  /** The first call fills the server's table of headers; later ones refer to it. */
+  private final byte[] firstHeaders;
+
+  private final byte[] laterHeaders;
+  private int nextStream = 1;
+  private long window = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
+  private final Set<Integer> answered = new HashSet<>();
+
+  LeanConnection(int port, String method, Selector selector) throws IOException {
+    Http2Headers headers =
+        new DefaultHttp2Headers()
+            .method("POST")
+            .scheme("http")
+            .path("/" + method)
+            .authority("127.0.0.1:" + port)
+            .add("content-type", "application/grpc")
+            .add("user-agent", "lodestone-bench")
+            .add("te", "trailers");
+    try (DefaultHttp2HeadersEncoder encoder = new DefaultHttp2HeadersEncoder()) {
+      firstHeaders = encode(encoder, headers);
+      laterHeaders = encode(encoder, headers);
+    }
+    socket = SocketChannel.open(new InetSocketAddress("127.0.0.1", port));
+    socket.setOption(StandardSocketOptions.TCP_NODELAY, true).configureBlocking(false);
+    selection = socket.register(selector, SelectionKey.OP_READ, this);
+    out.put("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+    frame(0, Http2FrameTypes.SETTINGS, 0, 0);
+    // No run receives as much, so the window is never opened again.
+    frame(Integer.BYTES, Http2FrameTypes.WINDOW_UPDATE, 0, 0).putInt(1 << 30);
+  }
+
+  private static byte[] encode(DefaultHttp2HeadersEncoder encoder, Http2Headers headers)
+      throws IOException {
+    ByteBuf encoded = Unpooled.buffer();
+    try {
+      encoder.encodeHeaders(1, headers, encoded);
+    } catch (Http2Exception e) {
+      throw new IOException("cannot encode " + headers, e);
+    }
+    return ByteBufUtil.getBytes(encoded);
+  }
+
+  /** Queues a call for the next {@link #flush}. */
+  void call(byte[] request) {
+    sentNanos.put(nextStream + 2 * unsent.size(), System.nanoTime());
+    unsent.add(request);
+  }
+
+  /** Sends as many queued calls as flow control and the socket accept. */
+  void flush() throws IOException {
+    while (!unsent.isEmpty()
+        && MESSAGE_HEADER + unsent.element().length <= window
+        && out.position() < BUFFER_BYTES / 2) {
+      append(unsent.remove());
+    }
+    if (out.position() > 0) {
+      socket.write(out.flip());
+      out.compact();
+      selection.interestOps(
+          SelectionKey.OP_READ | (out.position() > 0 ? SelectionKey.OP_WRITE : 0));
+    }
+  }
+
+  private void append(byte[] request) {
+    byte[] headers = nextStream == 1 ? firstHeaders : laterHeaders;
+    int length = MESSAGE_HEADER + request.length;
+    frame(headers.length, Http2FrameTypes.HEADERS, Http2Flags.END_HEADERS, nextStream).put(headers);
+    frame(length, Http2FrameTypes.DATA, Http2Flags.END_STREAM, nextStream)
+        .put((byte) 0)
+        .putInt(request.length)
+        .put(request);
+    window -= length;
+    nextStream += 2;
+  }
+
+  private ByteBuffer frame(int length, byte type, int flags, int stream) {
+    return out.putInt(length << Byte.SIZE | type).put((byte) flags).putInt(stream);
+  }
+
+  /** Reads what has arrived, and passes the latency of each completed call in nanoseconds. */
+  void read(LongConsumer completed) throws IOException {
+    if (socket.read(in) < 0) {
+      throw new EOFException("the server has closed the connection");
+    }
+    in.flip();
+    while (in.remaining() >= FRAME_HEADER
+        && in.remaining() >= FRAME_HEADER + (in.getInt(in.position()) >>> Byte.SIZE)) {
+      int lengthAndType = in.getInt();
+      Http2Flags flags = new Http2Flags(in.get());
+      int stream = in.getInt();
+      int end = in.position() + (lengthAndType >>> Byte.SIZE);
+      received((byte) lengthAndType, flags, stream, completed);
+      in.position(end);
+    }
+    in.compact();
+  }
+
+  private void received(byte type, Http2Flags flags, int stream, LongConsumer completed)
+      throws IOException {
+    switch (type) {
+      case Http2FrameTypes.DATA -> answered.add(stream);
+      case Http2FrameTypes.HEADERS -> {
+        if (flags.endOfStream()) {
+          complete(stream, completed);
+        }
+      }
+      case Http2FrameTypes.WINDOW_UPDATE -> window += stream == 0 ? in.getInt() : 0;
+      case Http2FrameTypes.SETTINGS -> {
+        if (!flags.ack()) {
+          frame(0, type, Http2Flags.ACK, 0);
+        }
+      }
+      case Http2FrameTypes.PING -> frame(Long.BYTES, type, Http2Flags.ACK, 0).putLong(in.getLong());
+      default -> throw new IOException("the server has sent a frame of type " + type);
+    }
+  }
+
+  private void complete(int stream, LongConsumer completed) throws IOException {
+    if (!answered.remove(stream)) {
+      throw new IOException("a call has ended without a response");
+    }
+    completed.accept(System.nanoTime() - sentNanos.remove(stream));
+  }
+
+  /** Whether every call is completed. */
+  boolean isIdle() {
+    return sentNanos.isEmpty();
+  }
+
+  @Override
+  public void close() throws IOException {
+    socket.close();
+  }
+}

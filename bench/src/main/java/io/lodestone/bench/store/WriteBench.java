@@ -1,0 +1,187 @@
+package io.lodestone.bench.store;
+
+import com.google.common.io.MoreFiles;
+import io.lodestone.peers.EtcdRelease;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Compares the writes of {@code lodestone store} with those of stock etcd 3.5, on one member or on
+ * three, fsync on. Each part starts with empty data directories.
+ *
+ * <p>Arguments: the folder to work in, the number of members, a divisor of times (default 1), and
+ * which of {@code young}, {@code puts}, {@code long}, {@code kubernetes} to measure (default all).
+ */
+public final class WriteBench {
+  private static final int KEYS = 100_000;
+  private static final int LONG_VALUES = 10_000;
+  private static final int CLIENTS = 64;
+  private static final int FIRST_PUTS = 5_000;
+  private static final Duration FIRST_SECONDS = Duration.ofSeconds(10);
+
+  /** How long each member is loaded before anything counts as warm. */
+  private static final Duration WARM_UP = Duration.ofSeconds(20);
+
+  private final List<String> ours;
+  private final List<String> etcd = List.of(EtcdRelease.of("3.5").etcd().toString());
+  private final Path folder;
+  private final int members;
+  private final int divisor;
+  private final PrintStream out = System.out;
+  private final Supplier<byte[]> puts = new BenchRequests(KEYS).puts();
+
+  /** Measures two running clusters. */
+  @FunctionalInterface
+  private interface Part {
+    void run(Match<Members> match) throws InterruptedException;
+  }
+
+  private WriteBench(Path home, Path folder, int members, int divisor) {
+    this.ours = List.of(home.resolve("lodestone").toString(), "store");
+    this.folder = folder;
+    this.members = members;
+    this.divisor = divisor;
+  }
+
+  public static void main(String[] arguments) throws IOException, InterruptedException {
+    Path home = Path.of(System.getProperty("lodestone.home", ".")).toAbsolutePath().normalize();
+    Path folder = Files.createDirectories(Path.of(arguments[0]).toAbsolutePath());
+    int members = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 1;
+    int divisor = arguments.length > 2 ? Integer.parseInt(arguments[2]) : 1;
+    List<String> wanted =
+        arguments.length > 3
+            ? List.of(arguments).subList(3, arguments.length)
+            : List.of("young", "puts", "long", "kubernetes");
+    new WriteBench(home, folder, members, divisor).run(wanted);
+  }
+
+  private void run(List<String> wanted) throws IOException, InterruptedException {
+    out.println(Rivals.HEADER);
+    for (String part : wanted) {
+      switch (part) {
+        case "young" -> young();
+        case "puts" -> onBoth(this::puts);
+        case "long" -> onBoth(this::longValues);
+        case "kubernetes" -> onBoth(this::kubernetes);
+        default -> throw new IllegalArgumentException("no such part: " + part);
+      }
+    }
+  }
+
+  private void onBoth(Part part) throws IOException, InterruptedException {
+    Path data = Files.createTempDirectory(folder, "data");
+    try (Members us = new Members("ours", ours, data, members);
+        Members them = new Members("etcd", etcd, data, members)) {
+      for (Members cluster : List.of(us, them)) {
+        cluster.start();
+        cluster.lead(0);
+      }
+      part.run(new Match<>(us, them, divisor));
+    }
+    MoreFiles.deleteRecursively(data);
+  }
+
+  /** Load that begins with the first answer after the start. */
+  private void young() throws IOException, InterruptedException {
+    afterStart(etcd, load -> load.run(FIRST_PUTS * 4)); // compiles the generator
+    inTurns("first " + FIRST_PUTS + " puts", load -> load.run(FIRST_PUTS));
+    inTurns("first " + FIRST_SECONDS.toSeconds() + " s", l -> l.run(Duration.ZERO, FIRST_SECONDS));
+  }
+
+  private void inTurns(String what, Function<LeanPuts, Rate> run)
+      throws IOException, InterruptedException {
+    List<Rate> first = new ArrayList<>();
+    List<Rate> second = new ArrayList<>();
+    for (int round = 0; round < Match.ROUNDS; round++) {
+      first.add(afterStart(ours, run));
+      second.add(afterStart(etcd, run));
+    }
+    report(new Rivals(CLIENTS + " lean clients: " + what, first, second, 1));
+  }
+
+  private Rate afterStart(List<String> program, Function<LeanPuts, Rate> run)
+      throws IOException, InterruptedException {
+    Path data = Files.createTempDirectory(folder, "data");
+    Rate rate;
+    try (Members cluster = new Members("young", program, data, members)) {
+      cluster.start();
+      LeanPuts load = lean(cluster, CLIENTS, puts);
+      ResourceMeter meter = ResourceMeter.start(cluster.pids());
+      rate = run.apply(load).with(meter.usage(load.calls()));
+    }
+    MoreFiles.deleteRecursively(data);
+    return rate;
+  }
+
+  private static LeanPuts lean(Members cluster, int clients, Supplier<byte[]> requests) {
+    return new LeanPuts(cluster.ports(clients), clients, requests);
+  }
+
+  private void puts(Match<Members> match) throws InterruptedException {
+    warmUp(match, side -> new ClosedLoop(side.connections(CLIENTS), Call.PUT, CLIENTS, puts));
+    withBothGenerators(match, "put", CLIENTS, puts);
+    Rivals highest = withBothGenerators(match, "put", 1000, puts);
+    int half = (int) (Rivals.median(highest.theirs()).perSecond() / 2);
+    report(match.play(half + " puts a second, half of etcd's most", side -> paced(side, half)));
+    int ownHalf = (int) (Rivals.median(highest.ours()).perSecond() / 2);
+    report(
+        match.play(
+            "half of each one's most", side -> paced(side, side == match.ours() ? ownHalf : half)));
+    warmUp(match, side -> lean(side, 1, puts));
+    withBothGenerators(match, "put", 1, puts);
+  }
+
+  private Load paced(Members cluster, int perSecond) {
+    return new PacedPuts(cluster.connections(CLIENTS), puts, perSecond);
+  }
+
+  /** Returns the result with grpc-java's client. */
+  private Rivals withBothGenerators(
+      Match<Members> match, String what, int clients, Supplier<byte[]> requests)
+      throws InterruptedException {
+    report(match.play(clients + " lean clients: " + what, side -> lean(side, clients, requests)));
+    return report(match.play(clients + " clients: " + what, Call.PUT, clients, requests));
+  }
+
+  private void longValues(Match<Members> match) throws InterruptedException {
+    Supplier<byte[]> small = new BenchRequests(LONG_VALUES).puts();
+    warmUp(match, side -> new ClosedLoop(side.connections(CLIENTS), Call.PUT, CLIENTS, small));
+    for (int kib : List.of(1, 8)) {
+      Supplier<byte[]> requests = new BenchRequests(LONG_VALUES, kib << 10).puts();
+      Match<Members> shorter = new Match<>(match.ours(), match.theirs(), 2 * divisor);
+      withBothGenerators(shorter, "put of " + kib + " KiB", CLIENTS, requests);
+    }
+  }
+
+  private void kubernetes(Match<Members> match) throws InterruptedException {
+    try (KubernetesWorkload first = new KubernetesWorkload(match.ours().connections(CLIENTS));
+        KubernetesWorkload second = new KubernetesWorkload(match.theirs().connections(CLIENTS))) {
+      Function<Members, Load> loads =
+          side ->
+              new ClosedLoop(
+                  side.connections(CLIENTS), CLIENTS, side == match.ours() ? first : second);
+      warmUp(match, loads);
+      report(match.play(CLIENTS + " clients: Kubernetes' mix", loads));
+    }
+  }
+
+  private void warmUp(Match<Members> match, Function<Members, Load> loads)
+      throws InterruptedException {
+    Duration time = WARM_UP.multipliedBy(members).dividedBy(divisor);
+    loads.apply(match.ours()).run(Duration.ZERO, time);
+    // etcd compiles nothing. It only needs the same keys.
+    loads.apply(match.theirs()).run(Duration.ZERO, WARM_UP.dividedBy(divisor));
+  }
+
+  private Rivals report(Rivals rivals) {
+    out.println(rivals.row());
+    return rivals;
+  }
+}
