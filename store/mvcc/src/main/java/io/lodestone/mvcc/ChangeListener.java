@@ -23,4 +23,12 @@ public interface ChangeListener {
   default void skipped(long head) {
     changed(head, List.of());
   }
+
+  /**
+   * Whether the listener needs {@link Change#previous}, which costs a read for each change. Asked
+   * before each write, so a listener that changes its answer may still get a few changes without.
+   */
+  default boolean needsPrevious() {
+    return true;
+  }
 }

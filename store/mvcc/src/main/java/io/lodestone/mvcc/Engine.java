@@ -114,7 +114,7 @@ public final class Engine implements AutoCloseable {
             members);
     nonKeyState.load(store.latest());
     this.size = new DatabaseSize(store, nonKeyState.leases()::size);
-    this.batch = new ApplyBatch(store, applied, size);
+    this.batch = new ApplyBatch(store, applied, size, options.headCacheBytes());
     nonKeyState.auth().loaded(batch);
     this.applier =
         new Applier(
@@ -247,7 +247,7 @@ public final class Engine implements AutoCloseable {
     requireComplete();
     broken = true;
     try {
-      batch.repair();
+      prepareBatch();
       changes.run();
       commit(durability);
     } catch (UncheckedIOException e) {
@@ -257,6 +257,15 @@ public final class Engine implements AutoCloseable {
     }
     broken = false;
     diskFull = false;
+  }
+
+  private void prepareBatch() throws IOException {
+    batch.repair();
+    boolean needed = false;
+    for (ChangeListener listener : listeners) {
+      needed |= listener.needsPrevious();
+    }
+    batch.readPrevious(needed);
   }
 
   /**
@@ -303,7 +312,7 @@ public final class Engine implements AutoCloseable {
     requireComplete();
     broken = true;
     try {
-      batch.repair();
+      prepareBatch();
       following.begin(items);
     } catch (UncheckedIOException e) {
       throw takenBack(e.getCause());

@@ -29,6 +29,9 @@ public record EngineOptions(
    */
   private static final int RESPONSE_PART = 4;
 
+  private static final int HEAD_CACHE_PART = 4;
+  private static final int HEAD_CACHE_HEAP_PART = 16;
+
   /** gRPC counts the bytes of a message in 31 bits. */
   private static final long LARGEST_RESPONSE_BYTES = Integer.MAX_VALUE - (1 << 20);
 
@@ -42,6 +45,12 @@ public record EngineOptions(
         bcryptCost,
         cacheBytes,
         Math.min(LARGEST_RESPONSE_BYTES, Runtime.getRuntime().maxMemory() / RESPONSE_PART));
+  }
+
+  /** Memory in the heap for the revisions of recently written keys. */
+  long headCacheBytes() {
+    return Math.min(
+        cacheBytes / HEAD_CACHE_PART, Runtime.getRuntime().maxMemory() / HEAD_CACHE_HEAP_PART);
   }
 
   public static final EngineOptions DEFAULT =

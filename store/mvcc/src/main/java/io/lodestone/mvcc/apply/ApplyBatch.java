@@ -62,6 +62,7 @@ public final class ApplyBatch implements AuthRows {
 
   private BoltLeafPageSize writtenPages = BoltLeafPageSize.NONE;
   private ChangeCounts counts = ChangeCounts.NONE;
+  private boolean readsPrevious;
   private volatile boolean partlyWritten;
   private final LongAdder parts = new LongAdder();
 
@@ -73,12 +74,17 @@ public final class ApplyBatch implements AuthRows {
 
   private final Semaphore entryBoundary = new Semaphore(1);
 
-  public ApplyBatch(RocksStore store, AppliedState applied, DatabaseSize size) {
+  /**
+   * @param headCacheBytes memory for the {@link HeadCache}
+   */
+  public ApplyBatch(
+      RocksStore store, AppliedState applied, DatabaseSize size, long headCacheBytes) {
     this.store = store;
     this.size = size;
     this.rows = store.latest();
     this.batch = store.newMutations();
-    this.keys = new BatchOverlay(new NewestKeys(rows), this::spill);
+    this.keys =
+        new BatchOverlay(new NewestKeys(rows), new HeadCache(rows, headCacheBytes), this::spill);
     this.applied = applied;
     this.written = applied;
   }
@@ -104,6 +110,16 @@ public final class ApplyBatch implements AuthRows {
 
   Optional<CurrentKeyValue> head(ByteString key) {
     return keys.get(key);
+  }
+
+  /** The version that a change of {@code key} replaces, as {@link #changed} needs it. */
+  Optional<CurrentKeyValue> replaced(ByteString key) {
+    return readsPrevious ? keys.get(key) : keys.metadata(key);
+  }
+
+  /** Sets whether the next changes are published with the rows that they replace. */
+  public void readPrevious(boolean needed) {
+    readsPrevious = needed;
   }
 
   /**
@@ -240,7 +256,7 @@ public final class ApplyBatch implements AuthRows {
   }
 
   void changed(RevisionRecord record, Optional<CurrentKeyValue> previous) {
-    changes.add(record, previous);
+    changes.add(record, previous, readsPrevious);
   }
 
   /**
@@ -314,7 +330,7 @@ public final class ApplyBatch implements AuthRows {
   public void rollBack() {
     torn = spilled;
     batch.clear();
-    keys.clear();
+    keys.rollBack();
     applied = written;
     appliedPages = writtenPages;
     pages = writtenPages;
@@ -349,11 +365,15 @@ public final class ApplyBatch implements AuthRows {
     private boolean overflowed;
 
     /** {@code previous} is what the change replaces. */
-    void add(RevisionRecord record, Optional<CurrentKeyValue> previous) {
+    void add(RevisionRecord record, Optional<CurrentKeyValue> previous, boolean readsPrevious) {
       if (overflowed) {
         return;
       }
-      Change change = new Change(record, previous.map(CurrentKeyValue::record));
+      Change change =
+          new Change(
+              record,
+              previous.isPresent(),
+              readsPrevious ? previous.map(CurrentKeyValue::record) : Optional.empty());
       bytes += OVERHEAD_BYTES + change.valueBytes();
       if (bytes > MAX_BYTES) {
         overflowed = true;

@@ -26,6 +26,7 @@ import java.util.function.Consumer;
  */
 final class BatchOverlay implements KeysAtRevision {
   private final KeysAtRevision stored;
+  private final HeadCache cache;
   private final Map<ByteString, Optional<CurrentKeyValue>> changed = new HashMap<>();
   private final NavigableMap<ByteString, Optional<CurrentKeyValue>> sorted =
       new TreeMap<>(KeyBounds.ORDER);
@@ -36,17 +37,20 @@ final class BatchOverlay implements KeysAtRevision {
   /**
    * @param settle brings all changes into storage, so that {@code stored} shows them
    */
-  BatchOverlay(KeysAtRevision stored, Runnable settle) {
+  BatchOverlay(KeysAtRevision stored, HeadCache cache, Runnable settle) {
+    this.cache = cache;
     this.stored = stored;
     this.settle = settle;
   }
 
   void put(ByteString key, CurrentKeyValue head) {
     change(key, Optional.of(head));
+    cache.put(head);
   }
 
   void delete(ByteString key) {
     change(key, Optional.empty());
+    cache.remove(key);
   }
 
   private void change(ByteString key, Optional<CurrentKeyValue> head) {
@@ -56,6 +60,13 @@ final class BatchOverlay implements KeysAtRevision {
     }
   }
 
+  /** Forgets the changes, since they will not be stored. */
+  void rollBack() {
+    clear();
+    cache.clear();
+  }
+
+  /** Forgets the changes, since they are stored. */
   void clear() {
     changed.clear();
     sorted.clear();
@@ -66,6 +77,12 @@ final class BatchOverlay implements KeysAtRevision {
   public Optional<CurrentKeyValue> get(ByteString key) {
     Optional<CurrentKeyValue> known = changed.get(key);
     return known != null ? known : stored.get(key);
+  }
+
+  @Override
+  public Optional<CurrentKeyValue> metadata(ByteString key) {
+    Optional<CurrentKeyValue> known = changed.get(key);
+    return known != null ? known : cache.get(key).or(() -> stored.get(key));
   }
 
   @Override

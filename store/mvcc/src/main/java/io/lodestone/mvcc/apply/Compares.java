@@ -16,7 +16,8 @@ final class Compares {
    */
   static boolean holds(Compare compare, KeysAtRevision keys) {
     if (compare.getRangeEnd().isEmpty()) {
-      return keys.get(compare.getKey())
+      boolean ofValue = compare.getTarget() == Compare.CompareTarget.VALUE;
+      return (ofValue ? keys.get(compare.getKey()) : keys.metadata(compare.getKey()))
           .map(head -> holds(compare, head))
           .orElseGet(() -> holdsForNothing(compare));
     }

@@ -254,7 +254,7 @@ final class KeyChanges {
     }
 
     void put(ByteString key, ByteString value, long lease) {
-      Optional<CurrentKeyValue> previous = batch.head(key);
+      Optional<CurrentKeyValue> previous = batch.replaced(key);
       KeyValue.Builder next = KeyValue.newBuilder().setKey(key).setValue(value).setLease(lease);
       next.setModRevision(main);
       next.setCreateRevision(

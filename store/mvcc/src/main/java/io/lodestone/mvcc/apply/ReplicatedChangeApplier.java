@@ -118,10 +118,10 @@ public final class ReplicatedChangeApplier {
     requireNext(row);
     ByteString key = row.key();
     if (row.tombstone()) {
-      rows.delete(row.revision(), key, batch.head(key));
+      rows.delete(row.revision(), key, batch.replaced(key));
     } else {
       CurrentKeyValue current = CurrentKeyValue.ofRow(row.value(), row.revision().sub());
-      rows.put(current, batch.head(key));
+      rows.put(current, batch.replaced(key));
     }
   }
 

@@ -23,7 +23,10 @@ public final class CurrentKeyValue {
   /** Flag in the stored sub revision: the value is in the history. */
   private static final int VALUE_IN_HISTORY = 1 << 31;
 
-  /** The stored KeyValue, without its value if that is in the history only. */
+  /**
+   * The stored KeyValue, without its value if that is in the history only; empty if only {@link
+   * #metadata} is known.
+   */
   private final ByteString encoded;
 
   private final long sub;
@@ -47,6 +50,12 @@ public final class CurrentKeyValue {
   public static CurrentKeyValue of(KeyValue keyValue, long sub) {
     return new CurrentKeyValue(
         keyValue.toByteString(), Optional.of(keyValue), sub, true, Optional.empty());
+  }
+
+  /** Makes the key from a KeyValue without its value, which is in the history of {@code rows}. */
+  public static CurrentKeyValue ofMetadata(KeyValue metadata, long sub, Rows rows) {
+    return new CurrentKeyValue(
+        ByteString.EMPTY, Optional.of(metadata), sub, false, Optional.of(rows));
   }
 
   /** Makes the key from an encoded KeyValue, which is a value of {@code revisions}. */
@@ -105,7 +114,9 @@ public final class CurrentKeyValue {
 
   /** The encoded KeyValue without its value, for a request that wants keys only. */
   ByteString withoutValue() {
-    return hasValue ? metadata().toBuilder().clearValue().build().toByteString() : encoded;
+    return hasValue || encoded.isEmpty()
+        ? metadata().toBuilder().clearValue().build().toByteString()
+        : encoded;
   }
 
   /** Whether the value is in memory, so that it need not be read from the history. */

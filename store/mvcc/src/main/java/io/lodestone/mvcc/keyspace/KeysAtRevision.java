@@ -13,6 +13,14 @@ import java.util.function.Consumer;
 public interface KeysAtRevision {
   Optional<CurrentKeyValue> get(ByteString key);
 
+  /**
+   * The same for a caller that does not need the value. May be quicker, but reading the value
+   * afterwards is slower.
+   */
+  default Optional<CurrentKeyValue> metadata(ByteString key) {
+    return get(key);
+  }
+
   /** The same for many keys, in their order. Ascending keys that lie close are quickest. */
   default List<Optional<CurrentKeyValue>> get(List<ByteString> keys) {
     return keys.stream().map(this::get).toList();

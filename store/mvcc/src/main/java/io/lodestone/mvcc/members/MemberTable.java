@@ -86,6 +86,11 @@ public final class MemberTable {
     return List.copyOf(members.values());
   }
 
+  /** Whether there is a member {@code id} that has no vote. */
+  public boolean isLearner(long id) {
+    return members.getOrDefault(id, Member.getDefaultInstance()).getIsLearner();
+  }
+
   /** Ids that were in use and must not be used again. */
   public Set<Long> removed() {
     return Set.copyOf(removed);

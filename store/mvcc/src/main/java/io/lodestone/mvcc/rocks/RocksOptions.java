@@ -24,6 +24,7 @@ import org.rocksdb.WriteBufferManager;
  */
 final class RocksOptions {
   private static final int BLOOM_BITS = 10;
+  private static final double WRITE_BUFFER_BLOOM_SHARE = 0.01;
 
   /**
    * The most open files. There are fewer files after a load; otherwise each range would reopen
@@ -130,12 +131,12 @@ final class RocksOptions {
             // After a full disk, RocksDB waits until the largest write buffer would fit.
             natives.add(new ColumnFamilyOptions()).setWriteBufferSize(WRITE_BUFFER_BYTES)));
     for (ColumnFamily family : ColumnFamily.values()) {
-      descriptors.add(new ColumnFamilyDescriptor(family.nameBytes(), family()));
+      descriptors.add(new ColumnFamilyDescriptor(family.nameBytes(), family(family)));
     }
     return descriptors;
   }
 
-  private ColumnFamilyOptions family() {
+  private ColumnFamilyOptions family(ColumnFamily family) {
     BlockBasedTableConfig table =
         table(natives)
             .setBlockCache(cache)
@@ -146,6 +147,9 @@ final class RocksOptions {
     return natives
         .add(new ColumnFamilyOptions())
         .setTableFormatConfig(table)
+        // Spares the first put of a key a search of the write buffer.
+        .setMemtableWholeKeyFiltering(true)
+        .setMemtablePrefixBloomSizeRatio(family == ColumnFamily.HEAD ? WRITE_BUFFER_BLOOM_SHARE : 0)
         .setWriteBufferSize(WRITE_BUFFER_BYTES)
         .setLevel0FileNumCompactionTrigger(loading ? settings.loadedFiles() : MERGED_FILES * files)
         .setMaxBytesForLevelBase(

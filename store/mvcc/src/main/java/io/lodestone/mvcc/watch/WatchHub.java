@@ -51,6 +51,7 @@ public final class WatchHub implements ChangeListener, AutoCloseable {
   private final List<Watcher> touched = new ArrayList<>();
   private final UnsyncedWatcherThread history = new UnsyncedWatcherThread();
   private final AtomicLong watchers = new AtomicLong();
+  private final AtomicLong watchersOfPrevious = new AtomicLong();
   private boolean reading;
   private long head;
 
@@ -87,12 +88,18 @@ public final class WatchHub implements ChangeListener, AutoCloseable {
     inbox.skip(revision);
   }
 
+  @Override
+  public boolean needsPrevious() {
+    return watchersOfPrevious.get() > 0;
+  }
+
   /**
    * Creates a watcher. The sink hears of this before anything else. The range must not be empty.
    */
   public Watcher watch(WatchRequest request, WatchSink sink) {
     Watcher watcher = new Watcher(this, request, sink);
     watchers.incrementAndGet();
+    watchersOfPrevious.addAndGet(request.previous() ? 1 : 0);
     inbox.post(() -> register(watcher));
     return watcher;
   }
@@ -158,6 +165,7 @@ public final class WatchHub implements ChangeListener, AutoCloseable {
   private void remove(Watcher watcher) {
     if (watcher.phase != Phase.GONE) {
       watchers.decrementAndGet();
+      watchersOfPrevious.addAndGet(watcher.request().previous() ? -1 : 0);
     }
     switch (watcher.phase) {
       case SYNCED -> synced.remove(watcher);
@@ -203,6 +211,11 @@ public final class WatchHub implements ChangeListener, AutoCloseable {
   }
 
   private void deliver(long revision, List<Change> changes) {
+    if (needsPrevious() && changes.stream().anyMatch(Change::lacksPrevious)) {
+      // The first watcher of previous values was created while these changes were applied.
+      unsync(revision);
+      return;
+    }
     if (!synced.isEmpty()) {
       for (int i = 0; i < changes.size(); i++) {
         gather(changes, i);
@@ -261,12 +274,17 @@ public final class WatchHub implements ChangeListener, AutoCloseable {
    * changes were dropped.
    */
   private void overrun(long revision) {
-    long unseen = head + 1;
-    head = revision;
     LOG.atWarn()
-        .addKeyValue("from", unseen)
+        .addKeyValue("from", head + 1)
         .addKeyValue("to", revision)
         .log("watchers cannot keep up with changes and read them from history");
+    unsync(revision);
+  }
+
+  /** Advances to {@code revision}, and makes the synced watchers read up to it from the history. */
+  private void unsync(long revision) {
+    long unseen = head + 1;
+    head = revision;
     for (Watcher watcher : synced.drain()) {
       watcher.next = new Revision(Math.max(watcher.next.main(), unseen), 0);
       place(watcher);

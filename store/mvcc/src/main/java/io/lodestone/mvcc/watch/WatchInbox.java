@@ -83,7 +83,7 @@ final class WatchInbox implements AutoCloseable {
   }
 
   void handOver(long revision, List<Change> changes) {
-    long bytes = changes.stream().mapToLong(WatchInbox::size).sum();
+    long bytes = size(changes);
     synchronized (lock) {
       if (dropping) {
         droppedTo = revision;
@@ -126,8 +126,12 @@ final class WatchInbox implements AutoCloseable {
     tasks.add(() -> overrun.accept(endOfDropping()));
   }
 
-  private static long size(Change change) {
-    return change.valueBytes() + CHANGE_OVERHEAD_BYTES;
+  private static long size(List<Change> changes) {
+    long bytes = 0;
+    for (Change change : changes) {
+      bytes += change.valueBytes() + CHANGE_OVERHEAD_BYTES;
+    }
+    return bytes;
   }
 
   private void take(long revision, List<Change> changes, long bytes) {

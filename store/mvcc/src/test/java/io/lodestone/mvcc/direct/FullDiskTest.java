@@ -186,6 +186,28 @@ final class FullDiskTest {
   }
 
   @Test
+  void aPutThatWasNotStoredDoesNotCountAsAVersion() throws Exception {
+    try (Engine unheard = open(disk.root().resolve("unheard"));
+        SingleMemberWriter writer = new SingleMemberWriter(unheard)) {
+      writer.start();
+      disk.fill();
+      for (int puts = 0; !unheard.diskFull(); puts++) {
+        assertThat(puts).as("writes to a full disk").isLessThan(ENOUGH);
+        writer.propose(request(largePut("same"))).handle((applied, failure) -> true).get();
+      }
+      disk.makeRoom();
+      await().atMost(TIMEOUT).until(() -> !unheard.diskFull());
+
+      long revision = writer.propose(request(put("same", "x"))).get().revision();
+
+      try (EngineView view = unheard.view()) {
+        assertThat(view.range(range("same").build()).getKvs(0).getVersion())
+            .isEqualTo(revision - 1);
+      }
+    }
+  }
+
+  @Test
   void writesComeBackWithTheRoomAndNothingAcknowledgedIsLost() throws Exception {
     log.propose(request(put("key0", "first"))).get();
     for (int round = 1; round <= 2; round++) {

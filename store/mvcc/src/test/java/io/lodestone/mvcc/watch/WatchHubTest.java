@@ -6,8 +6,10 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.etcdserverpb.InternalRaftRequest;
+import io.lodestone.mvcc.ChangeListener;
 import io.lodestone.mvcc.Requests;
 import io.lodestone.mvcc.TestEngine;
+import io.lodestone.mvcc.log.Change;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -81,6 +83,45 @@ class WatchHubTest {
     RecordingSink atIt = new RecordingSink(1, 0);
     hub.watch(new WatchRequest(KeyRange.all(), 5, Set.of(), false), atIt);
     await().atMost(Duration.ofSeconds(60)).until(() -> atIt.events().size() == 7);
+  }
+
+  @Test
+  void aWatcherThatIsCreatedDuringAWriteStillGetsThePreviousValue() throws IOException {
+    store.apply(Requests.request(Requests.put("key", "old")));
+    store
+        .engine()
+        .listen(
+            new ChangeListener() {
+              @Override
+              public void changed(long head, List<Change> changes) {
+                assertThat(changes).allMatch(Change::lacksPrevious);
+              }
+
+              /** Called after the hub has said that it needs no previous values. */
+              @Override
+              public boolean needsPrevious() {
+                hub.watch(new WatchRequest(KeyRange.all(), 0, Set.of(), true), sink);
+                return false;
+              }
+            });
+
+    store.apply(Requests.request(Requests.put("key", "new")));
+
+    await().atMost(Duration.ofSeconds(60)).until(() -> sink.events().size() == 1);
+    assertThat(sink.events().get(0).getPrevKv().getValue().toStringUtf8()).isEqualTo("old");
+  }
+
+  @Test
+  void previousValuesAreReadOnlyWhileAWatcherWantsThem() {
+    watch(0);
+    assertThat(hub.needsPrevious()).isFalse();
+    Watcher watcher =
+        hub.watch(new WatchRequest(KeyRange.all(), 0, Set.of(), true), new RecordingSink(1, 0));
+    assertThat(hub.needsPrevious()).isTrue();
+
+    watcher.cancel(revision -> {});
+
+    await().atMost(Duration.ofSeconds(60)).until(() -> !hub.needsPrevious());
   }
 
   @Test

@@ -47,6 +47,11 @@ public final class ElectionObservers implements ChangeListener {
   }
 
   @Override
+  public boolean needsPrevious() {
+    return false;
+  }
+
+  @Override
   public void changed(long head, List<Change> changes) {
     for (ElectionObserver observation : all) {
       observation.changed(changes);

@@ -52,6 +52,11 @@ public final class KeyDeletionWatch implements ChangeListener {
   }
 
   @Override
+  public boolean needsPrevious() {
+    return false;
+  }
+
+  @Override
   public void changed(long head, List<Change> changes) {
     if (waiting.isEmpty()) {
       return;

@@ -111,10 +111,15 @@ final class KeyCount implements ChangeListener {
   }
 
   @Override
+  public boolean needsPrevious() {
+    return false;
+  }
+
+  @Override
   public void changed(long revision, List<Change> changes) {
     long sum = 0;
     for (Change made : changes) {
-      boolean lived = made.previous().isPresent();
+      boolean lived = made.existed();
       boolean lives = !made.record().tombstone();
       sum += (lives ? 1 : 0) - (lived ? 1 : 0);
     }
