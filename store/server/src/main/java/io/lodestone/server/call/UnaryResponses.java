@@ -1,7 +1,9 @@
 package io.lodestone.server.call;
 
+import com.google.common.util.concurrent.MoreExecutors;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /** Completes unary calls, with a response or an error status. Thread-safe. */
@@ -10,20 +12,32 @@ public final class UnaryResponses {
 
   /** Responds with the result of {@code future}, on the thread that completes it. */
   public static <T> void send(StreamObserver<T> out, CompletableFuture<T> future) {
+    send(out, future, MoreExecutors.directExecutor());
+  }
+
+  private static <T> void send(
+      StreamObserver<T> out, CompletableFuture<T> future, Executor sender) {
     var unused =
-        future.whenComplete(
+        future.whenCompleteAsync(
             (response, failure) -> {
               if (failure == null) {
                 succeed(out, response);
               } else {
                 fail(out, failure);
               }
-            });
+            },
+            sender);
   }
 
   /** Runs {@code handler}, which must not block, and responds with its result. */
   public static <T> void sendFrom(
       StreamObserver<T> out, Supplier<? extends CompletableFuture<T>> handler) {
+    sendFrom(out, handler, MoreExecutors.directExecutor());
+  }
+
+  /** The same, with {@code sender} to send the result. */
+  public static <T> void sendFrom(
+      StreamObserver<T> out, Supplier<? extends CompletableFuture<T>> handler, Executor sender) {
     CompletableFuture<T> future;
     try {
       future = handler.get();
@@ -31,7 +45,7 @@ public final class UnaryResponses {
       fail(out, e);
       return;
     }
-    send(out, future);
+    send(out, future, sender);
   }
 
   /** Responds with the value of {@code handler}, which must not block. */

@@ -108,7 +108,7 @@ public final class KvService implements KVGrpc.AsyncService, BindableService {
 
   @Override
   public void put(PutRequest request, StreamObserver<PutResponse> out) {
-    answers.sendFrom(
+    answers.sendOnEventLoop(
         out,
         () -> {
           quota.require(request.getKey().size() + request.getValue().size());
@@ -122,7 +122,7 @@ public final class KvService implements KVGrpc.AsyncService, BindableService {
 
   @Override
   public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> out) {
-    answers.sendFrom(
+    answers.sendOnEventLoop(
         out,
         () -> {
           RequestChecks.check(request);
@@ -139,14 +139,20 @@ public final class KvService implements KVGrpc.AsyncService, BindableService {
 
   @Override
   public void txn(TxnRequest request, StreamObserver<TxnResponse> out) {
-    answers.sendFrom(
+    if (ReadOnlyTxns.isReadOnly(request)) {
+      answers.sendFrom(
+          out,
+          TxnResponse::getSerializedSize,
+          () -> {
+            check(request);
+            return reads.txn(request);
+          });
+      return;
+    }
+    answers.sendOnEventLoop(
         out,
         () -> {
-          quota.require(request);
-          RequestChecks.check(request, maxTxnOps);
-          if (ReadOnlyTxns.isReadOnly(request)) {
-            return reads.txn(request);
-          }
+          check(request);
           return proposedAnswers.whenAdmitted(
               request,
               () ->
@@ -156,6 +162,11 @@ public final class KvService implements KVGrpc.AsyncService, BindableService {
                       (response, revision) ->
                           response.toBuilder().setHeader(headers.at(revision)).build()));
         });
+  }
+
+  private void check(TxnRequest request) {
+    quota.require(request);
+    RequestChecks.check(request, maxTxnOps);
   }
 
   /**

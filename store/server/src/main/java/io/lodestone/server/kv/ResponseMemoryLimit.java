@@ -1,5 +1,6 @@
 package io.lodestone.server.kv;
 
+import com.google.common.util.concurrent.MoreExecutors;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.MessageLite;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -9,6 +10,7 @@ import io.lodestone.api.StoreException;
 import io.lodestone.mvcc.keyspace.ResponseMemory;
 import io.lodestone.server.call.MemoryLimiter;
 import io.lodestone.server.call.UnaryResponses;
+import io.lodestone.server.transport.EventLoops;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -62,14 +64,29 @@ public final class ResponseMemoryLimit {
    * Responds like {@link UnaryResponses#sendFrom}; the response counts until the client has
    * received it or disconnects.
    */
-  <T extends MessageLite> void sendFrom(
-      StreamObserver<T> out, Supplier<CompletableFuture<T>> handler) {
-    sendFrom(out, MessageLite::getSerializedSize, handler);
-  }
-
-  /** The same for responses whose size {@code size} returns. */
   <T> void sendFrom(
       StreamObserver<T> out, ToLongFunction<T> size, Supplier<CompletableFuture<T>> handler) {
+    send(out, size, handler, MoreExecutors.directExecutor());
+  }
+
+  /**
+   * The same for a write, which completes on the apply thread. The call's event loop sends the
+   * response, so that the apply thread can begin its next batch.
+   */
+  <T extends MessageLite> void sendOnEventLoop(
+      StreamObserver<T> out, Supplier<CompletableFuture<T>> handler) {
+    send(
+        out,
+        MessageLite::getSerializedSize,
+        handler,
+        EventLoops.current().orElseGet(MoreExecutors::directExecutor));
+  }
+
+  private <T> void send(
+      StreamObserver<T> out,
+      ToLongFunction<T> size,
+      Supplier<CompletableFuture<T>> handler,
+      Executor sender) {
     ServerCallStreamObserver<T> call = (ServerCallStreamObserver<T>) out;
     UnderWay answer = new UnderWay();
     call.setOnCloseHandler(answer::ends);
@@ -83,7 +100,8 @@ public final class ResponseMemoryLimit {
                     message -> {
                       answer.begins(size.applyAsLong(message));
                       return message;
-                    }));
+                    }),
+        sender);
   }
 
   boolean hasMemory() {

@@ -1,5 +1,6 @@
 package io.lodestone.server.metrics;
 
+import com.google.common.base.Suppliers;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.etcdserverpb.InternalRaftRequest;
@@ -13,6 +14,7 @@ import java.time.Clock;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 
 /**
  * Counts what the engine does, and measures how long its disk takes. The time of a synced write is
@@ -43,6 +45,12 @@ final class EngineMetrics implements EngineObserver {
   private final LeaseMetrics leases;
   private final Clock clock;
   private final Histogram applyTimes;
+
+  /** The series of the frequent operations. As in etcd, each appears with its first value. */
+  private final Supplier<DistributionDataPoint> putTimes;
+
+  private final Supplier<DistributionDataPoint> txnTimes;
+
   private final DistributionDataPoint logSyncs;
   private final DistributionDataPoint commits;
   private final DistributionDataPoint compactionParts;
@@ -62,6 +70,8 @@ final class EngineMetrics implements EngineObserver {
             "version",
             "op",
             "success");
+    putTimes = Suppliers.memoize(() -> applyTimes.labelValues("v3", "Put", "true"));
+    txnTimes = Suppliers.memoize(() -> applyTimes.labelValues("v3", "Txn", "true"));
     logSyncs =
         metrics.histogram(
             "etcd_disk_wal_fsync_duration_seconds", "Bringing a write to disk.", 0.001, 14);
@@ -98,9 +108,17 @@ final class EngineMetrics implements EngineObserver {
     leases.applied(request, applied);
     boolean success =
         applied.refusal().isEmpty() || applied.refusal().get().code() == ErrorCode.COMPACTED;
-    applyTimes
-        .labelValues("v3", operation(request), String.valueOf(success))
-        .observe(nanos / NANOS);
+    applyTimes(request, success).observe(nanos / NANOS);
+  }
+
+  private DistributionDataPoint applyTimes(InternalRaftRequest request, boolean success) {
+    if (success && request.hasPut()) {
+      return putTimes.get();
+    }
+    if (success && request.hasTxn()) {
+      return txnTimes.get();
+    }
+    return applyTimes.labelValues("v3", operation(request), String.valueOf(success));
   }
 
   private static String operation(InternalRaftRequest request) {

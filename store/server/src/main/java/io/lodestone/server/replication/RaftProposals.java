@@ -160,8 +160,7 @@ public final class RaftProposals implements Proposals {
 
   @Override
   public boolean learns() {
-    return engine.engine().members().all().stream()
-        .anyMatch(member -> member.getID() == memberId && member.getIsLearner());
+    return engine.engine().members().isLearner(memberId);
   }
 
   @Override

@@ -151,6 +151,7 @@ final class ProtocolMultiplexer implements InternalProtocolNegotiator.ProtocolNe
     private void becomeGrpc(ChannelHandlerContext ctx) {
       others.remove(ctx.channel());
       ofGrpc.add(ctx.channel());
+      ctx.pipeline().addBefore(ctx.name(), null, new WriteCoalescer());
       ctx.pipeline()
           .addAfter(ctx.name(), null, InternalProtocolNegotiators.grpcNegotiationHandler(grpc));
       longestSilence.ifPresent(

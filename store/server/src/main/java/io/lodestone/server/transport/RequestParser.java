@@ -5,6 +5,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnsafeByteOperations;
+import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.Status;
@@ -42,7 +43,7 @@ public final class RequestParser<Q>
       int size = stream.available();
       return size > maxBytes
           ? new Request<>(null, tooLarge(size, maxBytes))
-          : new Request<>(read(stream), Status.OK);
+          : new Request<>(read(stream, size), Status.OK);
     } catch (InvalidProtocolBufferException e) {
       return refused(Status.INTERNAL, "grpc: error unmarshalling request: " + goWords(e));
     } catch (IOException e) {
@@ -66,8 +67,8 @@ public final class RequestParser<Q>
   }
 
   @SuppressWarnings("unchecked") // a prototype of Q has a parser of Q
-  private Q read(InputStream stream) throws IOException {
-    byte[] bytes = stream.readAllBytes();
+  private Q read(InputStream stream, int size) throws IOException {
+    byte[] bytes = stream instanceof KnownLength ? stream.readNBytes(size) : stream.readAllBytes();
     if (plain instanceof PrototypeMarshaller<Q> known
         && known.getMessagePrototype() instanceof MessageLite prototype) {
       ByteString whole = UnsafeByteOperations.unsafeWrap(bytes);
