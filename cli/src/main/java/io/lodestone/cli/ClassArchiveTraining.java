@@ -24,8 +24,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.impl.ExternalTerminal;
+import picocli.CommandLine;
 
 /**
  * Runs a few commands in one process, so that the JVM can save the classes that they load in an
@@ -78,7 +80,22 @@ public final class ClassArchiveTraining {
         "--data-dir",
         folder.resolve("etcd").toString());
     store(store, folder);
+    help();
     cluster(folder.resolve("cluster"));
+  }
+
+  /** Prints the help of every command. */
+  private static void help() {
+    run("--version");
+    help(Commands.all(new Lodestone(new Shutdown())), List.of());
+  }
+
+  private static void help(CommandLine command, List<String> names) {
+    run(Stream.concat(names.stream(), Stream.of("--help")).toArray(String[]::new));
+    command
+        .getSubcommands()
+        .forEach(
+            (name, below) -> help(below, Stream.concat(names.stream(), Stream.of(name)).toList()));
   }
 
   /** A command that serves until it is stopped. */

@@ -36,7 +36,6 @@ import picocli.CommandLine.TypeConversionException;
  * of the nested classes as its converter.
  */
 final class Converters {
-  private static final Logger LOG = LoggerFactory.getLogger(Converters.class);
 
   private Converters() {}
 
@@ -136,7 +135,7 @@ final class Converters {
   }
 
   private static void explain(String size) {
-    Sizes.remark(size).ifPresent(remark -> LOG.atInfo().log(remark));
+    Sizes.remark(size).ifPresent(remark -> log().atInfo().log(remark));
   }
 
   /** A number of bytes; a number alone means MiB. */
@@ -177,5 +176,10 @@ final class Converters {
       ObjectStores.check(address);
       return address;
     }
+  }
+
+  /** Not a field, since {@code --help} loads this class and should not start the logging. */
+  private static Logger log() {
+    return LoggerFactory.getLogger(Converters.class);
   }
 }

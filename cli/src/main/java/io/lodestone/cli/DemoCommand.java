@@ -27,8 +27,6 @@ import picocli.CommandLine.Spec;
     footerHeading = "%nExamples:%n",
     footer = {"  lodestone demo", "  lodestone demo --console"})
 final class DemoCommand implements Callable<Integer> {
-  /** The stores run in this process, and their log would mix with the demo's output. */
-  private static final Logger LOG = (Logger) LoggerFactory.getLogger("io.lodestone");
 
   @Spec private CommandSpec command;
 
@@ -45,8 +43,10 @@ final class DemoCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Level before = LOG.getLevel();
-    LOG.setLevel(Level.WARN);
+    // The stores run in this process, and their log would mix with the demo's output.
+    Logger log = (Logger) LoggerFactory.getLogger("io.lodestone");
+    Level before = log.getLevel();
+    log.setLevel(Level.WARN);
     try {
       if (console) {
         CountDownLatch stopped = new CountDownLatch(1);
@@ -58,7 +58,7 @@ final class DemoCommand implements Callable<Integer> {
       output.print(report);
       return report.isTrue("equal") ? ExitCodes.DONE : ExitCodes.DAMAGE;
     } finally {
-      LOG.setLevel(before);
+      log.setLevel(before);
     }
   }
 }

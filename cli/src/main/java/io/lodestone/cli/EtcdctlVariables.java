@@ -20,7 +20,6 @@ import org.slf4j.LoggerFactory;
  * environment that was made for etcdctl never makes a command line wrong. Immutable.
  */
 record EtcdctlVariables(Map<String, String> environment) {
-  private static final Logger LOG = LoggerFactory.getLogger(EtcdctlVariables.class);
 
   static final EtcdctlVariables NONE = new EtcdctlVariables(Map.of());
 
@@ -48,7 +47,8 @@ record EtcdctlVariables(Map<String, String> environment) {
                         .toList())
             .orElseGet(this::listedEndpoints);
     if (!endpoints.isEmpty()) {
-      LOG.atInfo()
+      log()
+          .atInfo()
           .addKeyValue("endpoints", RedactedAddresses.text(String.join(",", endpoints)))
           .log("the cluster is the one that ETCDCTL_ variables name");
     }
@@ -103,9 +103,15 @@ record EtcdctlVariables(Map<String, String> environment) {
 
   /** Warns that a variable is not used. */
   static void ignore(CtlFlag flag, String reason) {
-    LOG.atWarn()
+    log()
+        .atWarn()
         .addKeyValue("variable", flag.variable())
         .addKeyValue("reason", reason)
         .log("ignoring a variable");
+  }
+
+  /** Not a field, since {@code --help} loads this class and should not start the logging. */
+  private static Logger log() {
+    return LoggerFactory.getLogger(EtcdctlVariables.class);
   }
 }

@@ -71,7 +71,6 @@ import picocli.CommandLine.Spec;
       "  lodestone inspect backup requests --endpoints 10.0.0.1:2379 --repository s3://backups/prod"
     })
 final class InspectCommand implements Callable<Integer> {
-  private static final Logger LOG = LoggerFactory.getLogger(InspectCommand.class);
   private static final List<String> OF_CLUSTERS = List.of("health", "alarms", "consistency");
 
   private static final List<String> OF_BACKUPS = List.of("backup", "requests", "keys");
@@ -307,7 +306,7 @@ final class InspectCommand implements Callable<Integer> {
       } catch (StoreException e) {
         return Optional.of(connection.clusterId());
       } catch (UnavailableException e) {
-        LOG.atDebug().setCause(e).log("a member does not return its cluster id; asking the next");
+        log().atDebug().setCause(e).log("a member does not return its cluster id; asking the next");
       }
     }
     return Optional.empty();
@@ -324,5 +323,10 @@ final class InspectCommand implements Callable<Integer> {
           findings, new WriteInspection(opened.source(lineage), end.get().revision(), revisions));
       runIfWanted(findings, new KeyspaceInspection(opened.contents(lineage, work)));
     }
+  }
+
+  /** Not a field, since {@code --help} loads this class and should not start the logging. */
+  private static Logger log() {
+    return LoggerFactory.getLogger(InspectCommand.class);
   }
 }

@@ -55,7 +55,11 @@ public final class Lodestone {
     // The program is not translated, and libraries would write names of files with the language's
     // digits.
     Locale.setDefault(Locale.ROOT);
-    DnsCacheSettings.keepShortly();
+    // picocli would search every jar for Jansi, which only Windows needs.
+    System.setProperty("org.fusesource.jansi.Ansi.disable", "true");
+    if (!onlyAsksForHelp(arguments)) {
+      DnsCacheSettings.keepShortly(); // makes the JDK search every jar for a logger
+    }
     if (arguments.length > 0 && arguments[0].equals(CtlCommand.NAME)) {
       System.exit(CtlCommand.run(List.of(arguments).subList(1, arguments.length)));
     }
@@ -64,6 +68,17 @@ public final class Lodestone {
     Shutdown shutdown = new Shutdown();
     shutdown.listen();
     shutdown.exit(isUnreadable(arguments) ? refuse(err) : run(shutdown, out, err, arguments));
+  }
+
+  /** Whether the arguments are the name of a command and {@code --help} or {@code --version}. */
+  private static boolean onlyAsksForHelp(String... arguments) {
+    for (int i = 0; i < arguments.length; i++) {
+      if (arguments[i].startsWith("-")) {
+        return i == arguments.length - 1
+            && List.of("--help", "-h", "--version").contains(arguments[i]);
+      }
+    }
+    return false;
   }
 
   /**

@@ -41,7 +41,6 @@ import picocli.CommandLine.Spec;
       "  lodestone inspect requests --endpoints 127.0.0.1:23790"
     })
 final class ProxyCommand implements Callable<Integer> {
-  private static final Logger LOG = LoggerFactory.getLogger(ProxyCommand.class);
 
   @Spec private CommandSpec command;
   @ParentCommand private Lodestone program;
@@ -217,7 +216,8 @@ final class ProxyCommand implements Callable<Integer> {
 
   private void warnOfIgnoredFlags() {
     if (!leasingPrefix.isEmpty()) {
-      LOG.atWarn()
+      log()
+          .atWarn()
           .addKeyValue(
               "hint",
               "do not run it beside etcd's proxies with this flag: its writes do not end their leases")
@@ -225,7 +225,12 @@ final class ProxyCommand implements Callable<Integer> {
               "--experimental-leasing-prefix has no effect: linearizable reads always ask the cluster");
     }
     if (pprof) {
-      LOG.atWarn().log("--enable-pprof has no effect: use jcmd and JFR");
+      log().atWarn().log("--enable-pprof has no effect: use jcmd and JFR");
     }
+  }
+
+  /** Not a field, since {@code --help} loads this class and should not start the logging. */
+  private static Logger log() {
+    return LoggerFactory.getLogger(ProxyCommand.class);
   }
 }

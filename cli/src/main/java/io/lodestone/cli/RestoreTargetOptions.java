@@ -31,7 +31,6 @@ import picocli.CommandLine.TypeConversionException;
  * a store, or a snapshot file.
  */
 final class RestoreTargetOptions {
-  private static final Logger LOG = LoggerFactory.getLogger(RestoreTargetOptions.class);
 
   @Option(
       names = "--data-dir",
@@ -137,7 +136,8 @@ final class RestoreTargetOptions {
   RevisionSink open(TargetParentFolders folders, long bumpRevisions) throws IOException {
     StoreImportOptions rules = new StoreImportOptions(leaseTtl, bumpRevisions);
     if (leaseTtl != LeasePolicy.FULL && storeDir.isEmpty()) {
-      LOG.atWarn()
+      log()
+          .atWarn()
           .addKeyValue(
               "hint",
               "start every member with --experimental-enable-lease-checkpoint, from 3.7 on"
@@ -252,5 +252,10 @@ final class RestoreTargetOptions {
             "'" + text + "' must be auto or a number from 0 on: time must not be turned back");
       }
     }
+  }
+
+  /** Not a field, since {@code --help} loads this class and should not start the logging. */
+  private static Logger log() {
+    return LoggerFactory.getLogger(RestoreTargetOptions.class);
   }
 }

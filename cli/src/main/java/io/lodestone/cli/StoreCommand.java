@@ -39,7 +39,6 @@ import picocli.CommandLine.Unmatched;
       "  lodestone store --config-file /etc/etcd.conf.yml"
     })
 final class StoreCommand implements Callable<Integer> {
-  private static final Logger LOG = LoggerFactory.getLogger(StoreCommand.class);
 
   @Spec private CommandSpec command;
 
@@ -81,7 +80,7 @@ final class StoreCommand implements Callable<Integer> {
         return ExitCodes.FAILED;
       }
     } catch (InterruptedIOException | ClosedByInterruptException | InterruptedException e) {
-      LOG.atInfo().log("was stopped while it started");
+      log().atInfo().log("was stopped while it started");
     }
     return ExitCodes.DONE;
   }
@@ -90,7 +89,7 @@ final class StoreCommand implements Callable<Integer> {
    * Ends the process at once, as if killed, since a store that has lost a thread must not continue.
    */
   private static void end(Thread thread, Throwable failure) {
-    LOG.atError().setCause(failure).addKeyValue("thread", thread.getName()).log("the store ends");
+    log().atError().setCause(failure).addKeyValue("thread", thread.getName()).log("the store ends");
     Runtime.getRuntime().halt(ExitCodes.FAILED);
   }
 
@@ -104,5 +103,10 @@ final class StoreCommand implements Callable<Integer> {
     }
     out.println();
     out.println("Accepted without effect: " + String.join(" ", StoreConfig.pointless()));
+  }
+
+  /** Not a field, since {@code --help} loads this class and should not start the logging. */
+  private static Logger log() {
+    return LoggerFactory.getLogger(StoreCommand.class);
   }
 }
