@@ -21,7 +21,8 @@ final class BenchRequests {
 
   private static final ByteString NOISE = noise(4 << 20);
 
-private final int keys; private final int valueBytes;
+  private final int keys;
+  private final int valueBytes;
 
   BenchRequests(int keys) {
     this(keys, VALUE_BYTES);
@@ -29,16 +30,27 @@ private final int keys; private final int valueBytes;
 
   BenchRequests(int keys, int valueBytes) {
     this.keys = keys;
-    this.valueBytes = valueBytes; }
+    this.valueBytes = valueBytes;
+  }
 
-private static ByteString noise(int bytes) { byte[] noise = new byte[bytes]; new Random(1).nextBytes(noise); return ByteString.copyFrom(noise);
+  private static ByteString noise(int bytes) {
+    byte[] noise = new byte[bytes];
+    new Random(1).nextBytes(noise);
+    return ByteString.copyFrom(noise);
   }
 
   static ByteString key(int number) {
-    return ByteString.copyFromUtf8(PREFIX + Strings.padStart(Integer.toString(number), 8, '0')); }
+    return ByteString.copyFromUtf8(PREFIX + Strings.padStart(Integer.toString(number), 8, '0'));
+  }
 
-/** A value that does not compress. Each is another piece of the same noise, so that neighbouring values do not compress either. */
-ByteString value() { int from = ThreadLocalRandom.current().nextInt(NOISE.size() - valueBytes); return NOISE.substring(from, from + valueBytes); }
+  /**
+   * A value that does not compress. Each is another piece of the same noise, so that neighbouring
+   * values do not compress either.
+   */
+  ByteString value() {
+    int from = ThreadLocalRandom.current().nextInt(NOISE.size() - valueBytes);
+    return NOISE.substring(from, from + valueBytes);
+  }
 
   Supplier<byte[]> puts() {
     return () -> put(random());

@@ -35,8 +35,10 @@ final class Call {
 
   private Call() {}
 
-/** The same method, with responses that are not decoded. */
-static <Q> MethodDescriptor<Q, byte[]> undecoded(MethodDescriptor<Q, ?> method) { return method.toBuilder(method.getRequestMarshaller(), BYTES).build(); }
+  /** The same method, with responses that are not decoded. */
+  static <Q> MethodDescriptor<Q, byte[]> undecoded(MethodDescriptor<Q, ?> method) {
+    return method.toBuilder(method.getRequestMarshaller(), BYTES).build();
+  }
 
   /** The same method as {@code stub}'s, on raw bytes. */
   private static MethodDescriptor<byte[], byte[]> raw(

@@ -1,9 +1,6 @@
 package io.lodestone.bench.store;
 
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.time.Duration;
@@ -37,13 +34,19 @@ final class ClosedLoop implements Load {
       List<ManagedChannel> connections,
       MethodDescriptor<byte[], byte[]> method,
       int clients,
-      Supplier<byte[]> requests) { this(connections, clients, Workload.of(method, requests)); }
+      Supplier<byte[]> requests) {
+    this(connections, clients, Workload.of(method, requests));
+  }
 
-ClosedLoop(List<ManagedChannel> connections, int clients, Workload workload) {this.connections = connections; this.clients = clients; this.workload = workload;
+  ClosedLoop(List<ManagedChannel> connections, int clients, Workload workload) {
+    this.connections = connections;
+    this.clients = clients;
+    this.workload = workload;
     this.running = new CountDownLatch(clients);
   }
 
-  @Override public Rate run(Duration warmUp, Duration window) throws InterruptedException {
+  @Override
+  public Rate run(Duration warmUp, Duration window) throws InterruptedException {
     for (int client = 0; client < clients; client++) {
       new Client(connections.get(client % connections.size())).next();
     }
@@ -61,7 +64,8 @@ ClosedLoop(List<ManagedChannel> connections, int clients, Workload workload) {th
     return Rate.of(latencies, Duration.ofNanos(elapsed));
   }
 
-  @Override public long calls() {
+  @Override
+  public long calls() {
     return answered.sum();
   }
 
@@ -74,9 +78,11 @@ ClosedLoop(List<ManagedChannel> connections, int clients, Workload workload) {th
     }
 
     void next() {
-      sentAt = System.nanoTime(); workload.call(connection, this::ended); }
+      sentAt = System.nanoTime();
+      workload.call(connection, this::ended);
+    }
 
-private void ended(Status status) {
+    private void ended(Status status) {
       answered.increment();
       if (!status.isOk()) {
         failure.compareAndSet(null, status);

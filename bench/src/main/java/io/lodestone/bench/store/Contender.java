@@ -137,9 +137,13 @@ final class Contender implements AutoCloseable, Match.Side {
   }
 
   @Override
-  public List<Long> pids() { return List.of(pid()); }
+  public List<Long> pids() {
+    return List.of(pid());
+  }
 
-int port() { return port; }
+  int port() {
+    return port;
+  }
 
   long pid() {
     return process.pid();

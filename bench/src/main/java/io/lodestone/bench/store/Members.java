@@ -1,6 +1,5 @@
 package io.lodestone.bench.store;
 
-import java.util.stream.IntStream;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.lodestone.api.etcdserverpb.KVGrpc;
@@ -13,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 /** The members of one cluster, with connections to all of them. */
 final class Members implements AutoCloseable, Match.Side {
@@ -59,10 +59,16 @@ final class Members implements AutoCloseable, Match.Side {
   }
 
   @Override
-  public List<Long> pids() { return all.stream().map(Contender::pid).toList(); }
+  public List<Long> pids() {
+    return all.stream().map(Contender::pid).toList();
+  }
 
-/** The port of each of {@link #connections}. */
-List<Integer> ports(int clients) { return IntStream.range(0, connections(clients).size()).mapToObj(i -> all.get(i % all.size()).port()).toList(); }
+  /** The port of each of {@link #connections}. */
+  List<Integer> ports(int clients) {
+    return IntStream.range(0, connections(clients).size())
+        .mapToObj(i -> all.get(i % all.size()).port())
+        .toList();
+  }
 
   /** To all but {@code member}. */
   List<ManagedChannel> connectionsBut(Contender member) {

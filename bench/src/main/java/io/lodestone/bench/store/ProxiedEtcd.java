@@ -1,6 +1,5 @@
 package io.lodestone.bench.store;
 
-import io.lodestone.bench.MeasuredProcess;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.MetricsScraper;
@@ -9,7 +8,6 @@ import io.lodestone.peers.EtcdRelease;
 import io.lodestone.peers.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -53,9 +51,9 @@ final class ProxiedEtcd implements AutoCloseable {
   }
 
   /** Of the proxy alone. */
-  long proxyPid() { return proxy.pid(); }
-
-  
+  long proxyPid() {
+    return proxy.pid();
+  }
 
   Upstream upstream() throws IOException {
     String metrics =

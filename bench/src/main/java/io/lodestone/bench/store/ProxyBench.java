@@ -46,7 +46,8 @@ public final class ProxyBench {
     loads.put(
         "linearizable gets of 10 keys", new Requests(Call.GET, new BenchRequests(10).gets(false)));
     loads.put("serializable gets of 10,000 keys", new Requests(Call.GET, all.gets(true)));
-    loads.put("serializable gets of 10 keys", new Requests(Call.GET, new BenchRequests(10).gets(true)));
+    loads.put(
+        "serializable gets of 10 keys", new Requests(Call.GET, new BenchRequests(10).gets(true)));
     loads.put("puts", new Requests(Call.PUT, all.puts()));
   }
 
@@ -83,7 +84,13 @@ public final class ProxyBench {
           .get(ROUNDS / 2);
     }
 
-    double peakMib() { return rates.values().stream().flatMap(List::stream).mapToDouble(rate -> rate.usage().peakMib()).max().orElseThrow(); }
+    double peakMib() {
+      return rates.values().stream()
+          .flatMap(List::stream)
+          .mapToDouble(rate -> rate.usage().peakMib())
+          .max()
+          .orElseThrow();
+    }
 
     String cells(String load) {
       DoubleSummaryStatistics range =

@@ -21,5 +21,7 @@ record Rate(double perSecond, double p50Micros, double p99Micros, ResourceMeter.
         ResourceMeter.Usage.UNKNOWN);
   }
 
-  Rate with(ResourceMeter.Usage used) { return new Rate(perSecond, p50Micros, p99Micros, used); }
+  Rate with(ResourceMeter.Usage used) {
+    return new Rate(perSecond, p50Micros, p99Micros, used);
+  }
 }

@@ -62,8 +62,6 @@ final class ResourceMeter {
         .reduce(Duration.ZERO, Duration::plus);
   }
 
-  
-
   private static Path proc(long pid, String file) {
     return Path.of("/proc", Long.toString(pid), file);
   }

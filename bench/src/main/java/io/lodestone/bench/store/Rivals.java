@@ -47,7 +47,9 @@ record Rivals(String what, List<Rate> ours, List<Rate> theirs, double floor) {
         most,
         median.p50Micros() / 1e3,
         median.p99Micros() / 1e3,
-        median.usage().cpuMicros(), median.usage().generatorMicros(), median.usage().peakMib());
+        median.usage().cpuMicros(),
+        median.usage().generatorMicros(),
+        median.usage().peakMib());
   }
 
   /** One row of a Markdown table. */

@@ -1,13 +1,13 @@
 package io.lodestone.bench.store;
 
-import io.lodestone.bench.MeasuredProcess;
-import io.grpc.ManagedChannel;
 import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.api.etcdserverpb.PutResponse;
 import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.api.etcdserverpb.RangeResponse;
+import io.lodestone.bench.MeasuredProcess;
 import io.lodestone.peers.EtcdRelease;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -194,7 +194,8 @@ public final class StoreBench {
   private Rate watched(Contender server, boolean paced) throws InterruptedException {
     try (WatchLoad watchers = new WatchLoad(server.connections(Integer.MAX_VALUE), WATCHERS)) {
       if (paced) {
-        List<ManagedChannel> writer = server.connections(1); new PacedPuts(writer, requests.stampedPuts(), PACE).run(Duration.ZERO, match.warm());
+        List<ManagedChannel> writer = server.connections(1);
+        new PacedPuts(writer, requests.stampedPuts(), PACE).run(Duration.ZERO, match.warm());
         long start = System.nanoTime();
         watchers.count(true);
         new PacedPuts(writer, requests.stampedPuts(), PACE).run(Duration.ZERO, match.window());
@@ -243,8 +244,6 @@ public final class StoreBench {
       }
     }
   }
-
-  
 
   /** Puts every key once. */
   private void fill(Contender server, int keys, int valueBytes) throws InterruptedException {
