@@ -26,8 +26,11 @@ public final class WriteBench {
   private static final int FIRST_PUTS = 5_000;
   private static final Duration FIRST_SECONDS = Duration.ofSeconds(10);
 
-  /** How long each member is loaded before anything counts as warm. */
+  /** How long one member is loaded before it counts as warm. */
   private static final Duration WARM_UP = Duration.ofSeconds(20);
+
+  /** The same for several, whose compilers share the cores. */
+  private static final Duration CLUSTER_WARM_UP = Duration.ofMinutes(2);
 
   private final List<String> ours;
   private final List<String> etcd = List.of(EtcdRelease.of("3.5").etcd().toString());
@@ -174,7 +177,7 @@ public final class WriteBench {
 
   private void warmUp(Match<Members> match, Function<Members, Load> loads)
       throws InterruptedException {
-    Duration time = WARM_UP.multipliedBy(members).dividedBy(divisor);
+    Duration time = (members == 1 ? WARM_UP : CLUSTER_WARM_UP).dividedBy(divisor);
     loads.apply(match.ours()).run(Duration.ZERO, time);
     // etcd compiles nothing. It only needs the same keys.
     loads.apply(match.theirs()).run(Duration.ZERO, WARM_UP.dividedBy(divisor));
