@@ -19,11 +19,14 @@ import org.HdrHistogram.Histogram;
 final class PacedPuts implements Load {
   private static final long LONGEST_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+  /** After a stall, servers would refuse more. */
+  private static final int MOST_IN_FLIGHT = 1000;
+
   private final List<ManagedChannel> connections;
   private final Workload puts;
   private final long periodNanos;
   private final Histogram latencies = new ConcurrentHistogram(LONGEST_NANOS, 3);
-  private final Semaphore answered = new Semaphore(0);
+  private final Semaphore room = new Semaphore(MOST_IN_FLIGHT);
   private final AtomicReference<Status> failure = new AtomicReference<>();
   private int sent;
 
@@ -40,9 +43,10 @@ final class PacedPuts implements Load {
       while (System.nanoTime() - start < at) {
         LockSupport.parkNanos(start + at - System.nanoTime());
       }
+      room.acquire();
       put(start + at, at >= warmUp.toNanos());
     }
-    if (!answered.tryAcquire(sent, LONGEST_NANOS, TimeUnit.NANOSECONDS)) {
+    if (!room.tryAcquire(MOST_IN_FLIGHT, LONGEST_NANOS, TimeUnit.NANOSECONDS)) {
       throw new IllegalStateException("not all puts were answered");
     }
     if (failure.get() != null) {
@@ -60,7 +64,7 @@ final class PacedPuts implements Load {
           } else if (counts) {
             latencies.recordValue(Math.min(LONGEST_NANOS, System.nanoTime() - dueNanos));
           }
-          answered.release();
+          room.release();
         });
   }
 

@@ -27,7 +27,7 @@ public final class WriteBench {
   private static final Duration FIRST_SECONDS = Duration.ofSeconds(10);
 
   /** How long one member is loaded before it counts as warm. */
-  private static final Duration WARM_UP = Duration.ofSeconds(20);
+  private static final Duration WARM_UP = Duration.ofSeconds(40);
 
   /** The same for several, whose compilers share the cores. */
   private static final Duration CLUSTER_WARM_UP = Duration.ofMinutes(2);
@@ -180,7 +180,7 @@ public final class WriteBench {
     Duration time = (members == 1 ? WARM_UP : CLUSTER_WARM_UP).dividedBy(divisor);
     loads.apply(match.ours()).run(Duration.ZERO, time);
     // etcd compiles nothing. It only needs the same keys.
-    loads.apply(match.theirs()).run(Duration.ZERO, WARM_UP.dividedBy(divisor));
+    loads.apply(match.theirs()).run(Duration.ZERO, match.window().multipliedBy(2));
   }
 
   private Rivals report(Rivals rivals) {
