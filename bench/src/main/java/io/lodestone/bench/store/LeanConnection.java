@@ -12,6 +12,7 @@ import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.codec.http2.Http2Headers;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
@@ -68,7 +69,7 @@ final class LeanConnection implements AutoCloseable {
       firstHeaders = encode(encoder, headers);
       laterHeaders = encode(encoder, headers);
     }
-    socket = SocketChannel.open(new InetSocketAddress("127.0.0.1", port));
+    socket = SocketChannel.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
     socket.setOption(StandardSocketOptions.TCP_NODELAY, true).configureBlocking(false);
     selection = socket.register(selector, SelectionKey.OP_READ, this);
     out.put("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));

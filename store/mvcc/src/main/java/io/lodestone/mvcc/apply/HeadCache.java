@@ -110,7 +110,7 @@ final class HeadCache {
   private int firstSlot(ByteString key) {
     // Keys that differ only in their last bytes have neighbouring hash codes.
     long spread = Integer.toUnsignedLong(key.hashCode() * 0x9e3779b9);
-    return (int) (spread * (entries.length / WAYS) >>> Integer.SIZE) * WAYS;
+    return (int) ((spread * (entries.length / WAYS)) >>> Integer.SIZE) * WAYS;
   }
 
   private int find(ByteString key) {

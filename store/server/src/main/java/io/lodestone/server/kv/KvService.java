@@ -142,7 +142,6 @@ public final class KvService implements KVGrpc.AsyncService, BindableService {
     if (ReadOnlyTxns.isReadOnly(request)) {
       answers.sendFrom(
           out,
-          TxnResponse::getSerializedSize,
           () -> {
             check(request);
             return reads.txn(request);

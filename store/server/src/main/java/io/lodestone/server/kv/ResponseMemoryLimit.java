@@ -64,6 +64,12 @@ public final class ResponseMemoryLimit {
    * Responds like {@link UnaryResponses#sendFrom}; the response counts until the client has
    * received it or disconnects.
    */
+  <T extends MessageLite> void sendFrom(
+      StreamObserver<T> out, Supplier<CompletableFuture<T>> handler) {
+    sendFrom(out, MessageLite::getSerializedSize, handler);
+  }
+
+  /** The same for responses whose size {@code size} returns. */
   <T> void sendFrom(
       StreamObserver<T> out, ToLongFunction<T> size, Supplier<CompletableFuture<T>> handler) {
     send(out, size, handler, MoreExecutors.directExecutor());
