@@ -24,6 +24,7 @@ final class InProcessCtl extends Process {
   private final Pipe output = Pipe.open();
   private final FutureTask<Integer> exitCode;
   private final Thread thread;
+  private volatile boolean killed;
 
   /** Starts once its input is closed. */
   InProcessCtl(ProcessBuilder program) throws IOException {
@@ -33,7 +34,7 @@ final class InProcessCtl extends Process {
 
   private int run(ProcessBuilder program) throws IOException {
     try (OutputStream out = Channels.newOutputStream(output.sink());
-        OutputStream err = new FileOutputStream(program.redirectError().file())) {
+        OutputStream err = untilKilled(new FileOutputStream(program.redirectError().file()))) {
       return Ctl.run(
           program.command().stream().skip(1).map(ByteString::copyFromUtf8).toList(),
           new StreamHost(
@@ -47,6 +48,18 @@ final class InProcessCtl extends Process {
             throw new IOException("etcdctl reads no repositories");
           });
     }
+  }
+
+  /** A killed process writes nothing more. The thread would report a write that was interrupted. */
+  private OutputStream untilKilled(OutputStream errors) {
+    return new FilterOutputStream(errors) {
+      @Override
+      public void write(int one) throws IOException {
+        if (!killed) {
+          out.write(one);
+        }
+      }
+    };
   }
 
   @Override
@@ -91,6 +104,7 @@ final class InProcessCtl extends Process {
 
   @Override
   public void destroy() {
+    killed = true;
     thread.interrupt();
   }
 }
