@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -132,6 +133,9 @@ final class Shell {
     private String someLines() throws IOException {
       StringBuilder output = new StringBuilder();
       BufferedReader reader = process.inputReader(StandardCharsets.UTF_8);
+      CompletableFuture<Void> deadline =
+          new CompletableFuture<Void>().completeOnTimeout(null, TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      var unused = deadline.thenRun(process::destroy);
       for (int i = 0; i < step.lines(); i++) {
         String line = reader.readLine();
         if (line == null) {
@@ -140,6 +144,10 @@ final class Shell {
         output.append(line).append('\n');
       }
       process.destroy();
+      if (!deadline.cancel(false)) {
+        throw new IOException(
+            step + " does not print " + step.lines() + " lines, only:\n" + output);
+      }
       return output.toString();
     }
 
