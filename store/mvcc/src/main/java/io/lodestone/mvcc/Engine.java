@@ -335,6 +335,19 @@ public final class Engine implements AutoCloseable {
     store.sync();
   }
 
+  /**
+   * Makes {@link Durability#SYNCED} quicker, at the cost of a file of 2 MiB. Older builds refuse
+   * the store until {@link #removeRedoLog}, or until it is opened again. Thread-safe.
+   */
+  public void openRedoLog() throws IOException {
+    EngineFormat.openRedoLog(store);
+  }
+
+  /** Ends {@link #openRedoLog}. Thread-safe. */
+  public void removeRedoLog() throws IOException {
+    EngineFormat.removeRedoLog(store);
+  }
+
   private void requireComplete() {
     if (broken) {
       throw new IllegalStateException("the engine has failed; close it and open it again");

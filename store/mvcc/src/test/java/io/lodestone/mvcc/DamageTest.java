@@ -75,11 +75,11 @@ final class DamageTest {
       batch.put(
           ColumnFamily.META,
           ByteString.copyFromUtf8("format"),
-          ByteString.copyFromUtf8("lodestone-engine 3"));
+          ByteString.copyFromUtf8("lodestone-engine 4"));
       store.writeDurably(batch);
     }
     assertThatThrownBy(this::open)
         .isInstanceOf(UnsupportedFormatException.class)
-        .hasMessageContaining("lodestone-engine 3");
+        .hasMessageContaining("lodestone-engine 4");
   }
 }

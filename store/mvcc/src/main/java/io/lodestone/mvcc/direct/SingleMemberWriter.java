@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +44,7 @@ public final class SingleMemberWriter implements AutoCloseable {
   private final Thread writer = new Thread(this::run, "apply");
   private final long term;
   private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
+  private final AtomicBoolean hasRedoLog = new AtomicBoolean();
   private volatile boolean stopping;
   private volatile boolean stopped;
 
@@ -65,7 +67,27 @@ public final class SingleMemberWriter implements AutoCloseable {
   }
 
   public void start() {
+    if (durability == Durability.SYNCED) {
+      openRedoLog();
+    }
     writer.start();
+  }
+
+  private void openRedoLog() {
+    hasRedoLog.set(true);
+    try {
+      engine.openRedoLog();
+    } catch (IOException e) {
+      LOG.atWarn().setCause(e).log("cannot create the redo log; writes are as safe, but slower");
+    }
+  }
+
+  private void removeRedoLog() {
+    try {
+      engine.removeRedoLog();
+    } catch (IOException e) {
+      LOG.atWarn().setCause(e).log("cannot remove the redo log; the next start does that");
+    }
   }
 
   /** The term of the entries of this run. */
@@ -257,6 +279,9 @@ public final class SingleMemberWriter implements AutoCloseable {
     writer.interrupt();
     try {
       writer.join();
+      if (hasRedoLog.getAndSet(false)) {
+        removeRedoLog();
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -16,40 +16,55 @@ import java.util.Optional;
  * family {@code head} has all values. Since version 2, it leaves out long ones, which are in {@code
  * revisions} too. An engine can read both kinds of rows. So when it opens a store of version 1, it
  * only changes the version, and leaves the rows as they are.
+ *
+ * <p>Version 3 is version 2 with a redo log. A store has it only while that log is open, or after a
+ * crash: then older builds must refuse the store, since they would ignore the log.
  */
 public final class EngineFormat {
   private static final ByteString KEY = ByteString.copyFromUtf8("format");
   private static final ByteString CURRENT = ByteString.copyFromUtf8("lodestone-engine 2");
   private static final ByteString BEFORE = ByteString.copyFromUtf8("lodestone-engine 1");
 
+  private static final ByteString WITH_REDO_LOG = ByteString.copyFromUtf8("lodestone-engine 3");
+
   private EngineFormat() {}
 
-  /**
-   * Marks a store that is empty or of the previous version; fails for a store of another format.
-   */
+  /** Marks a store that has just been opened as version 2; fails for an unknown format. */
   public static void check(RocksStore store, Path directory) throws IOException {
     Optional<ByteString> found = store.latest().get(ColumnFamily.META, KEY);
     if (found.isEmpty()) {
       requireEmpty(store, directory);
-      mark(store);
-    } else if (found.get().equals(BEFORE)) {
-      mark(store);
+      mark(store, CURRENT);
+    } else if (found.get().equals(BEFORE) || found.get().equals(WITH_REDO_LOG)) {
+      mark(store, CURRENT);
     } else if (!found.get().equals(CURRENT)) {
       throw new UnsupportedFormatException(
           "the store in "
               + directory
               + " has the format \""
               + found.get().toStringUtf8()
-              + "\"; this version knows \""
-              + CURRENT.toStringUtf8()
+              + "\"; this version knows those up to \""
+              + WITH_REDO_LOG.toStringUtf8()
               + "\"",
           "use the version that wrote it, or a newer one");
     }
   }
 
-  private static void mark(RocksStore store) throws IOException {
+  /** Makes the store one of version 3. */
+  public static void openRedoLog(RocksStore store) throws IOException {
+    mark(store, WITH_REDO_LOG);
+    store.openRedoLog();
+  }
+
+  /** Makes the store one of version 2 again. */
+  public static void removeRedoLog(RocksStore store) throws IOException {
+    store.removeRedoLog();
+    mark(store, CURRENT);
+  }
+
+  private static void mark(RocksStore store, ByteString format) throws IOException {
     WriteBatchBuilder mark = store.newMutations();
-    mark(mark);
+    mark.put(ColumnFamily.META, KEY, format);
     store.writeDurably(mark);
   }
 

@@ -29,8 +29,6 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
-import org.rocksdb.WriteBatch;
-import org.rocksdb.WriteOptions;
 
 /**
  * An open RocksDB database whose directory no other process can use. Thread-safe, but all views and
@@ -57,9 +55,7 @@ public final class RocksStore implements AutoCloseable {
   private final Path directory;
   private final RocksSettings settings;
   private final Map<ColumnFamily, ColumnFamilyHandle> handles;
-  private final WriteOptions synced;
-  private final WriteOptions unsynced;
-  private final WriteOptions unlogged;
+  private final BatchWriter writer;
   private final ReadOptions newest;
   private final Set<RocksView> views = ConcurrentHashMap.newKeySet();
   private final AtomicInteger cursors = new AtomicInteger();
@@ -78,9 +74,7 @@ public final class RocksStore implements AutoCloseable {
     this.directory = directory;
     this.settings = settings;
     this.handles = handles;
-    this.synced = natives.add(new WriteOptions()).setSync(true);
-    this.unsynced = natives.add(new WriteOptions());
-    this.unlogged = natives.add(new WriteOptions()).setDisableWAL(true);
+    this.writer = natives.add(new BatchWriter(natives, db, directory));
     this.newest = natives.add(new ReadOptions());
   }
 
@@ -99,7 +93,9 @@ public final class RocksStore implements AutoCloseable {
           natives.add(
               RocksOpening.open(directory, options.database(), options.families(), handles));
       handles.forEach(natives::add);
-      return new RocksStore(natives, db, directory, settings, byFamily(handles));
+      RocksStore store = new RocksStore(natives, db, directory, settings, byFamily(handles));
+      RedoRecovery.run(directory, db, store.writer);
+      return store;
     } catch (IOException | RuntimeException e) {
       natives.close();
       throw e;
@@ -125,23 +121,31 @@ public final class RocksStore implements AutoCloseable {
 
   /** Writes {@code mutations} and syncs them to disk. */
   public void writeDurably(WriteBatchBuilder mutations) throws IOException {
-    write(mutations, synced);
+    writer.writeDurably(mutations.encoded());
+    size.grows(mutations.sizeBytes());
     loggedBytes.add(mutations.sizeBytes());
   }
 
   /** Writes {@code mutations}. They survive a crash of the process, but not of the machine. */
   public void write(WriteBatchBuilder mutations) throws IOException {
-    write(mutations, unsynced);
+    writer.write(mutations.encoded());
+    size.grows(mutations.sizeBytes());
     loggedBytes.add(mutations.sizeBytes());
   }
 
   /** Syncs everything to disk that was written before the call. Writes continue meanwhile. */
   public void sync() throws IOException {
-    try {
-      db.syncWal();
-    } catch (RocksDBException e) {
-      throw RocksFailures.checked("syncing the log", e);
-    }
+    writer.sync();
+  }
+
+  /** Makes {@link #writeDurably} quicker, by a {@link RedoLog} beside the database. */
+  public void openRedoLog() throws IOException {
+    writer.openRedoLog();
+  }
+
+  /** Ends {@link #openRedoLog}. When this returns, the database alone has everything on disk. */
+  public void removeRedoLog() throws IOException {
+    writer.removeRedoLog();
   }
 
   /**
@@ -149,7 +153,8 @@ public final class RocksStore implements AutoCloseable {
    * For bulk loads.
    */
   public void writeUnlogged(WriteBatchBuilder mutations) throws IOException {
-    write(mutations, unlogged);
+    writer.writeUnlogged(mutations.encoded());
+    size.grows(mutations.sizeBytes());
   }
 
   /** Begins a load of rows that arrive in order. The caller closes it. */
@@ -188,15 +193,6 @@ public final class RocksStore implements AutoCloseable {
     } catch (RocksDBException e) {
       throw RocksFailures.unchecked("asking how much is merged", e);
     }
-  }
-
-  private void write(WriteBatchBuilder mutations, WriteOptions options) throws IOException {
-    try (WriteBatch batch = new WriteBatch(mutations.encoded())) {
-      db.write(options, batch);
-    } catch (RocksDBException e) {
-      throw RocksFailures.checked("writing " + mutations.sizeBytes() + " bytes", e);
-    }
-    size.grows(mutations.sizeBytes());
   }
 
   /** The rows as they are at each call. */

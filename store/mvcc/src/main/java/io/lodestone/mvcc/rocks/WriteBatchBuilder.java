@@ -8,13 +8,12 @@ import java.util.Map;
  * Builds one atomic write of puts and deletes. If a row is changed more than once, the last change
  * wins. Confined to one thread.
  *
- * <p>Encodes the batch in RocksDB's own format: 8 bytes sequence number, 4 bytes count in little
- * endian, then for each row a tag, the column family's id and the length-prefixed key and value. So
- * a batch of any size needs only one call into native code, instead of one call for each row.
+ * <p>Encodes the batch in RocksDB's own format: the header of an {@link EncodedBatch}, then for
+ * each row a tag, the column family's id and the length-prefixed key and value. So a batch of any
+ * size needs only one call into native code, instead of one call for each row.
  */
 public final class WriteBatchBuilder {
-  private static final int HEADER_LENGTH = 12;
-  private static final int COUNT_OFFSET = 8;
+  private static final int HEADER_LENGTH = EncodedBatch.HEADER_BYTES;
   private static final int LONGEST_VARINT = 5;
   private static final int FIRST_CAPACITY = 1 << 14;
   private static final int LARGEST_KEPT = 1 << 22;
@@ -92,11 +91,9 @@ public final class WriteBatchBuilder {
     count = 0;
   }
 
-  byte[] encoded() {
-    byte[] encoded = Arrays.copyOf(bytes, size);
-    for (int i = 0; i < Integer.BYTES; i++) {
-      encoded[COUNT_OFFSET + i] = (byte) (count >>> (Byte.SIZE * i));
-    }
+  EncodedBatch encoded() {
+    EncodedBatch encoded = new EncodedBatch(Arrays.copyOf(bytes, size));
+    encoded.setRows(count);
     return encoded;
   }
 }

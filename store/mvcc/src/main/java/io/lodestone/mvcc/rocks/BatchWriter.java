@@ -1,0 +1,139 @@
+package io.lodestone.mvcc.rocks;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes batches to a database, and makes them durable: by a sync of RocksDB's log, or by the
+ * {@link RedoLog} where that is open and can take them. Thread-safe.
+ */
+final class BatchWriter implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(BatchWriter.class);
+  private static final long UNKNOWN = -1;
+
+  private final RocksDB db;
+  private final Path directory;
+  private final WriteOptions synced;
+  private final WriteOptions unsynced;
+  private final WriteOptions unlogged;
+
+  @GuardedBy("this")
+  private Optional<RedoLog> redo = Optional.empty();
+
+  /** The sequence number up to which rows are on disk, in one of the two logs. */
+  @GuardedBy("this")
+  private long durableSequence = UNKNOWN;
+
+  BatchWriter(NativeResources natives, RocksDB db, Path directory) {
+    this.db = db;
+    this.directory = directory;
+    this.synced = natives.add(new WriteOptions()).setSync(true);
+    this.unsynced = natives.add(new WriteOptions());
+    this.unlogged = natives.add(new WriteOptions()).setDisableWAL(true);
+  }
+
+  void write(EncodedBatch batch) throws IOException {
+    write(batch, unsynced);
+  }
+
+  void writeUnlogged(EncodedBatch batch) throws IOException {
+    write(batch, unlogged);
+  }
+
+  /** When this returns, the batch is on disk, and so is every batch before it. */
+  synchronized void writeDurably(EncodedBatch batch) throws IOException {
+    long before = db.getLatestSequenceNumber();
+    boolean copied =
+        before == durableSequence
+            && redo.isPresent()
+            && redo.get().hasRoomFor(batch.bytes().length);
+    durableSequence = UNKNOWN;
+    write(batch, copied ? unsynced : synced);
+    batch.setFirstSequence(before + 1);
+    long after = db.getLatestSequenceNumber();
+    // Other threads write without this lock, and what they write is not copied.
+    boolean alone = after == batch.lastSequence();
+    if (!copied) {
+      redo.ifPresent(RedoLog::restart);
+      durableSequence = alone ? after : UNKNOWN;
+      return;
+    }
+    if (!alone || !append(redo.get(), batch)) {
+      syncWritten();
+      redo.get().restart();
+    }
+    durableSequence = after;
+  }
+
+  /** Fails on a full disk only where the file system does not overwrite in place, as ZFS. */
+  private static boolean append(RedoLog log, EncodedBatch batch) {
+    try {
+      log.append(batch);
+      return true;
+    } catch (IOException e) {
+      LOG.atWarn().setCause(e).log("cannot write the redo log; syncing RocksDB's log instead");
+      return false;
+    }
+  }
+
+  /** Never reports a full disk, since the caller would take the batch for not written. */
+  private void syncWritten() throws IOException {
+    try {
+      sync();
+    } catch (DiskFullException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  private void write(EncodedBatch batch, WriteOptions options) throws IOException {
+    try (WriteBatch rows = new WriteBatch(batch.bytes())) {
+      db.write(options, rows);
+    } catch (RocksDBException e) {
+      throw RocksFailures.checked("writing " + batch.bytes().length + " bytes", e);
+    }
+  }
+
+  /** Syncs RocksDB's log. Writes continue meanwhile. */
+  void sync() throws IOException {
+    try {
+      db.syncWal();
+    } catch (RocksDBException e) {
+      throw RocksFailures.checked("syncing the log", e);
+    }
+  }
+
+  synchronized void openRedoLog() throws IOException {
+    if (redo.isEmpty()) {
+      redo = Optional.of(RedoLog.create(directory));
+      durableSequence = UNKNOWN;
+    }
+  }
+
+  /** Syncs RocksDB's log, and removes the redo log. If that sync fails, the log stays open. */
+  synchronized void removeRedoLog() throws IOException {
+    if (redo.isPresent()) {
+      sync();
+      close();
+      Files.deleteIfExists(RedoLog.file(directory));
+    }
+  }
+
+  /** Leaves a redo log for the next {@link RedoRecovery}. */
+  @Override
+  public synchronized void close() throws IOException {
+    Optional<RedoLog> open = redo;
+    redo = Optional.empty();
+    if (open.isPresent()) {
+      open.get().close();
+    }
+  }
+}
