@@ -350,6 +350,9 @@
             <!-- Most tests are over before far-reaching compilation pays off, and it shares the cores with the servers they start. What javac
                  has just made needs no verification; and one copy of RocksDB's library does for all processes of a module. -->
             <argLine>-Xmx512m -XX:+UseSerialGC ${test.jit} -XX:+EnableDynamicAgentLoading -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Dlodestone.native=${project.build.directory}/native</argLine>
+            <environmentVariables>
+              <LODESTONE_WARM_UP>false</LODESTONE_WARM_UP>
+            </environmentVariables>
             <properties>
               <configurationParameters>
                 junit.jupiter.execution.timeout.default = ${test.timeout}

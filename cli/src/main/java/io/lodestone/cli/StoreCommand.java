@@ -2,6 +2,8 @@ package io.lodestone.cli;
 
 import io.lodestone.server.StoreServer;
 import io.lodestone.server.config.StoreConfig;
+import io.lodestone.settings.Booleans;
+import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.PrintWriter;
@@ -40,6 +42,8 @@ import picocli.CommandLine.Unmatched;
     })
 final class StoreCommand implements Callable<Integer> {
 
+  private static final String WARM_UP = "LODESTONE_WARM_UP";
+
   @Spec private CommandSpec command;
 
   @ParentCommand private Lodestone program;
@@ -67,10 +71,14 @@ final class StoreCommand implements Callable<Integer> {
     }
     Thread.setDefaultUncaughtExceptionHandler(StoreCommand::end);
     StoreConfig config = StoreConfig.read(flags, System.getenv());
+    boolean warmUp = wantsWarmUp();
     StoreLogging.use(config.log());
     Thread starter = Thread.currentThread();
     program.shutdown().onStop(starter::interrupt);
     try (StoreServer server = StoreServer.start(config)) {
+      if (warmUp) {
+        server.warmUp();
+      }
       CountDownLatch stop = new CountDownLatch(1);
       program.shutdown().onStop(stop::countDown);
       CompletableFuture<Void> ended = server.ended();
@@ -83,6 +91,16 @@ final class StoreCommand implements Callable<Integer> {
       log().atInfo().log("was stopped while it started");
     }
     return ExitCodes.DONE;
+  }
+
+  private static boolean wantsWarmUp() {
+    String value = System.getenv().getOrDefault(WARM_UP, "");
+    return value.isEmpty()
+        || Booleans.parse(value)
+            .orElseThrow(
+                () ->
+                    new InvalidConfigException(
+                        "invalid value \"" + value + "\" for " + WARM_UP, "write true or false"));
   }
 
   /**
@@ -101,6 +119,8 @@ final class StoreCommand implements Callable<Integer> {
       out.printf(
           Locale.ROOT, "  %s %s%n      %s%s%n", flag.name(), flag.takes(), flag.help(), fallback);
     }
+    out.println();
+    out.println("A new store warms its code up while it is idle, unless " + WARM_UP + "=false.");
     out.println();
     out.println("Accepted without effect: " + String.join(" ", StoreConfig.pointless()));
   }

@@ -1,7 +1,10 @@
 package io.lodestone.bench.store;
 
 import com.google.common.io.Closer;
+import io.lodestone.server.warmup.LeanConnection;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.time.Duration;
@@ -52,7 +55,10 @@ final class LeanPuts implements Load {
       List<LeanConnection> connections = new ArrayList<>();
       for (int port : ports) {
         LeanConnection connection =
-            new LeanConnection(port, Call.PUT.getFullMethodName(), selector);
+            new LeanConnection(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
+                Call.PUT.getFullMethodName(),
+                selector);
         closer.register(connection::close);
         connections.add(connection);
       }

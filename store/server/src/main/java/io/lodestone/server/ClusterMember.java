@@ -688,6 +688,11 @@ final class ClusterMember implements RunningMember {
     return clientUrls;
   }
 
+  @Override
+  public long work() {
+    return serving.work();
+  }
+
   /**
    * Closes this member. A leader hands over leadership first, so that the others need not wait for
    * an election.

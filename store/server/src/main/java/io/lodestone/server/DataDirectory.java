@@ -14,6 +14,7 @@ import java.nio.file.Path;
  * <data dir>/raft         the Raft log, if the cluster has or had several members
  * <data dir>/members      the cluster's members, and which of them this one is
  * <data dir>/snapshots    snapshot files that are being sent
+ * <data dir>/warm-up      a scratch store, for some seconds after a start
  * }</pre>
  */
 record DataDirectory(Path path) {
@@ -55,6 +56,10 @@ record DataDirectory(Path path) {
 
   Path members() {
     return path.resolve("members");
+  }
+
+  Path warmUp() {
+    return path.resolve("warm-up");
   }
 
   Path snapshots() {

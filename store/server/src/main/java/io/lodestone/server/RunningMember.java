@@ -11,6 +11,9 @@ interface RunningMember extends AutoCloseable {
   /** The URLs for clients, with the actual ports. */
   List<ListenUrl> clientUrls();
 
+  /** A number that grows with each call of a client, and each entry of the log. */
+  long work();
+
   /** Closes the member. When this returns, everything that was acknowledged is on disk. */
   @Override
   void close();

@@ -223,6 +223,11 @@ final class RunningServices implements AutoCloseable {
     log.atInfo().log("ready to serve client requests");
   }
 
+  /** See {@link RunningMember#work}. Thread-safe. */
+  long work() {
+    return metrics.grpc().startedCalls() + engine.appliedIndex();
+  }
+
   List<ListenUrl> clientUrls() {
     return ports.clientUrls();
   }

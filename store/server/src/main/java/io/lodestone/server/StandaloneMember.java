@@ -235,6 +235,11 @@ final class StandaloneMember implements RunningMember {
   }
 
   @Override
+  public long work() {
+    return grown.map(ClusterMember::work).orElseGet(serving::work);
+  }
+
+  @Override
   public synchronized void close() {
     closed = true;
     grown.ifPresentOrElse(ClusterMember::close, closeables::close);

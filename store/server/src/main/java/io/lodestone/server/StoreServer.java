@@ -1,13 +1,17 @@
 package io.lodestone.server;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.lodestone.mvcc.EngineOptions;
+import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.revisions.files.PrivateFiles;
 import io.lodestone.server.cluster.MembersFile;
 import io.lodestone.server.cluster.MembersFile.Stored;
 import io.lodestone.server.config.StoreConfig;
 import io.lodestone.server.transport.ListenUrl;
+import io.lodestone.server.warmup.WarmUp;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +31,9 @@ public final class StoreServer implements AutoCloseable {
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final DataDirectoryWatch files;
   private final RunningMember member;
+
+  @GuardedBy("this")
+  private Optional<WarmUp> warmUp = Optional.empty();
 
   /**
    * Opens the data directory, or makes one, and listens. Fails with a hint if another process has
@@ -64,7 +71,17 @@ public final class StoreServer implements AutoCloseable {
       files.close();
       throw e;
     }
+    deleteScratchStore();
     started.complete(null);
+  }
+
+  /** Deletes what a process has left that was killed during its warm-up. */
+  private void deleteScratchStore() {
+    try {
+      DurableFiles.deleteTree(new DataDirectory(config.dataDir()).warmUp());
+    } catch (IOException e) {
+      log.atWarn().setCause(e).log("cannot delete the files of an earlier warm-up");
+    }
   }
 
   private RunningMember member(MemberEnvironment environment, boolean reachable)
@@ -118,6 +135,15 @@ public final class StoreServer implements AutoCloseable {
     return ended.copy();
   }
 
+  /** Starts a {@link WarmUp} in the background. It is of use once in a process. */
+  public synchronized void warmUp() {
+    if (warmUp.isEmpty() && !ended.isDone()) {
+      Path scratch = new DataDirectory(config.dataDir()).warmUp();
+      warmUp = Optional.of(new WarmUp(() -> ScratchStore.start(scratch), member::work));
+      warmUp.get().start();
+    }
+  }
+
   /** The URLs for clients, with the actual ports. */
   public List<ListenUrl> clientUrls() {
     return member.clientUrls();
@@ -133,6 +159,7 @@ public final class StoreServer implements AutoCloseable {
       return;
     }
     files.close();
+    warmUp.ifPresent(WarmUp::close);
     try {
       member.close();
       log.atInfo().addKeyValue("name", config.name()).log("closed the store");

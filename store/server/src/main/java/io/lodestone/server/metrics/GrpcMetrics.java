@@ -88,6 +88,11 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory implements Ser
     return briefCalls.sum() > 0;
   }
 
+  /** The number of calls that have begun. */
+  public long startedCalls() {
+    return (long) methods.values().stream().mapToDouble(method -> method.begun.get()).sum();
+  }
+
   private MethodMetrics of(MethodDescriptor<?, ?> method) {
     MethodMetrics known = methods.get(method.getFullMethodName());
     return known != null

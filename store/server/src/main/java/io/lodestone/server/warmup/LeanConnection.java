@@ -1,4 +1,4 @@
-package io.lodestone.bench.store;
+package io.lodestone.server.warmup;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -12,8 +12,8 @@ import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.codec.http2.Http2Headers;
 import java.io.EOFException;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
@@ -31,9 +31,11 @@ import java.util.function.LongConsumer;
 /**
  * Makes unary calls of one gRPC method by writing HTTP/2 frames (RFC 9113) directly. Request
  * headers are encoded once, and response headers are not decoded: a call has succeeded if its
- * response has a message. Requests and responses must fit into one frame. Confined to one thread.
+ * response has a message. It takes little processor time, and shares almost no code with the
+ * server, whose compilation it does not disturb. Requests and responses must fit into one frame.
+ * Confined to one thread.
  */
-final class LeanConnection implements AutoCloseable {
+public final class LeanConnection implements AutoCloseable {
   private static final int BUFFER_BYTES = 1 << 20;
   private static final int FRAME_HEADER = Http2CodecUtil.FRAME_HEADER_LENGTH;
 
@@ -55,22 +57,26 @@ final class LeanConnection implements AutoCloseable {
   private long window = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
   private final Set<Integer> answered = new HashSet<>();
 
-  LeanConnection(int port, String method, Selector selector) throws IOException {
+  /** Connects, and attaches this object to its key in {@code selector}. */
+  public LeanConnection(SocketAddress server, String method, Selector selector) throws IOException {
     Http2Headers headers =
         new DefaultHttp2Headers()
             .method("POST")
             .scheme("http")
             .path("/" + method)
-            .authority("127.0.0.1:" + port)
+            .authority("localhost")
             .add("content-type", "application/grpc")
-            .add("user-agent", "lodestone-bench")
+            .add("user-agent", "lodestone")
             .add("te", "trailers");
     try (DefaultHttp2HeadersEncoder encoder = new DefaultHttp2HeadersEncoder()) {
       firstHeaders = encode(encoder, headers);
       laterHeaders = encode(encoder, headers);
     }
-    socket = SocketChannel.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-    socket.setOption(StandardSocketOptions.TCP_NODELAY, true).configureBlocking(false);
+    socket = SocketChannel.open(server);
+    if (server instanceof InetSocketAddress) {
+      socket.setOption(StandardSocketOptions.TCP_NODELAY, true);
+    }
+    socket.configureBlocking(false);
     selection = socket.register(selector, SelectionKey.OP_READ, this);
     out.put("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
     frame(0, Http2FrameTypes.SETTINGS, 0, 0);
@@ -90,13 +96,13 @@ final class LeanConnection implements AutoCloseable {
   }
 
   /** Queues a call for the next {@link #flush}. */
-  void call(byte[] request) {
+  public void call(byte[] request) {
     sentNanos.put(nextStream + 2 * unsent.size(), System.nanoTime());
     unsent.add(request);
   }
 
   /** Sends as many queued calls as flow control and the socket accept. */
-  void flush() throws IOException {
+  public void flush() throws IOException {
     while (!unsent.isEmpty()
         && MESSAGE_HEADER + unsent.element().length <= window
         && out.position() < BUFFER_BYTES / 2) {
@@ -127,7 +133,7 @@ final class LeanConnection implements AutoCloseable {
   }
 
   /** Reads what has arrived, and passes the latency of each completed call in nanoseconds. */
-  void read(LongConsumer completed) throws IOException {
+  public void read(LongConsumer completed) throws IOException {
     if (socket.read(in) < 0) {
       throw new EOFException("the server has closed the connection");
     }
@@ -172,7 +178,7 @@ final class LeanConnection implements AutoCloseable {
   }
 
   /** Whether every call is completed. */
-  boolean isIdle() {
+  public boolean isIdle() {
     return sentNanos.isEmpty();
   }
 
