@@ -125,7 +125,7 @@ final class StoredFormatsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"engine-1.zip", "engine.zip"})
+  @ValueSource(strings = {"engine-1.zip", "engine.zip", "engine-3.zip"})
   void aStore(String name) throws Exception {
     Path stored = unpack(name);
     assertServes(stored.resolve("data"), State.read(stored.resolve("state")));

@@ -48,8 +48,7 @@ final class RedoLog implements AutoCloseable {
   /** Is part of each checksum, so that a user's value in an old record cannot pass for a record. */
   private final byte[] salt;
 
-  private final ByteBuffer record =
-      littleEndian(new byte[RECORD_HEADER_BYTES + LARGEST_BATCH_BYTES]);
+  private final byte[] record = new byte[RECORD_HEADER_BYTES + LARGEST_BATCH_BYTES];
   private int position = PAGE_BYTES;
 
   private RedoLog(RandomAccessFile file, byte[] salt) {
@@ -96,9 +95,9 @@ final class RedoLog implements AutoCloseable {
   /** When this returns, the batch is on disk. It must follow the one before without a gap. */
   void append(EncodedBatch batch) throws IOException {
     byte[] bytes = batch.bytes();
-    record.clear().putInt(checksum(salt, bytes)).putInt(bytes.length).put(bytes);
+    littleEndian(record).putInt(checksum(salt, bytes)).putInt(bytes.length).put(bytes);
     file.seek(position);
-    file.write(record.array(), 0, record.position());
+    file.write(record, 0, RECORD_HEADER_BYTES + bytes.length);
     position += recordBytes(bytes.length);
   }
 
@@ -112,9 +111,9 @@ final class RedoLog implements AutoCloseable {
    * record that is torn, or left from before that restart.
    */
   static List<EncodedBatch> read(Path directory) throws IOException {
-    ByteBuffer content;
+    byte[] content;
     try (InputStream in = Files.newInputStream(file(directory))) {
-      content = littleEndian(in.readNBytes(FILE_BYTES));
+      content = in.readNBytes(FILE_BYTES);
     }
     List<EncodedBatch> batches = new ArrayList<>();
     int position = PAGE_BYTES;
@@ -128,15 +127,15 @@ final class RedoLog implements AutoCloseable {
     return batches;
   }
 
-  private static Optional<EncodedBatch> recordAt(ByteBuffer content, int position) {
+  private static Optional<EncodedBatch> recordAt(byte[] content, int position) {
     int start = position + RECORD_HEADER_BYTES;
-    int length = start <= content.limit() ? content.getInt(position + Integer.BYTES) : 0;
-    if (length < EncodedBatch.HEADER_BYTES || length > content.limit() - start) {
+    ByteBuffer numbers = littleEndian(content);
+    int length = start <= content.length ? numbers.getInt(position + Integer.BYTES) : 0;
+    if (length < EncodedBatch.HEADER_BYTES || length > content.length - start) {
       return Optional.empty();
     }
-    byte[] salt = Arrays.copyOf(content.array(), SALT_BYTES);
-    byte[] bytes = Arrays.copyOfRange(content.array(), start, start + length);
-    return checksum(salt, bytes) == content.getInt(position)
+    byte[] bytes = Arrays.copyOfRange(content, start, start + length);
+    return checksum(Arrays.copyOf(content, SALT_BYTES), bytes) == numbers.getInt(position)
         ? Optional.of(new EncodedBatch(bytes))
         : Optional.empty();
   }

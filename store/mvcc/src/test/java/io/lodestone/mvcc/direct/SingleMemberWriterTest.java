@@ -6,11 +6,15 @@ import static io.lodestone.mvcc.Requests.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.lodestone.api.StoreException;
 import io.lodestone.mvcc.Engine;
 import io.lodestone.mvcc.EngineOptions;
 import io.lodestone.mvcc.EngineView;
 import io.lodestone.mvcc.log.ApplyResult;
+import io.lodestone.mvcc.rocks.ColumnFamily;
+import io.lodestone.mvcc.rocks.RocksSettings;
+import io.lodestone.mvcc.rocks.RocksStore;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,6 +54,22 @@ final class SingleMemberWriterTest {
         log.propose(request(put("a", "1"))).get();
         assertThat(engine.appliedTerm()).isEqualTo(term);
       }
+    }
+  }
+
+  @Test
+  void aStoreThatWasStoppedInOrderHasTheFormatOfEarlierBuilds() throws Exception {
+    Path redoLog = directory.resolve("lodestone.redo");
+    try (Engine engine = Engine.open(directory, EngineOptions.DEFAULT);
+        SingleMemberWriter log = new SingleMemberWriter(engine)) {
+      log.start();
+      log.propose(request(put("a", "1"))).get();
+      assertThat(redoLog).exists();
+    }
+    assertThat(redoLog).doesNotExist();
+    try (RocksStore store = RocksStore.open(directory, RocksSettings.serving(8 << 20))) {
+      assertThat(store.latest().get(ColumnFamily.META, ByteString.copyFromUtf8("format")))
+          .contains(ByteString.copyFromUtf8("lodestone-engine 2"));
     }
   }
 
