@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -25,6 +26,8 @@ public final class WriteBench {
   private static final int CLIENTS = 64;
   private static final int FIRST_PUTS = 5_000;
   private static final Duration FIRST_SECONDS = Duration.ofSeconds(10);
+
+  private static final Duration IDLE = Duration.ofSeconds(10);
 
   /** How long one member is loaded before it counts as warm. */
   private static final Duration WARM_UP = Duration.ofSeconds(40);
@@ -91,30 +94,39 @@ public final class WriteBench {
     MoreFiles.deleteRecursively(data);
   }
 
-  /** Load that begins with the first answer after the start. */
+  /**
+   * Load that begins with the first answer after the start, and load that begins a little later.
+   */
   private void young() throws IOException, InterruptedException {
-    afterStart(etcd, load -> load.run(FIRST_PUTS * 4)); // compiles the generator
-    inTurns("first " + FIRST_PUTS + " puts", load -> load.run(FIRST_PUTS));
-    inTurns("first " + FIRST_SECONDS.toSeconds() + " s", l -> l.run(Duration.ZERO, FIRST_SECONDS));
+    afterStart(etcd, Duration.ZERO, load -> load.run(FIRST_PUTS * 4)); // compiles the generator
+    String firstPuts = "first " + FIRST_PUTS + " puts";
+    inTurns(firstPuts, Duration.ZERO, load -> load.run(FIRST_PUTS));
+    inTurns(
+        "first " + FIRST_SECONDS.toSeconds() + " s",
+        Duration.ZERO,
+        load -> load.run(Duration.ZERO, FIRST_SECONDS));
+    inTurns(
+        firstPuts + ", after " + IDLE.toSeconds() + " s idle", IDLE, load -> load.run(FIRST_PUTS));
   }
 
-  private void inTurns(String what, Function<LeanPuts, Rate> run)
+  private void inTurns(String what, Duration idle, Function<LeanPuts, Rate> run)
       throws IOException, InterruptedException {
     List<Rate> first = new ArrayList<>();
     List<Rate> second = new ArrayList<>();
     for (int round = 0; round < Match.ROUNDS; round++) {
-      first.add(afterStart(ours, run));
-      second.add(afterStart(etcd, run));
+      first.add(afterStart(ours, idle, run));
+      second.add(afterStart(etcd, idle, run));
     }
     report(new Rivals(CLIENTS + " lean clients: " + what, first, second, 1));
   }
 
-  private Rate afterStart(List<String> program, Function<LeanPuts, Rate> run)
+  private Rate afterStart(List<String> program, Duration idle, Function<LeanPuts, Rate> run)
       throws IOException, InterruptedException {
     Path data = Files.createTempDirectory(folder, "data");
     Rate rate;
     try (Members cluster = new Members("young", program, data, members)) {
       cluster.start();
+      TimeUnit.MILLISECONDS.sleep(idle.toMillis());
       LeanPuts load = lean(cluster, CLIENTS, puts);
       ResourceMeter meter = ResourceMeter.start(cluster.pids());
       rate = run.apply(load).with(meter.usage(load.calls()));
