@@ -19,13 +19,13 @@
     </p>
   </div>
   @template.part.prefixForm(target = frame.then("keys"), prefix = page.prefix(), button = "Search")
-  <div id="level" class="card" data-live="${page.keysRead().isPresent() ? "until-loaded" : null}" data-source="${page.keysRead().isPresent() ? frame.here().href() : null}">
+  <div id="level" class="card" data-live="${page.changesRead().isPresent() ? "until-loaded" : null}" data-source="${page.changesRead().isPresent() ? frame.here().href() : null}">
     <div class="bar-top">@template.part.crumbs(path = page.prefix(), target = frame.then("keys"))<span class="muted">revision ${Formats.number(page.revision())}</span></div>
-    @if(page.keysRead().isPresent())
+    @if(page.changesRead().isPresent())
       <div class="empty">
         <span class="spinner"></span>
         <h2>Reading this moment from the backup</h2>
-        <p>${page.keysRead().get() == 0 ? "Finding the keys that existed then." : Formats.count(page.keysRead().get(), "key") + " so far."} The folders below will open at once.</p>
+        <p>${page.changesRead().get() == 0 ? "Finding the keys that existed then." : Formats.count(page.changesRead().get(), "change") + " so far."} Its folders and the moments before it will then open at once.</p>
         <noscript><p><a href="${frame.here().href()}">Look again</a></p></noscript>
       </div>
     @elseif(page.entries().isEmpty())

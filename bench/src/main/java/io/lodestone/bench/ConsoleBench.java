@@ -145,6 +145,13 @@ public final class ConsoleBench {
     long peak = MeasuredProcess.highWaterMark(console.pid());
     out.printf(Locale.ROOT, "peak memory: %d MiB%n", peak >> 20);
     held &= peak < MEMORY_BYTES;
+    console.close();
+    URI unprepared = link(start(parts, "console", "--config", oneCluster.toString()));
+    get(unprepared);
+    open(
+        unprepared.resolve("/clusters/etcd/keys?at=" + revision),
+        result ->
+            out.println("a link straight to a compacted moment, in a new console, ms: " + result));
   }
 
   /** Runs an agent until a console says that no cluster would lose anything. Returns that one. */
@@ -178,7 +185,10 @@ public final class ConsoleBench {
         get(link.resolve("/")).millis());
   }
 
-  /** The moment is the one before the first namespace of pods was deleted. */
+  /**
+   * The moment is the one before the first namespace of pods was deleted; the earlier one has half
+   * of the keys.
+   */
   private void measureTrees(URI console, String etcd, long revision) throws Exception {
     Table<String, String, String> table =
         Tables.newCustomTable(new LinkedHashMap<>(), LinkedHashMap::new);
@@ -198,6 +208,8 @@ public final class ConsoleBench {
       walk(console.resolve("/clusters/etcd"), moment, table.column("a moment that etcd has"));
       cluster.compact(deleted.getHeader().getRevision());
       walk(console.resolve("/clusters/etcd"), moment, table.column("a compacted moment"));
+      String earlier = "at=" + revision / 2 + "&";
+      walk(console.resolve("/clusters/etcd"), earlier, table.column("an earlier one"));
     }
     out.println("| level, ms: first, again | " + String.join(" | ", table.columnKeySet()) + " |");
     out.println("|---".repeat(table.columnKeySet().size() + 1) + "|");

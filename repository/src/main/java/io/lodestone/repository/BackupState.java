@@ -24,6 +24,7 @@ import java.util.function.Predicate;
 public final class BackupState {
   private final EntryLog log;
   private final Path spoolDirectory;
+  private final RecoveryPointIndex recoveryPoints;
   private final RecoverableRange range;
   private final long revision;
   private final long lastSeq;
@@ -35,6 +36,7 @@ public final class BackupState {
       throws IOException {
     this.log = log;
     this.spoolDirectory = spoolDirectory;
+    this.recoveryPoints = recoveryPoints;
     this.range = recoveryPoints.covering(revision);
     this.revision = revision;
     this.lastSeq = recoveryPoints.lastNeeded(range, revision);
@@ -48,6 +50,16 @@ public final class BackupState {
 
   public long revision() {
     return revision;
+  }
+
+  /** The number of the log entry with the base that this state is read from. */
+  public long baseSeq() {
+    return range.base().seq();
+  }
+
+  /** The oldest revision whose state can be told from that base. */
+  public long firstRevision() {
+    return range.firstRevision();
   }
 
   /** Whether the backup covers all these keys. A backup of one prefix covers no others. */
@@ -86,6 +98,21 @@ public final class BackupState {
   public void rows(KeyRange keys, RowVisitor visitor) throws IOException {
     try (Cursor rows = liveRows(keys).open()) {
       for (Optional<RevisionRecord> row = rows.next(); row.isPresent(); row = rows.next()) {
+        visitor.row(row.get());
+      }
+    }
+  }
+
+  /**
+   * Visits the puts and deletions in a range that lead from revision {@code after} to this state,
+   * in order. Those after revision 0 begin with all rows of the base. Needs only one pass.
+   */
+  public void changesAfter(long after, KeyRange keys, RowVisitor visitor) throws IOException {
+    range.requireKept(keys);
+    long fromSeq = recoveryPoints.lastNeeded(range, after);
+    try (SelectedRows rows =
+        new SelectedRows(log, new Query(Optional.of(keys), fromSeq, lastSeq, after, revision))) {
+      for (Optional<RevisionRecord> row = rows.nextRow(); row.isPresent(); row = rows.nextRow()) {
         visitor.row(row.get());
       }
     }

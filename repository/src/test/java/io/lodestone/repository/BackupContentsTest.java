@@ -286,6 +286,10 @@ final class BackupContentsTest {
     contents.rows(KeyRange.prefix(bytes("key-1")), revision, some::add);
     assertThat(some)
         .isEqualTo(all.stream().filter(row -> row.key().startsWith(bytes("key-1"))).toList());
+    for (long after : List.of(0L, revision / 2, revision - 1)) {
+      assertThat(told(into -> contents.at(revision).changesAfter(after, KeyRange.all(), into::add)))
+          .isEqualTo(rows().filter(row -> row.main() > after && row.main() <= revision).toList());
+    }
   }
 
   private static final Comparator<RevisionRecord> BY_REVISION =

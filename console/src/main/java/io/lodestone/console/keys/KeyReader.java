@@ -62,14 +62,19 @@ public final class KeyReader implements AutoCloseable {
     return backupTrees.level(cluster, moment.get(), prefix, from, PAGE, PATIENCE);
   }
 
-  /** Prepares the top of the tree in the background, since a person has opened the cluster. */
+  /**
+   * Prepares the top of the tree and the newest moments in the background, since a person has
+   * opened the cluster.
+   */
   public void prepareTree(Cluster cluster) {
     liveTrees.prepareTop(cluster);
+    backupTrees.prepare(cluster);
   }
 
   /** Prepares in the background what a person may open next from a page of the cluster. */
   public void prepareAfter(Cluster cluster, ByteString prefix, ByteString from, TreeLevel shown) {
     liveTrees.prepareAfter(cluster, prefix, from, shown);
+    backupTrees.prepare(cluster);
   }
 
   /** The key; empty if it does not exist. */

@@ -1,17 +1,13 @@
 package io.lodestone.console.keys;
 
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.tree.TreeLevel;
 import io.lodestone.console.monitor.Cluster;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,17 +73,7 @@ final class LiveTrees implements AutoCloseable {
 
   /** If preparations queue up, the oldest is dropped: its page is no longer shown. */
   private static ExecutorService newThread() {
-    ThreadPoolExecutor thread =
-        new ThreadPoolExecutor(
-            1,
-            1,
-            1,
-            TimeUnit.MINUTES,
-            new ArrayBlockingQueue<>(WAITING_PREPARATIONS),
-            new ThreadFactoryBuilder().setNameFormat("console-tree-%d").setDaemon(true).build(),
-            new ThreadPoolExecutor.DiscardOldestPolicy());
-    thread.allowCoreThreadTimeOut(true);
-    return thread;
+    return BackgroundThreads.droppingOldest("console-tree-%d", WAITING_PREPARATIONS);
   }
 
   @Override

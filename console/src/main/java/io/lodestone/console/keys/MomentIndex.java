@@ -1,143 +1,175 @@
 package io.lodestone.console.keys;
 
-import com.google.common.base.Throwables;
-import com.google.common.primitives.Longs;
+import com.google.common.util.concurrent.Futures;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
-import io.lodestone.client.tree.TreeEntry;
 import io.lodestone.client.tree.TreeLevel;
-import io.lodestone.repository.BackupContents;
+import io.lodestone.repository.BackupState;
 import io.lodestone.revisions.RevisionRecord;
-import io.lodestone.revisions.spill.EntryCursor;
-import io.lodestone.revisions.spill.SpillingMap;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The sorted keys below a prefix at one moment of a backup, with their mod revisions. One thread
- * builds it by a pass over the backup; any number wait for it, and read it. Thread-safe.
+ * The keys below a prefix at the moments around one that was asked for, from one base of a backup.
+ * A pass over the backup fills it in order of revision. That pass pauses when nobody waits for it,
+ * and the next one goes on from there. Thread-safe.
  */
 final class MomentIndex implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MomentIndex.class);
-  private static final long MEMORY_BYTES = 4 << 20;
 
-  private final long revision;
+  /** How many revisions it reaches to either side. This bounds its temporary files. */
+  private static final long REACH = 1_000_000;
+
   private final ByteString prefix;
-  private final FutureTask<Long> pass;
-  private final AtomicLong keysRead = new AtomicLong();
+  private final Clock clock;
+  private final long baseSeq;
+  private final long firstRevision;
+  private final long lastRevision;
 
   @GuardedBy("this")
-  private final SpillingMap keys;
+  private final VersionedKeys keys;
+
+  /** The revision up to which it has all rows. */
+  @GuardedBy("this")
+  private long indexedRevision;
+
+  @GuardedBy("this")
+  private long changesRead;
+
+  @GuardedBy("this")
+  private Future<?> pass = Futures.immediateVoidFuture();
+
+  @GuardedBy("this")
+  private Instant wantedUntil = Instant.MIN;
+
+  @GuardedBy("this")
+  private boolean hasFailed;
 
   @GuardedBy("this")
   private boolean closed;
 
-  MomentIndex(BackupContents backup, long revision, ByteString prefix, Path spoolDirectory) {
-    this.revision = revision;
+  /** Ends a pass between two revisions. */
+  private static final class Paused extends IOException {
+    private static final long serialVersionUID = 1;
+  }
+
+  MomentIndex(BackupState around, ByteString prefix, Path spoolDirectory, Clock clock) {
     this.prefix = prefix;
-    this.keys = new SpillingMap(spoolDirectory, MEMORY_BYTES);
-    this.pass = new FutureTask<>(() -> read(backup));
+    this.clock = clock;
+    this.baseSeq = around.baseSeq();
+    this.firstRevision = Math.max(around.firstRevision(), around.revision() - REACH);
+    this.lastRevision = around.revision() + REACH;
+    this.keys = new VersionedKeys(spoolDirectory, firstRevision);
   }
 
-  void start(Executor thread) {
-    thread.execute(pass);
+  /** Whether it can list these keys now. */
+  synchronized boolean has(long revision, ByteString below) {
+    return !closed
+        && firstRevision <= revision
+        && revision <= indexedRevision
+        && below.startsWith(prefix);
   }
 
-  private long read(BackupContents backup) throws IOException {
-    backup.rows(KeyRange.prefix(prefix), revision, this::add);
-    return keysRead.get();
-  }
-
-  private synchronized void add(RevisionRecord row) throws IOException {
-    if (closed) {
-      throw new InterruptedIOException("nobody waits for this moment any more");
-    }
-    keys.put(
-        ByteString.copyFrom(row.key().asReadOnlyByteBuffer()),
-        ByteString.copyFrom(Longs.toByteArray(row.main())));
-    keysRead.incrementAndGet();
-  }
-
-  boolean covers(long wanted, ByteString below) {
-    return revision == wanted && below.startsWith(prefix);
-  }
-
-  /** Whether the pass has ended, well or not. */
-  boolean hasEnded() {
-    return pass.isDone();
-  }
-
-  long keysRead() {
-    return keysRead.get();
+  /** Whether it can list these keys after {@link #extendTo}. */
+  boolean canReach(BackupState state, ByteString below) {
+    return state.baseSeq() == baseSeq
+        && firstRevision <= state.revision()
+        && state.revision() <= lastRevision
+        && below.startsWith(prefix);
   }
 
   /**
-   * A page of a level; empty if the pass has not ended in time, or the index was closed. Throws
-   * what the pass has thrown.
+   * Starts a pass up to a state, unless one is running, and lets it go on for {@code atLeast}.
+   * Returns the pass, which may be one that ends before that state.
    */
-  Optional<TreeLevel> level(ByteString below, ByteString from, int size, Duration patience)
-      throws IOException, InterruptedException {
-    try {
-      pass.get(patience.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (TimeoutException | CancellationException e) {
-      return Optional.empty();
-    } catch (ExecutionException e) {
-      Throwables.throwIfUnchecked(e.getCause());
-      throw (IOException) e.getCause();
-    }
+  Future<?> extendTo(BackupState state, Duration atLeast, Executor thread) {
+    FutureTask<Void> started = new FutureTask<>(() -> read(state));
     synchronized (this) {
-      return closed
-          ? Optional.empty()
-          : Optional.of(TreeLevel.page(revision, entries(below, from, size + 1), size));
+      wantedUntil = Collections.max(List.of(wantedUntil, clock.instant().plus(atLeast)));
+      // A pass that has failed stays, so that whoever asks next gets its failure.
+      if (!pass.isDone() || hasFailed || state.revision() <= indexedRevision) {
+        return pass;
+      }
+      pass = started;
     }
+    thread.execute(started);
+    return started;
+  }
+
+  private Void read(BackupState state) throws IOException {
+    try {
+      state.changesAfter(resume(), KeyRange.prefix(prefix), this::add);
+      complete(state.revision());
+    } catch (Paused e) {
+      LOG.atDebug().log("nobody waits for the keys of a moment any more");
+    } catch (IOException | RuntimeException e) {
+      fail();
+      throw e;
+    }
+    return null;
+  }
+
+  private synchronized long resume() throws Paused {
+    pauseIfUnwanted();
+    return indexedRevision;
+  }
+
+  private synchronized void add(RevisionRecord row) throws IOException {
+    if (closed || row.main() > indexedRevision + 1) {
+      indexedRevision = row.main() - 1;
+      pauseIfUnwanted();
+    }
+    keys.add(row);
+    changesRead++;
   }
 
   @GuardedBy("this")
-  private List<TreeEntry> entries(ByteString below, ByteString from, int most) throws IOException {
-    KeyRange range = KeyRange.prefix(below);
-    List<TreeEntry> entries = new ArrayList<>();
-    ByteString start =
-        Collections.max(
-            List.of(range.start(), from), ByteString.unsignedLexicographicalComparator());
-    EntryCursor cursor = keys.entries(new KeyRange(start, range.end()));
-    while (entries.size() < most && cursor.next()) {
-      TreeEntry entry =
-          TreeEntry.of(below, cursor.key(), cursor.value().asReadOnlyByteBuffer().getLong());
-      entries.add(entry);
-      if (entry.folder()) {
-        cursor = keys.entries(new KeyRange(entry.next(), range.end()));
-      }
+  private void pauseIfUnwanted() throws Paused {
+    if (closed || clock.instant().isAfter(wantedUntil)) {
+      throw new Paused();
     }
-    return entries;
+  }
+
+  private synchronized void complete(long revision) {
+    indexedRevision = revision;
+  }
+
+  private synchronized void fail() {
+    hasFailed = true;
+  }
+
+  /** A page of a level, or the progress if it does not have that revision yet. */
+  synchronized Listing level(long revision, ByteString below, ByteString from, int size)
+      throws IOException {
+    Optional<TreeLevel> level =
+        has(revision, below)
+            ? Optional.of(
+                TreeLevel.page(revision, keys.level(revision, below, from, size + 1), size))
+            : Optional.empty();
+    return new Listing(level, changesRead, false);
   }
 
   /** Breaks the pass off, and deletes the temporary files. */
   @Override
-  public void close() {
+  public synchronized void close() {
+    closed = true;
     pass.cancel(true);
-    synchronized (this) {
-      closed = true;
-      try {
-        keys.close();
-      } catch (IOException e) {
-        LOG.atWarn().setCause(e).log("temporary files cannot be deleted");
-      }
+    try {
+      keys.close();
+    } catch (IOException e) {
+      LOG.atWarn().setCause(e).log("temporary files cannot be deleted");
     }
   }
 }

@@ -17,7 +17,7 @@ import java.util.Optional;
  *
  * @param next the {@code from} of the next page
  * @param kubernetes whether these keys are an API server's, which the console does not write
- * @param keysRead present while the backup is being read; there are no entries then
+ * @param changesRead present while the backup is being read; there are no entries then
  */
 public record KeysPage(
     ByteString prefix,
@@ -25,7 +25,7 @@ public record KeysPage(
     List<TreeEntry> entries,
     Optional<ByteString> next,
     boolean kubernetes,
-    @JsonIgnore Optional<Long> keysRead) {
+    @JsonIgnore Optional<Long> changesRead) {
   /** For a script: waits for the entries, however long the backup takes. */
   public static KeysPage load(ConsoleRequest request) throws IOException, InterruptedException {
     Listing listing = list(request);
@@ -67,7 +67,7 @@ public record KeysPage(
         level.map(TreeLevel::entries).orElse(List.of()),
         level.flatMap(TreeLevel::next),
         KubernetesKeys.contains(request.cluster(), request.prefix()),
-        level.isPresent() ? Optional.empty() : Optional.of(listing.keysRead()));
+        level.isPresent() ? Optional.empty() : Optional.of(listing.changesRead()));
   }
 
   /** An entry's name below the last folder of the prefix. */

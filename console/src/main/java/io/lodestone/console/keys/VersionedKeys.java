@@ -1,0 +1,148 @@
+package io.lodestone.console.keys;
+
+import com.google.common.primitives.Longs;
+import com.google.protobuf.ByteString;
+import io.lodestone.api.KeyRange;
+import io.lodestone.client.tree.TreeEntry;
+import io.lodestone.revisions.RevisionRecord;
+import io.lodestone.revisions.spill.EntryCursor;
+import io.lodestone.revisions.spill.SpillingMap;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * Which keys existed at each revision from a first one on, with their mod revisions, in key order.
+ * May be larger than memory. Confined to one thread at a time.
+ *
+ * <p>An entry's name is the key, in a form that keeps its order, and the complement of the revision
+ * from which it holds. So the versions of a key lie together, the newest first. In the key, a zero
+ * byte is written as {@code 00 ff}, and {@code 00 01} ends it.
+ */
+final class VersionedKeys implements AutoCloseable {
+  private static final long MEMORY_BYTES = 4 << 20;
+  private static final int SUFFIX_BYTES = 2 + Long.BYTES;
+
+  /** The mod revision of a deletion. */
+  private static final long DELETED = 0;
+
+  /** A seek costs about as much as this many steps. */
+  private static final int STEPS_PER_SEEK = 500;
+
+  private final SpillingMap versions;
+  private final long firstRevision;
+
+  VersionedKeys(Path spoolDirectory, long firstRevision) {
+    this.versions = new SpillingMap(spoolDirectory, MEMORY_BYTES);
+    this.firstRevision = firstRevision;
+  }
+
+  /** Takes rows in order of revision. Up to the first revision, only a key's last one is kept. */
+  void add(RevisionRecord row) throws IOException {
+    ByteString name = name(row.key(), Math.max(row.main(), firstRevision));
+    if (row.tombstone() && row.main() <= firstRevision) {
+      versions.remove(name);
+    } else {
+      versions.put(
+          name, ByteString.copyFrom(Longs.toByteArray(row.tombstone() ? DELETED : row.main())));
+    }
+  }
+
+  /** The first keys and folders directly below a prefix, from the key {@code from} on. */
+  List<TreeEntry> level(long revision, ByteString prefix, ByteString from, int most)
+      throws IOException {
+    KeyRange range = KeyRange.prefix(prefix);
+    Scan scan = new Scan(revision);
+    scan.seek(
+        Collections.max(
+            List.of(range.start(), from), ByteString.unsignedLexicographicalComparator()));
+    List<TreeEntry> entries = new ArrayList<>();
+    while (entries.size() < most && scan.nextKey() && range.contains(scan.key)) {
+      if (scan.modRevision != DELETED) {
+        TreeEntry entry = TreeEntry.of(prefix, scan.key, scan.modRevision);
+        entries.add(entry);
+        if (entry.folder()) {
+          scan.seek(entry.next());
+        }
+      }
+    }
+    return entries;
+  }
+
+  /** Goes from key to key, and tells how each was at one revision. */
+  private final class Scan {
+    private final long revision;
+    private EntryCursor cursor;
+    private boolean hasEntry;
+    private ByteString key = ByteString.EMPTY;
+    private long modRevision;
+
+    Scan(long revision) {
+      this.revision = revision;
+    }
+
+    void seek(ByteString toKey) throws IOException {
+      seekName(name(toKey, Long.MAX_VALUE));
+    }
+
+    boolean nextKey() throws IOException {
+      if (!hasEntry) {
+        return false;
+      }
+      key = keyOf(cursor.key());
+      advanceTo(name(key, revision));
+      ByteString end = name(key, 0);
+      modRevision = isBefore(end) ? cursor.value().asReadOnlyByteBuffer().getLong() : DELETED;
+      advanceTo(end);
+      return true;
+    }
+
+    private void advanceTo(ByteString name) throws IOException {
+      for (int steps = 0; isBefore(name); steps++) {
+        if (steps < STEPS_PER_SEEK) {
+          hasEntry = cursor.next();
+        } else {
+          seekName(name);
+        }
+      }
+    }
+
+    private boolean isBefore(ByteString name) {
+      return hasEntry
+          && ByteString.unsignedLexicographicalComparator().compare(cursor.key(), name) < 0;
+    }
+
+    private void seekName(ByteString name) throws IOException {
+      cursor = versions.entries(new KeyRange(name, KeyRange.all().end()));
+      hasEntry = cursor.next();
+    }
+  }
+
+  private static ByteString name(ByteString key, long revision) {
+    ByteBuffer name = ByteBuffer.allocate(2 * key.size() + SUFFIX_BYTES);
+    for (byte next : key.toByteArray()) {
+      name.put(next);
+      if (next == 0) {
+        name.put((byte) 0xff);
+      }
+    }
+    return ByteString.copyFrom(name.putShort((short) 1).putLong(~revision).flip());
+  }
+
+  private static ByteString keyOf(ByteString name) {
+    ByteBuffer key = ByteBuffer.allocate(name.size());
+    for (int i = 0; i < name.size() - SUFFIX_BYTES; i += name.byteAt(i) == 0 ? 2 : 1) {
+      key.put(name.byteAt(i));
+    }
+    return ByteString.copyFrom(key.flip());
+  }
+
+  /** Deletes the temporary files. */
+  @Override
+  public void close() throws IOException {
+    versions.close();
+  }
+}
