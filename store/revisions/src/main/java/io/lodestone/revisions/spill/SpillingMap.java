@@ -27,7 +27,8 @@ import java.util.TreeMap;
  * }</pre>
  */
 public final class SpillingMap implements AutoCloseable {
-  static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
+  /** The order of keys: as unsigned bytes. Several times as quick as protobuf's own comparator. */
+  public static final Comparator<ByteString> ORDER = SpillingMap::compare;
 
   private static final int MOST_RUNS = 16;
 
@@ -59,6 +60,17 @@ public final class SpillingMap implements AutoCloseable {
   public SpillingMap(Path directory, long mostBytes) {
     this.directory = directory;
     this.mostBytes = mostBytes;
+  }
+
+  private static int compare(ByteString one, ByteString other) {
+    int at = 0;
+    int common = Math.min(one.size(), other.size());
+    while (at < common && one.byteAt(at) == other.byteAt(at)) {
+      at++;
+    }
+    return at == common
+        ? Integer.compare(one.size(), other.size())
+        : Byte.compareUnsigned(one.byteAt(at), other.byteAt(at));
   }
 
   /**
