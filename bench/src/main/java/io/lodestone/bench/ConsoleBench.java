@@ -186,8 +186,8 @@ public final class ConsoleBench {
   }
 
   /**
-   * The moment is the one before the first namespace of pods was deleted; the earlier one has half
-   * of the keys.
+   * The moment is the one before the first namespace of pods was deleted; the earlier one has no
+   * pods yet.
    */
   private void measureTrees(URI console, String etcd, long revision) throws Exception {
     Table<String, String, String> table =
@@ -208,7 +208,7 @@ public final class ConsoleBench {
       walk(console.resolve("/clusters/etcd"), moment, table.column("a moment that etcd has"));
       cluster.compact(deleted.getHeader().getRevision());
       walk(console.resolve("/clusters/etcd"), moment, table.column("a compacted moment"));
-      String earlier = "at=" + revision / 2 + "&";
+      String earlier = "at=" + revision / 20 + "&";
       walk(console.resolve("/clusters/etcd"), earlier, table.column("an earlier one"));
     }
     out.println("| level, ms: first, again | " + String.join(" | ", table.columnKeySet()) + " |");

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -111,7 +112,11 @@ final class MomentIndex implements AutoCloseable {
   private Void read(BackupState state) throws IOException {
     try {
       state.changesAfter(resume(), KeyRange.prefix(prefix), this::add);
-      complete(state.revision());
+      Optional<VersionedKeys.Zoning> zoning = complete(state.revision());
+      for (boolean more = zoning.isPresent(); more; ) {
+        more = step(zoning.get());
+        LockSupport.parkNanos(1); // the lock is not fair, and a page may be waiting for it
+      }
     } catch (Paused e) {
       LOG.atDebug().log("nobody waits for the keys of a moment any more");
     } catch (IOException | RuntimeException e) {
@@ -142,8 +147,13 @@ final class MomentIndex implements AutoCloseable {
     }
   }
 
-  private synchronized void complete(long revision) {
+  private synchronized Optional<VersionedKeys.Zoning> complete(long revision) {
     indexedRevision = revision;
+    return keys.zoningIfDue();
+  }
+
+  private synchronized boolean step(VersionedKeys.Zoning zoning) throws IOException {
+    return !closed && zoning.step();
   }
 
   private synchronized void fail() {

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Which keys existed at each revision from a first one on, with their mod revisions, in key order.
@@ -32,8 +33,13 @@ final class VersionedKeys implements AutoCloseable {
   /** A seek costs about as much as this many steps. */
   private static final int STEPS_PER_SEEK = 500;
 
+  private static final int MOST_ZONES = 4096;
+
   private final SpillingMap versions;
   private final long firstRevision;
+  private long rows;
+  private ZoneMap zones = new ZoneMap();
+  private long rowsWhenZoned;
 
   VersionedKeys(Path spoolDirectory, long firstRevision) {
     this.versions = new SpillingMap(spoolDirectory, MEMORY_BYTES);
@@ -43,6 +49,10 @@ final class VersionedKeys implements AutoCloseable {
   /** Takes rows in order of revision. Up to the first revision, only a key's last one is kept. */
   void add(RevisionRecord row) throws IOException {
     ByteString name = name(row.key(), Math.max(row.main(), firstRevision));
+    rows++;
+    if (!row.tombstone()) {
+      zones.note(row.key(), row.main(), Long.MAX_VALUE);
+    }
     if (row.tombstone() && row.main() <= firstRevision) {
       versions.remove(name);
     } else {
@@ -51,14 +61,56 @@ final class VersionedKeys implements AutoCloseable {
     }
   }
 
+  /**
+   * Makes a new {@link ZoneMap} in short steps. Between them, levels may be read, but no rows
+   * added.
+   */
+  final class Zoning {
+    private final ZoneMap made = new ZoneMap();
+    private final EntryCursor cursor = versions.entries(KeyRange.all());
+    private final long zoneEntries = Math.max(STEPS_PER_SEEK, rows / MOST_ZONES);
+    private ByteString key = ByteString.EMPTY;
+
+    /** The revision of the next newer version of that key. */
+    private long until;
+
+    /** Makes one zone. Returns whether there are more. */
+    boolean step() throws IOException {
+      for (long entries = 0; cursor.next(); entries++) {
+        ByteString name = cursor.key();
+        ByteString found = keyOf(name);
+        boolean isNew = !found.equals(key);
+        boolean splits = isNew && (key.isEmpty() || entries >= zoneEntries);
+        if (splits) {
+          made.split(found);
+        }
+        key = found;
+        long from = ~name.asReadOnlyByteBuffer().getLong(name.size() - Long.BYTES);
+        if (modRevision(cursor) != DELETED) {
+          made.note(key, from, isNew ? Long.MAX_VALUE : until);
+        }
+        until = from;
+        if (splits) {
+          return true;
+        }
+      }
+      zones = made;
+      rowsWhenZoned = rows;
+      return false;
+    }
+  }
+
+  /** Present if so many rows were added that new zones are worth a scan. */
+  Optional<Zoning> zoningIfDue() {
+    return rows > 2 * rowsWhenZoned ? Optional.of(new Zoning()) : Optional.empty();
+  }
+
   /** The first keys and folders directly below a prefix, from the key {@code from} on. */
   List<TreeEntry> level(long revision, ByteString prefix, ByteString from, int most)
       throws IOException {
     KeyRange range = KeyRange.prefix(prefix);
     Scan scan = new Scan(revision);
-    scan.seek(
-        Collections.max(
-            List.of(range.start(), from), ByteString.unsignedLexicographicalComparator()));
+    scan.seek(Collections.max(List.of(range.start(), from), SpillingMap.ORDER));
     List<TreeEntry> entries = new ArrayList<>();
     while (entries.size() < most && scan.nextKey() && range.contains(scan.key)) {
       if (scan.modRevision != DELETED) {
@@ -67,6 +119,8 @@ final class VersionedKeys implements AutoCloseable {
         if (entry.folder()) {
           scan.seek(entry.next());
         }
+      } else {
+        scan.skipEmptyZones();
       }
     }
     return entries;
@@ -88,6 +142,15 @@ final class VersionedKeys implements AutoCloseable {
       seekName(name(toKey, Long.MAX_VALUE));
     }
 
+    void skipEmptyZones() throws IOException {
+      Optional<ByteString> candidate = zones.firstCandidate(key, revision);
+      if (candidate.isEmpty()) {
+        hasEntry = false;
+      } else if (!candidate.get().equals(key)) {
+        seek(candidate.get());
+      }
+    }
+
     boolean nextKey() throws IOException {
       if (!hasEntry) {
         return false;
@@ -95,7 +158,7 @@ final class VersionedKeys implements AutoCloseable {
       key = keyOf(cursor.key());
       advanceTo(name(key, revision));
       ByteString end = name(key, 0);
-      modRevision = isBefore(end) ? cursor.value().asReadOnlyByteBuffer().getLong() : DELETED;
+      modRevision = isBefore(end) ? modRevision(cursor) : DELETED;
       advanceTo(end);
       return true;
     }
@@ -111,14 +174,17 @@ final class VersionedKeys implements AutoCloseable {
     }
 
     private boolean isBefore(ByteString name) {
-      return hasEntry
-          && ByteString.unsignedLexicographicalComparator().compare(cursor.key(), name) < 0;
+      return hasEntry && SpillingMap.ORDER.compare(cursor.key(), name) < 0;
     }
 
     private void seekName(ByteString name) throws IOException {
       cursor = versions.entries(new KeyRange(name, KeyRange.all().end()));
       hasEntry = cursor.next();
     }
+  }
+
+  private static long modRevision(EntryCursor entry) throws IOException {
+    return entry.value().asReadOnlyByteBuffer().getLong();
   }
 
   private static ByteString name(ByteString key, long revision) {

@@ -13,8 +13,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,6 +42,9 @@ final class VersionedKeysTest {
                 ? RevisionRecord.delete(revision, key)
                 : RevisionRecord.put(revision, KeyValue.newBuilder().setKey(key).build()));
         keys.add(Iterables.getLast(rows));
+        if (main == revisions / 2) {
+          zone(keys);
+        }
       }
       for (int i = 0; i < 100; i++) {
         long revision = i == 0 ? firstRevision : random.nextLong(firstRevision, revisions + 1);
@@ -49,6 +54,41 @@ final class VersionedKeysTest {
         assertThat(keys.level(revision, prefix, from, 20))
             .isEqualTo(level(rows, revision, prefix, from));
       }
+    }
+  }
+
+  @Test
+  void keysAreFoundBehindManyThatAreGoneOrYetToCome() throws IOException {
+    List<RevisionRecord> rows = new ArrayList<>();
+    try (VersionedKeys keys = new VersionedKeys(folder, 1)) {
+      // A queue: each key is deleted ten revisions after it was put.
+      for (int main = 2; main < 5000; main++) {
+        rows.add(
+            RevisionRecord.put(
+                new Revision(main, 0), KeyValue.newBuilder().setKey(item(main)).build()));
+        rows.add(RevisionRecord.delete(new Revision(main, 1), item(main - 10)));
+      }
+      for (RevisionRecord row : rows) {
+        keys.add(row);
+        if (row.main() == 4000) {
+          zone(keys);
+        }
+      }
+      for (long revision = 1; revision < 5000; revision += 67) {
+        assertThat(keys.level(revision, ByteString.EMPTY, ByteString.EMPTY, 20))
+            .isEqualTo(level(rows, revision, ByteString.EMPTY, ByteString.EMPTY));
+      }
+    }
+  }
+
+  private static ByteString item(int number) {
+    return ByteString.copyFromUtf8("item-" + (100_000 + number));
+  }
+
+  private static void zone(VersionedKeys keys) throws IOException {
+    Optional<VersionedKeys.Zoning> zoning = keys.zoningIfDue();
+    for (boolean more = zoning.isPresent(); more; ) {
+      more = zoning.get().step();
     }
   }
 
