@@ -40,6 +40,9 @@ final class RatisSettings {
 
   private static final long SMALL_COMMAND_BYTES = 1L << 10;
 
+  /** Linux caches what is allocated at once in one piece, and each sync goes through all of it. */
+  private static final long PREALLOCATED_BYTES = 256L << 10;
+
   private static final long SEGMENT_CACHE_BYTES = 48L << 20;
   private static final TimeDuration NEVER = TimeDuration.valueOf(365, TimeUnit.DAYS);
   private static final int MOST_UNDER_WAY = 128;
@@ -105,7 +108,7 @@ final class RatisSettings {
   private static void log(RaftProperties properties, long segmentBytes) {
     RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(segmentBytes));
     RaftServerConfigKeys.Log.setPreallocatedSize(
-        properties, SizeInBytes.valueOf(Math.min(segmentBytes, 4L << 20)));
+        properties, SizeInBytes.valueOf(Math.min(segmentBytes, PREALLOCATED_BYTES)));
     RaftServerConfigKeys.Log.setSegmentCacheSizeMax(
         properties, SizeInBytes.valueOf(SEGMENT_CACHE_BYTES));
     // This setting limits what is sent to a follower at once, which our own code decides. But Ratis
