@@ -55,7 +55,8 @@ public final class Lodestone {
     // The program is not translated, and libraries would write names of files with the language's
     // digits.
     Locale.setDefault(Locale.ROOT);
-    // picocli would search every jar for Jansi, which only Windows needs.
+    // picocli would search every jar for Groovy, and for Jansi, which only Windows needs.
+    System.setProperty("picocli.disable.closures", "true");
     System.setProperty("org.fusesource.jansi.Ansi.disable", "true");
     if (!onlyAsksForHelp(arguments)) {
       DnsCacheSettings.keepShortly(); // makes the JDK search every jar for a logger
