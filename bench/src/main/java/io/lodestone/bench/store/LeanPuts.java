@@ -20,6 +20,8 @@ import org.HdrHistogram.Histogram;
  * the processor time of grpc-java's client, which leaves the shared cores to the server.
  */
 final class LeanPuts implements Load {
+  private static final int BUFFER_BYTES = 1 << 20;
+
   private static final Duration LONGEST_SILENCE = Duration.ofMinutes(1);
 
   private final List<Integer> ports;
@@ -58,7 +60,8 @@ final class LeanPuts implements Load {
             new LeanConnection(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
                 Call.PUT.getFullMethodName(),
-                selector);
+                selector,
+                BUFFER_BYTES);
         closer.register(connection::close);
         connections.add(connection);
       }

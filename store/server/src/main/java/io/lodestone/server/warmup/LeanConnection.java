@@ -36,7 +36,7 @@ import java.util.function.LongConsumer;
  * Confined to one thread.
  */
 public final class LeanConnection implements AutoCloseable {
-  private static final int BUFFER_BYTES = 1 << 20;
+
   private static final int FRAME_HEADER = Http2CodecUtil.FRAME_HEADER_LENGTH;
 
   /** gRPC's prefix of a message: whether it is compressed, and its length. */
@@ -44,8 +44,8 @@ public final class LeanConnection implements AutoCloseable {
 
   private final SocketChannel socket;
   private final SelectionKey selection;
-  private final ByteBuffer in = ByteBuffer.allocateDirect(BUFFER_BYTES);
-  private final ByteBuffer out = ByteBuffer.allocateDirect(BUFFER_BYTES);
+  private final ByteBuffer in;
+  private final ByteBuffer out;
   private final Queue<byte[]> unsent = new ArrayDeque<>();
   private final Map<Integer, Long> sentNanos = new HashMap<>();
 
@@ -58,7 +58,10 @@ public final class LeanConnection implements AutoCloseable {
   private final Set<Integer> answered = new HashSet<>();
 
   /** Connects, and attaches this object to its key in {@code selector}. */
-  public LeanConnection(SocketAddress server, String method, Selector selector) throws IOException {
+  public LeanConnection(SocketAddress server, String method, Selector selector, int bufferBytes)
+      throws IOException {
+    in = ByteBuffer.allocateDirect(bufferBytes);
+    out = ByteBuffer.allocateDirect(bufferBytes);
     Http2Headers headers =
         new DefaultHttp2Headers()
             .method("POST")
@@ -105,7 +108,7 @@ public final class LeanConnection implements AutoCloseable {
   public void flush() throws IOException {
     while (!unsent.isEmpty()
         && MESSAGE_HEADER + unsent.element().length <= window
-        && out.position() < BUFFER_BYTES / 2) {
+        && out.position() < out.capacity() / 2) {
       append(unsent.remove());
     }
     if (out.position() > 0) {

@@ -21,6 +21,10 @@ import java.util.concurrent.ThreadLocalRandom;
 /** Sends the requests of a {@link WarmUp}. Confined to one thread. */
 final class WarmUpRequests implements AutoCloseable {
   private static final Duration LONGEST_SILENCE = Duration.ofSeconds(5);
+
+  /** Small, since those of closed connections stay until the next garbage collection. */
+  private static final int BUFFER_BYTES = 16 << 10;
+
   private static final int KEYS = 20_000;
   private static final int MOST_PUTS_AT_ONCE = 32;
   private static final ByteString VALUE = ByteString.copyFrom(new byte[320]);
@@ -48,7 +52,8 @@ final class WarmUpRequests implements AutoCloseable {
 
   private LeanConnection connect(SocketAddress store, MethodDescriptor<?, ?> method)
       throws IOException {
-    LeanConnection connection = new LeanConnection(store, method.getFullMethodName(), selector);
+    LeanConnection connection =
+        new LeanConnection(store, method.getFullMethodName(), selector, BUFFER_BYTES);
     closer.register(connection::close);
     connections.add(connection);
     return connection;
