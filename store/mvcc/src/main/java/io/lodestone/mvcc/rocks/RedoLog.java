@@ -35,8 +35,8 @@ final class RedoLog implements AutoCloseable {
 
   private static final int FILE_BYTES = 2 << 20;
 
-  /** The copy of a larger batch costs more than it saves. */
-  private static final int LARGEST_BATCH_BYTES = 128 << 10;
+  /** The copy of a larger batch can cost more than it saves. */
+  private static final int LARGEST_BATCH_BYTES = 32 << 10;
 
   /** The checksum and the length of a batch. */
   private static final int RECORD_HEADER_BYTES = 2 * Integer.BYTES;
