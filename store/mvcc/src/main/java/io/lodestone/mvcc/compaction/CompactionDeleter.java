@@ -1,35 +1,38 @@
 package io.lodestone.mvcc.compaction;
 
 import com.google.protobuf.ByteString;
-import io.lodestone.mvcc.compaction.PreviousVersions.Version;
 import io.lodestone.mvcc.keyspace.IndexKeys;
 import io.lodestone.mvcc.keyspace.RowKeys;
 import io.lodestone.mvcc.rocks.ColumnFamily;
+import io.lodestone.mvcc.rocks.Cursor;
 import io.lodestone.mvcc.rocks.RocksStore;
 import io.lodestone.mvcc.rocks.WriteBatchBuilder;
 import io.lodestone.mvcc.size.BoltLeafPageSize;
 import io.lodestone.mvcc.size.DatabaseSize;
 import io.lodestone.revisions.RevisionRecord;
 import java.io.IOException;
-import java.util.Optional;
 
 /**
- * Deletes the rows that a compaction at revision {@code compact} makes superfluous. It reads the
- * rows from the last compaction up to {@code compact}. For each of them, it deletes the previous
- * version of the same key. It also deletes the tombstones below {@code compact}. A tombstone
- * exactly at {@code compact} stays until the next compaction. Can be interrupted between any two
- * batches, and repeated.
+ * Deletes the rows that a compaction at revision {@code compact} makes superfluous: the {@link
+ * SupersededVersions}, and the tombstones below {@code compact}. A tombstone exactly at {@code
+ * compact} stays until the next compaction. Can be interrupted between any two batches, and
+ * repeated: rows go oldest first, so a tombstone never goes before the put that it hides.
  */
 final class CompactionDeleter {
   /** The number of rows read for a batch. It is small, so that a write does not wait long. */
   static final int ROWS_IN_BATCH = 1000;
 
+  /** Makes a row key into the least key that sorts after it. */
+  private static final ByteString AFTER = ByteString.copyFrom(new byte[1]);
+
   private final RocksStore store;
   private final DatabaseSize size;
   private final WriteBatchBuilder batch;
+  private final SupersededVersions superseded;
+  private final long finished;
   private final long compact;
   private final int rowsInBatch;
-  private ByteString from;
+  private ByteString from = ByteString.EMPTY;
   private long removed;
 
   /** The sum of {@link BoltLeafPageSize#share} over the rows in the batch. */
@@ -44,9 +47,11 @@ final class CompactionDeleter {
     this.store = store;
     this.size = size;
     this.batch = store.newMutations();
+    this.superseded =
+        new SupersededVersions(store.latest(), compact, compact, SupersededVersions.MOST_BITMAPS);
+    this.finished = finished;
     this.compact = compact;
     this.rowsInBatch = rowsInBatch;
-    this.from = RowKeys.firstOf(Math.max(0, finished));
   }
 
   long removed() {
@@ -56,16 +61,11 @@ final class CompactionDeleter {
   /** Removes the next few rows; false if there are no more. */
   boolean step() throws IOException {
     int seen = 0;
-    try (PreviousVersions walk = new PreviousVersions(store.latest(), from, compact)) {
-      Optional<RevisionRecord> next = walk.next();
-      while (next.isPresent()) {
-        RevisionRecord row = next.get();
-        walk.of(row).ifPresent(before -> remove(before));
-        if (row.tombstone() && row.main() < compact && !row.key().isEmpty()) {
-          remove(row);
-        }
-        from = row.rowKey().concat(ByteString.copyFrom(new byte[1]));
-        next = ++seen < rowsInBatch ? walk.next() : Optional.empty();
+    try (Cursor rows =
+        store.latest().between(ColumnFamily.REVISIONS, from, RowKeys.firstOf(compact + 1))) {
+      while (seen < rowsInBatch && rows.next()) {
+        seen++;
+        visit(rows);
       }
     }
     if (!batch.isEmpty()) {
@@ -76,25 +76,31 @@ final class CompactionDeleter {
     return seen == rowsInBatch;
   }
 
-  /**
-   * Removes a previous version. Does not count a deletion, which was removed and counted when its
-   * own row was read.
-   */
-  private void remove(Version version) {
-    ByteString rowKey = RowKeys.of(version.revision(), version.tombstone());
-    batch.delete(ColumnFamily.REVISIONS, rowKey);
-    batch.delete(ColumnFamily.INDEX, version.indexKey());
-    if (!version.tombstone()) {
-      removed++;
-      shares +=
-          BoltLeafPageSize.share(rowKey.size() + store.valueBytes(ColumnFamily.REVISIONS, rowKey));
+  /** Removes the cursor's row if it is superfluous, and skips old rows that are known to stay. */
+  private void visit(Cursor rows) {
+    ByteString rowKey = rows.key();
+    RevisionRecord row = RevisionRecord.ofRow(rowKey, ByteString.EMPTY);
+    if (row.tombstone() ? row.main() < compact : superseded.contains(row.revision())) {
+      remove(RevisionRecord.ofRow(rowKey, rows.value()));
+    }
+    from = rowKey.concat(AFTER);
+    if (row.main() < finished) {
+      long next = Math.min(finished, superseded.noneBefore(row.main()));
+      if (next > row.main()) {
+        from = RowKeys.firstOf(next);
+        rows.seek(from);
+      }
     }
   }
 
   private void remove(RevisionRecord row) {
-    batch.delete(ColumnFamily.REVISIONS, row.rowKey());
-    batch.delete(ColumnFamily.INDEX, IndexKeys.of(row.key(), row.main(), row.revision().sub()));
-    removed++;
-    shares += BoltLeafPageSize.share((long) row.rowKey().size() + row.value().size());
+    ByteString key = row.key();
+    if (!key.isEmpty()) {
+      ByteString rowKey = row.rowKey();
+      batch.delete(ColumnFamily.REVISIONS, rowKey);
+      batch.delete(ColumnFamily.INDEX, IndexKeys.of(key, row.main(), row.revision().sub()));
+      removed++;
+      shares += BoltLeafPageSize.share((long) rowKey.size() + row.value().size());
+    }
   }
 }

@@ -130,15 +130,14 @@ public final class Compactor implements AutoCloseable {
 
   /** HashKV over rows that do not change; see {@link StoredHash}. */
   public HashKv hash(Rows rows, long compact, long revision, long current) {
-    return new StoredHash(rows, FinishedCompactionMark.read(rows), SupersededVersions.LARGEST_SET)
-        .asked(compact, revision, current);
+    return new StoredHash(rows, SupersededVersions.MOST_BITMAPS).asked(compact, revision, current);
   }
 
   private void run() {
     try {
       count();
       while (!stopping) {
-        carryOut(tasks.take());
+        carryOut(nextTask());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -147,6 +146,15 @@ public final class Compactor implements AutoCloseable {
       failure = Optional.of(e);
       waiting.values().forEach(done -> done.completeExceptionally(e));
     }
+  }
+
+  /** Leaves out compactions that a later one includes, since each of them scans the index. */
+  private Task nextTask() throws InterruptedException {
+    Task task = tasks.take();
+    while (!task.remembered && !tasks.isEmpty()) {
+      task = tasks.remove();
+    }
+    return task;
   }
 
   private void count() {
@@ -218,7 +226,7 @@ public final class Compactor implements AutoCloseable {
   private HashKv hash(AcceptedCompaction compaction) {
     RocksView rows = store.view();
     try {
-      return new StoredHash(rows, finished, SupersededVersions.LARGEST_SET)
+      return new StoredHash(rows, SupersededVersions.MOST_BITMAPS)
           .compacted(compaction.before(), compaction.revision());
     } finally {
       rows.release();

@@ -15,22 +15,20 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * Computes etcd's HashKV from the stored rows: one pass over the changes since the last compaction,
- * and one over all rows. {@link HashKv} computes the same without an index; tests compare the two.
+ * Computes etcd's HashKV from the stored rows: one pass over the index, and one over all rows.
+ * {@link HashKv} computes the same without an index; tests compare the two.
  */
 final class StoredHash {
   private final Rows rows;
-  private final long finished;
-  private final int largestSet;
+  private final int mostBitmaps;
 
   /**
    * @param rows that do not change meanwhile
-   * @param finished the revision up to which superseded rows are known to be deleted
+   * @param mostBitmaps the limit for {@link SupersededVersions}
    */
-  StoredHash(Rows rows, long finished, int largestSet) {
+  StoredHash(Rows rows, int mostBitmaps) {
     this.rows = rows;
-    this.finished = finished;
-    this.largestSet = largestSet;
+    this.mostBitmaps = mostBitmaps;
   }
 
   /** The hash that a member returns for a request at {@code revision}. */
@@ -67,7 +65,7 @@ final class StoredHash {
     crc.update("key".getBytes(StandardCharsets.US_ASCII));
     Optional<SupersededVersions> liveness =
         skipsSuperseded
-            ? Optional.of(SupersededVersions.at(rows, finished, compact, revision, largestSet))
+            ? Optional.of(new SupersededVersions(rows, compact, revision, mostBitmaps))
             : Optional.empty();
     try (Cursor cursor =
         rows.between(ColumnFamily.REVISIONS, ByteString.EMPTY, RowKeys.firstOf(revision + 1))) {
@@ -90,6 +88,6 @@ final class StoredHash {
     if (row.tombstone()) {
       return liveness.isEmpty() && row.main() != compact;
     }
-    return liveness.isEmpty() || !liveness.get().isSuperseded(row);
+    return liveness.isEmpty() || !liveness.get().contains(row.revision());
   }
 }

@@ -2,126 +2,107 @@ package io.lodestone.mvcc.compaction;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.Revision;
-import io.lodestone.mvcc.compaction.PreviousVersions.Version;
 import io.lodestone.mvcc.keyspace.IndexKeys;
-import io.lodestone.mvcc.keyspace.RowKeys;
+import io.lodestone.mvcc.rocks.ColumnFamily;
+import io.lodestone.mvcc.rocks.Cursor;
 import io.lodestone.mvcc.rocks.Rows;
-import io.lodestone.revisions.RevisionRecord;
-import java.util.Arrays;
-import java.util.Optional;
+import java.util.BitSet;
+import java.util.TreeMap;
 
 /**
- * Tells whether a put at or below a compact revision is superseded at a later revision. {@link
- * StoredHash} leaves out such puts, since HashKV must not depend on whether the compaction has
- * deleted them already.
+ * Tells which puts at or below a compact revision are superseded at a later revision, the horizon.
+ * A compaction deletes these puts. {@link StoredHash} leaves them out, since HashKV must not depend
+ * on whether they are deleted already. Confined to one thread.
  *
- * <p>The superseded puts are found through the changes since the last finished compaction, and kept
- * as a set. If the set would be too large, each row is looked up instead. Confined to one thread.
+ * <p>One scan of the index finds them, since a seek for each row would cost as much as its put did.
+ * They are kept as bitmaps, one for each sub revision in a page of main revisions. If the bitmaps
+ * would take too much memory, later pages are left to another scan. So callers have to ask for
+ * revisions in ascending order.
  */
 final class SupersededVersions {
-  static final int LARGEST_SET = 1 << 20;
+  /** So many take 8 MiB. */
+  static final int MOST_BITMAPS = 1 << 15;
+
+  private static final int PAGE_REVISIONS = 1024;
 
   private final Rows rows;
+  private final long compact;
   private final long horizon;
-  private final Optional<RevisionSet> superseded;
+  private final int mostBitmaps;
 
-  private SupersededVersions(Rows rows, long horizon, Optional<RevisionSet> superseded) {
+  /** By the first main revision of the page, and the sub revision. */
+  private final TreeMap<Revision, BitSet> bitmaps = new TreeMap<>();
+
+  /** The first main revision that the last scan did not cover. */
+  private long end;
+
+  SupersededVersions(Rows rows, long compact, long horizon, int mostBitmaps) {
     this.rows = rows;
+    this.compact = compact;
     this.horizon = horizon;
-    this.superseded = superseded;
+    this.mostBitmaps = mostBitmaps;
   }
 
-  /**
-   * @param finished the revision up to which superseded rows are already deleted; -1 for none
-   */
-  static SupersededVersions at(
-      Rows rows, long finished, long compact, long horizon, int largestSet) {
-    RevisionSet superseded = new RevisionSet();
-    try (PreviousVersions walk =
-        new PreviousVersions(rows, RowKeys.firstOf(finished + 1), horizon)) {
-      Optional<RevisionRecord> row = walk.next();
-      while (row.isPresent() && superseded.size() <= largestSet) {
-        Optional<Revision> before = walk.of(row.get()).map(Version::revision);
-        before
-            .filter(revision -> revision.main() <= compact)
-            .ifPresent(revision -> superseded.add(revision.main(), revision.sub()));
-        row = walk.next();
-      }
-    }
-    boolean complete = superseded.size() <= largestSet;
-    return new SupersededVersions(
-        rows, horizon, complete ? Optional.of(superseded) : Optional.empty());
+  /** Whether {@code revision}, at or below the compact revision, is a superseded put. */
+  boolean contains(Revision revision) {
+    cover(revision.main());
+    BitSet bitmap = bitmaps.get(pageOf(revision));
+    return bitmap != null && bitmap.get(bitOf(revision));
   }
 
-  /** Whether a put at or below the compact revision is superseded. */
-  boolean isSuperseded(RevisionRecord row) {
-    if (superseded.isPresent()) {
-      return superseded.get().contains(row.main(), row.revision().sub());
-    }
-    ByteString key = row.key();
-    return !key.isEmpty()
-        && !IndexKeys.newest(rows, key, horizon).equals(Optional.of(row.revision()));
+  /** A main revision at or after {@code main}, such that no put before it is superseded. */
+  long noneBefore(long main) {
+    cover(main);
+    Revision page = bitmaps.ceilingKey(new Revision(pageStart(main), 0));
+    return Math.max(main, page == null ? end : page.main());
   }
 
-  /**
-   * A set of revisions without objects: open addressing over two arrays. Confined to one thread.
-   */
-  private static final class RevisionSet {
-    private static final int FIRST_CAPACITY = 1 << 10;
-    private static final long FREE = -1;
-    private static final long MIX = 0x9e3779b97f4a7c15L;
-
-    private long[] mains = free(FIRST_CAPACITY);
-    private long[] subs = new long[FIRST_CAPACITY];
-    private int size;
-
-    int size() {
-      return size;
+  private void cover(long main) {
+    if (main >= end) {
+      bitmaps.clear();
+      end = compact + 1;
+      scan(main);
     }
+  }
 
-    void add(long main, long sub) {
-      if (2 * size >= mains.length) {
-        grow();
-      }
-      int slot = slot(main, sub);
-      if (mains[slot] == FREE) {
-        mains[slot] = main;
-        subs[slot] = sub;
-        size++;
-      }
-    }
-
-    boolean contains(long main, long sub) {
-      return mains[slot(main, sub)] != FREE;
-    }
-
-    /** The slot in which the revision is, or would be. */
-    private int slot(long main, long sub) {
-      int mask = mains.length - 1;
-      int slot = (int) (((main * MIX + sub) * MIX) >>> 32) & mask;
-      while (mains[slot] != FREE && (mains[slot] != main || subs[slot] != sub)) {
-        slot = (slot + 1) & mask;
-      }
-      return slot;
-    }
-
-    private void grow() {
-      long[] oldMains = mains;
-      long[] oldSubs = subs;
-      mains = free(2 * oldMains.length);
-      subs = new long[2 * oldSubs.length];
-      size = 0;
-      for (int i = 0; i < oldMains.length; i++) {
-        if (oldMains[i] != FREE) {
-          add(oldMains[i], oldSubs[i]);
+  private void scan(long first) {
+    try (Cursor index = rows.from(ColumnFamily.INDEX, ByteString.EMPTY)) {
+      ByteString newest = ByteString.EMPTY;
+      while (index.next()) {
+        ByteString indexKey = index.key();
+        Revision revision = IndexKeys.revision(indexKey);
+        if (revision.main() > horizon) {
+          continue;
+        }
+        if (!IndexKeys.ofSameKey(newest, indexKey)) {
+          newest = indexKey;
+        } else if (revision.main() >= first && revision.main() < end && index.value().isEmpty()) {
+          add(revision);
         }
       }
     }
+  }
 
-    private static long[] free(int capacity) {
-      long[] mains = new long[capacity];
-      Arrays.fill(mains, FREE);
-      return mains;
+  /** Keeps the first page whatever it takes, so that each scan covers something. */
+  private void add(Revision revision) {
+    bitmaps
+        .computeIfAbsent(pageOf(revision), page -> new BitSet(PAGE_REVISIONS))
+        .set(bitOf(revision));
+    if (bitmaps.size() > mostBitmaps && bitmaps.lastKey().main() > bitmaps.firstKey().main()) {
+      end = bitmaps.lastKey().main();
+      bitmaps.tailMap(new Revision(end, 0)).clear();
     }
+  }
+
+  private static Revision pageOf(Revision revision) {
+    return new Revision(pageStart(revision.main()), revision.sub());
+  }
+
+  private static long pageStart(long main) {
+    return main - main % PAGE_REVISIONS;
+  }
+
+  private static int bitOf(Revision revision) {
+    return (int) (revision.main() % PAGE_REVISIONS);
   }
 }

@@ -3,8 +3,7 @@
  * {@link Compactor}.
  *
  * <p>A compaction counts from the moment it was accepted: reads below it fail at once. The rows go
- * later, on a thread of its own, in small batches. They are found through what changed since the
- * compaction before, so that the cost does not depend on the number of keys.
+ * later, on a thread of its own, in small batches. One scan of the index finds them.
  *
  * <p>A worked example. Three puts of a (2, 3, 4), a deletion of a (5), a put of b (6):
  *

@@ -4,11 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.Revision;
-import io.lodestone.mvcc.rocks.ColumnFamily;
-import io.lodestone.mvcc.rocks.Cursor;
-import io.lodestone.mvcc.rocks.Rows;
 import java.nio.ByteBuffer;
-import java.util.Optional;
 
 /**
  * Builds and reads the keys of the column family {@code index}. Such a key is the user's key in a
@@ -81,7 +77,7 @@ public final class IndexKeys {
   }
 
   /** Whether both belong to the same key, whatever their revisions. */
-  static boolean ofSameKey(ByteString indexKey, ByteString other) {
+  public static boolean ofSameKey(ByteString indexKey, ByteString other) {
     return indexKey.size() == other.size()
         && indexKey.size() >= SUFFIX_LENGTH
         && indexKey.startsWith(other.substring(0, other.size() - SUFFIX_LENGTH));
@@ -99,18 +95,6 @@ public final class IndexKeys {
     byte[] bytes = indexKey.substring(0, indexKey.size() - SUFFIX_LENGTH).toByteArray();
     bytes[bytes.length - 1] = AFTER_END;
     return UnsafeByteOperations.unsafeWrap(bytes);
-  }
-
-  /** The newest revision of {@code key} at or below {@code main}, a deletion included. */
-  public static Optional<Revision> newest(Rows rows, ByteString key, long main) {
-    try (Cursor cursor = rows.between(ColumnFamily.INDEX, newestUpTo(key, main), afterKey(key))) {
-      return cursor.next() ? Optional.of(revision(cursor.key())) : Optional.empty();
-    }
-  }
-
-  /** True if an index key belongs to {@code key}. */
-  public static boolean isOf(ByteString indexKey, ByteString key) {
-    return indexKey.startsWith(before(key));
   }
 
   /** The revision in an index key. */

@@ -2,7 +2,6 @@ package io.lodestone.mvcc.compaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lodestone.mvcc.RandomRequests;
 import io.lodestone.mvcc.Requests;
 import io.lodestone.mvcc.TestEngine;
 import io.lodestone.mvcc.keyspace.AppliedState;
@@ -18,24 +17,21 @@ final class StoredHashTest {
   @TempDir Path directory;
 
   @Test
-  void lookingUpEachRowGivesTheHashThatTheSetGives() throws Exception {
-    RandomRequests requests = RandomRequests.forEngine(new Random(6));
+  void severalScansOfTheIndexGiveTheHashThatOneGives() throws Exception {
+
     try (TestEngine engine = new TestEngine(directory)) {
-      for (int i = 0; i < 300; i++) {
-        engine.apply(Requests.request(requests.put().clearLease()));
-        engine.apply(Requests.request(requests.delete()));
-      }
-      engine.apply(Requests.compact(200));
-      engine.engine().whenCompacted(200).get();
+      LongHistory.append(engine, new Random(6), 5000, 1000);
+      engine.apply(Requests.compact(3000));
+      engine.engine().whenCompacted(3000).get();
     }
     try (RocksStore store = RocksStore.open(directory, RocksSettings.serving(64 << 20))) {
       RocksView rows = store.view();
       AppliedState applied = AppliedState.read(rows);
-      StoredHash bySet = new StoredHash(rows, 200, SupersededVersions.LARGEST_SET);
-      StoredHash byLookups = new StoredHash(rows, 200, 3);
-      for (long at = 200; at <= applied.revision(); at += 7) {
-        assertThat(byLookups.asked(200, at, applied.revision()))
-            .isEqualTo(bySet.asked(200, at, applied.revision()));
+      StoredHash oneScan = new StoredHash(rows, SupersededVersions.MOST_BITMAPS);
+      StoredHash severalScans = new StoredHash(rows, 1);
+      for (long at = 3000; at <= applied.revision(); at += 170) {
+        assertThat(severalScans.asked(3000, at, applied.revision()))
+            .isEqualTo(oneScan.asked(3000, at, applied.revision()));
       }
       rows.release();
     }
