@@ -2,13 +2,16 @@ package io.lodestone.mvcc.rocks;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompactionStyle;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.IndexType;
@@ -41,6 +44,15 @@ final class RocksOptions {
 
   /** RocksDB's default for the number of files that are merged at once. */
   private static final int MERGED_FILES = 4;
+
+  /** How many sorted runs of the index are kept apart, each of which a seek has to look at. */
+  private static final int INDEX_RUNS = 8;
+
+  /**
+   * How old a file of the history must be before it is rewritten only to drop its sequence numbers
+   * and the rows that a read view kept. Most history is compacted sooner.
+   */
+  private static final Duration HISTORY_REWRITE_DELAY = Duration.ofDays(1);
 
   /**
    * RocksDB's default for the size from which overlapping files are merged too, however few they
@@ -143,9 +155,14 @@ final class RocksOptions {
             .setCacheIndexAndFilterBlocks(true)
             .setCacheIndexAndFilterBlocksWithHighPriority(true)
             .setPinL0FilterAndIndexBlocksInCache(true);
+    if (family == ColumnFamily.INDEX) {
+      // Only cursors read the index, and they use no filter.
+      table.setFilterPolicy(null).setPartitionFilters(false);
+    }
+    ColumnFamilyOptions options =
+        natives.add(family == ColumnFamily.REVISIONS ? history() : new ColumnFamilyOptions());
     int files = smallerFiles();
-    return natives
-        .add(new ColumnFamilyOptions())
+    options
         .setTableFormatConfig(table)
         // Spares the first put of a key a search of the write buffer.
         .setMemtableWholeKeyFiltering(true)
@@ -156,9 +173,23 @@ final class RocksOptions {
             loading ? settings.loadedFiles() * WRITE_BUFFER_BYTES : LEVEL_BYTES)
         .setLevel0SlowdownWritesTrigger(SLOWING_FILES * files)
         .setLevel0StopWritesTrigger(STOPPING_FILES * files)
-        .setCompressionType(CompressionType.LZ4_COMPRESSION)
-        .setBottommostCompressionType(
-            loading ? CompressionType.LZ4_COMPRESSION : CompressionType.ZSTD_COMPRESSION);
+        // The same in all levels, so that a file which overlaps no other is moved, not rewritten.
+        .setCompressionType(CompressionType.LZ4_COMPRESSION);
+    if (family == ColumnFamily.INDEX && !loading) {
+      // Each flush adds few bytes all over the index. Levels would rewrite all of it for them.
+      options
+          .setCompactionStyle(CompactionStyle.UNIVERSAL)
+          .setLevel0FileNumCompactionTrigger(INDEX_RUNS * files);
+    }
+    return options;
+  }
+
+  /** RocksDB's Java API has no setter for this option. */
+  private static ColumnFamilyOptions history() {
+    Properties named = new Properties();
+    named.setProperty(
+        "bottommost_file_compaction_delay", Long.toString(HISTORY_REWRITE_DELAY.toSeconds()));
+    return ColumnFamilyOptions.getColumnFamilyOptionsFromProps(named);
   }
 
   /**
@@ -183,10 +214,7 @@ final class RocksOptions {
         .setBlockSize(BLOCK_BYTES)
         .setFilterPolicy(natives.add(new BloomFilter(BLOOM_BITS)))
         // Splits filters into small blocks. As one block, the filter of a file with a million keys
-        // may not fit the
-        // cache,
-        // and
-        // would be read from the disk for each key that is looked up.
+        // may not fit the cache, and would be read from the disk for each key that is looked up.
         .setIndexType(IndexType.kTwoLevelIndexSearch)
         .setPartitionFilters(true)
         .setFormatVersion(6);

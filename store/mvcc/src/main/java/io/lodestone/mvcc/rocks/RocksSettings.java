@@ -12,8 +12,8 @@ public record RocksSettings(long cacheBytes, Use use) {
     /** Reads and writes as they come. */
     SERVING,
     /**
-     * Many rows before the first read: more files may overlap, and they are compressed lightly.
-     * They are merged when the store is opened for {@link #SERVING}.
+     * Many rows before the first read: more files may overlap. They are merged when the store is
+     * opened for {@link #SERVING}.
      */
     LOADING
   }
