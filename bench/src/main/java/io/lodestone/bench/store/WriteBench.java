@@ -18,7 +18,8 @@ import java.util.function.Supplier;
  * three, fsync on. Each part starts with empty data directories.
  *
  * <p>Arguments: the folder to work in, the number of members, a divisor of times (default 1), and
- * which of {@code young}, {@code puts}, {@code long}, {@code kubernetes} to measure (default all).
+ * which of {@code young}, {@code puts}, {@code long}, {@code compacted}, {@code kubernetes} to
+ * measure (default all).
  */
 public final class WriteBench {
   private static final int KEYS = 100_000;
@@ -64,7 +65,7 @@ public final class WriteBench {
     List<String> wanted =
         arguments.length > 3
             ? List.of(arguments).subList(3, arguments.length)
-            : List.of("young", "puts", "long", "kubernetes");
+            : List.of("young", "puts", "long", "compacted", "kubernetes");
     new WriteBench(home, folder, members, divisor).run(wanted);
   }
 
@@ -75,6 +76,7 @@ public final class WriteBench {
         case "young" -> young();
         case "puts" -> onBoth(this::puts);
         case "long" -> onBoth(this::longValues);
+        case "compacted" -> onBoth(this::compacted);
         case "kubernetes" -> onBoth(this::kubernetes);
         default -> throw new IllegalArgumentException("no such part: " + part);
       }
@@ -173,6 +175,15 @@ public final class WriteBench {
       Match<Members> shorter = new Match<>(match.ours(), match.theirs(), 2 * divisor);
       withBothGenerators(shorter, "put of " + kib + " KiB", CLIENTS, requests);
     }
+  }
+
+  /** Each round compacts the puts of the round before. */
+  private void compacted(Match<Members> match) throws InterruptedException {
+    Function<Members, Load> loads =
+        side -> new CompactingLoad(lean(side, CLIENTS, puts), side.connections(1).get(0));
+    // The first match warms up, compactions included.
+    var unused = match.play("", loads);
+    report(match.play(CLIENTS + " lean clients: put, and compactions", loads));
   }
 
   private void kubernetes(Match<Members> match) throws InterruptedException {
