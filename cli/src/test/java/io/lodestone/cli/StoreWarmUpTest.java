@@ -67,6 +67,19 @@ final class StoreWarmUpTest {
   }
 
   @Test
+  void aPathThatIsTooLongForASocketOnlyLeavesItOut() throws Exception {
+    Path deep = folder.resolve("d".repeat(120));
+    try (ChildProcess store = start("true", deep)) {
+      await().atMost(PATIENCE).until(() -> store.output().contains("gave up the warm-up"));
+
+      try (EtcdConnection client = EtcdConnection.open(ClientOptions.of(url))) {
+        assertThat(client.revision()).isEqualTo(1);
+      }
+      assertThat(deep.resolve("warm-up")).doesNotExist();
+    }
+  }
+
+  @Test
   void aValueThatIsNeitherTrueNorFalseIsRefused() throws Exception {
     try (ChildProcess store = start("later")) {
       assertThat(store.waitFor(PATIENCE.toSeconds())).isNotZero();
@@ -75,11 +88,15 @@ final class StoreWarmUpTest {
   }
 
   private ChildProcess start(String warmUp) throws IOException {
+    return start(warmUp, folder.resolve("data"));
+  }
+
+  private ChildProcess start(String warmUp, Path dataDir) throws IOException {
     return Cli.start(
         Files.createTempFile(folder, "store", ".log"),
         Map.of("LODESTONE_WARM_UP", warmUp),
         "store",
-        "--data-dir=" + folder.resolve("data"),
+        "--data-dir=" + dataDir,
         "--listen-client-urls=" + url,
         "--advertise-client-urls=" + url,
         "--listen-peer-urls=http://127.0.0.1:" + FreePorts.take());

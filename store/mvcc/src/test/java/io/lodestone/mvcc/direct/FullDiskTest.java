@@ -208,6 +208,26 @@ final class FullDiskTest {
   }
 
   @Test
+  void aDiskWithoutRoomForTheRedoLogStillTakesWrites() throws Exception {
+    Path directory = disk.root().resolve("cramped");
+    Path left = folder.resolve("left");
+    try (Engine cramped = open(directory);
+        SingleMemberWriter writer = new SingleMemberWriter(cramped)) {
+      disk.fill();
+      disk.leave(1 << 20);
+      writer.start();
+
+      acknowledged.put("key", writer.propose(request(put("key", "x"))).get());
+
+      assertThat(directory.resolve("lodestone.redo")).doesNotExist();
+      copy(directory, left);
+    }
+    try (Engine after = open(left)) {
+      assertNothingIsLost(after);
+    }
+  }
+
+  @Test
   void writesComeBackWithTheRoomAndNothingAcknowledgedIsLost() throws Exception {
     log.propose(request(put("key0", "first"))).get();
     for (int round = 1; round <= 2; round++) {
