@@ -209,7 +209,9 @@ final class Scripts {
     return List.of(
         etcdctl("lock l echo held"),
         etcdctl("lock l false"),
-        etcdctl("lock l").untilLines(1),
+        // The key and its empty value: etcdctl dies with the lock if its pipe is closed before
+        // both.
+        etcdctl("lock l").untilLines(2),
         etcdctl("elect crown me").untilLines(2),
         etcdctl("elect"),
         etcdctl("lock"));
