@@ -3,6 +3,7 @@ image:
   repository: localhost/lodestone
   tag: "" # the chart's appVersion
   pullPolicy: IfNotPresent
+# Jobs and replicas run in the namespace of their resource, so each served namespace needs a copy of these Secrets.
 imagePullSecrets: []
 
 # These hold for all pods, and meet the "restricted" standard.
@@ -17,7 +18,8 @@ securityContext:
   allowPrivilegeEscalation: false
   readOnlyRootFilesystem: true
   capabilities: {drop: [ALL]}
-# For example LODESTONE_LOG_LEVEL, LODESTONE_JAVA_OPTS or HTTPS_PROXY.
+# For example LODESTONE_LOG_LEVEL, LODESTONE_JAVA_OPTS or HTTPS_PROXY. Each served namespace needs a copy of the Secrets
+# and ConfigMaps that these refer to.
 env: []
 
 operator:

@@ -31,6 +31,9 @@ spec:
     - jsonPath: .status.secondsBehind
       name: Behind
       type: number
+    - jsonPath: .status.durableTime
+      name: Durable
+      type: date
     - jsonPath: .status.restorableFrom.time
       name: Oldest
       type: date
@@ -218,7 +221,8 @@ spec:
             description: What the backup has stored, as of observedTime. The condition
               Accepted says whether the present spec is in effect; if it is not, the
               backup goes on as before. TasksSucceeded says whether all scheduled
-              tasks succeeded when they last ran.
+              tasks succeeded when they last ran. JobsCanStart says whether this namespace
+              has the Secrets that the Job of a restore needs to start.
             properties:
               conditions:
                 description: Ready says whether the resource does what it declares.

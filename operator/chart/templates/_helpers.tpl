@@ -67,3 +67,21 @@ spec:
     - name: lodestone
       {{- include "lodestone.container" . | nindent 6 }}
 {{- end }}
+
+{{/* Takes the root. */}}
+{{- define "lodestone.roleName" -}}
+{{ .Release.Name }}-operator.{{ .Release.Namespace }}
+{{- end }}
+
+{{/*
+Takes the root and a served namespace. Not empty if an upgrade finds that namespace deleted. The operator's account is
+not found in a first installation, nor when Helm renders without a cluster: then every namespace counts as present.
+*/}}
+{{- define "lodestone.isGone" -}}
+{{- $root := first . }}{{ $namespace := last . }}
+{{- if and $namespace $root.Release.IsUpgrade (lookup "v1" "ServiceAccount" $root.Release.Namespace (print $root.Release.Name "-operator")) }}
+{{- if not (lookup "rbac.authorization.k8s.io/v1" "Role" $namespace (include "lodestone.roleName" $root)) }}
+{{- if ne (lookup "v1" "Namespace" "" $namespace | dig "status" "phase" "") "Active" }}gone{{ end }}
+{{- end }}
+{{- end }}
+{{- end }}

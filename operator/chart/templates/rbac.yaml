@@ -2,8 +2,9 @@
 apiVersion: v1
 kind: ServiceAccount
 metadata: {{- include "lodestone.metadata" (list . "operator") | nindent 2 }}
-{{- $name := printf "%s-operator.%s" .Release.Name .Release.Namespace }}
+{{- $name := include "lodestone.roleName" . }}
 {{- range $namespace := .Values.operator.namespaces | default (list "") }}
+{{- if not (include "lodestone.isGone" (list $ $namespace)) }}
 {{- $kind := empty $namespace | ternary "ClusterRole" "Role" }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -38,5 +39,6 @@ kind: {{ $kind }}Binding
 metadata: {name: {{ $name }}{{ with $namespace }}, namespace: {{ quote . }}{{ end }}}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: {{ $kind }}, name: {{ $name }}}
 subjects: [{kind: ServiceAccount, name: {{ $.Release.Name }}-operator, namespace: {{ quote $.Release.Namespace }}}]
+{{- end }}
 {{- end }}
 {{- end }}

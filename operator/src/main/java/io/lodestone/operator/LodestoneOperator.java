@@ -2,12 +2,10 @@ package io.lodestone.operator;
 
 import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
-import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.javaoperatorsdk.operator.Operator;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.javaoperatorsdk.operator.OperatorException;
-import io.javaoperatorsdk.operator.api.config.ConfigurationServiceOverrider;
 import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.daemon.BackupSupervisor;
@@ -26,24 +24,26 @@ import io.lodestone.revisions.files.ScratchDirectory;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.time.Clock;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Wires an operator and runs it. Confined to one thread, except for {@link #stop}. */
 public final class LodestoneOperator {
   private static final Logger LOG = LoggerFactory.getLogger(LodestoneOperator.class);
-  private static final int RECONCILIATIONS_AT_A_TIME = 8;
+  private static final int NAMESPACE_CHECK_SECONDS = 10;
 
   /** The pause before a watch connects again doubles up to 32 times this. */
   private static final int RECONNECT_MILLIS = 100;
 
   private final OperatorOptions options;
-  private final BlockingQueue<Optional<Throwable>> end = new LinkedBlockingQueue<>();
+  private final CountDownLatch ended = new CountDownLatch(1);
+  private volatile Optional<Throwable> watchFailure = Optional.empty();
 
   public LodestoneOperator(OperatorOptions options) {
     this.options = options;
@@ -63,7 +63,10 @@ public final class LodestoneOperator {
     return ResourceJson.client(config);
   }
 
-  /** Serves until {@link #stop}. Fails if the resources cannot be watched. */
+  /**
+   * Serves until {@link #stop}. Fails if the resources cannot be watched. A namespace of the
+   * options that is forbidden is left out until it is permitted.
+   */
   public void run() throws IOException, InterruptedException {
     PodTemplates pods = PodTemplates.read(options.podTemplate());
     String identity = ThisHost.name();
@@ -78,13 +81,10 @@ public final class LodestoneOperator {
             BackupSupervisor.start(identity, options.spoolDirectory(), metrics)) {
       OperatorContext context =
           new OperatorContext(client, identity, pods, secrets.path(), background);
-      Operator controllers = new Operator(settings -> configure(settings, client));
-      register(controllers, new ClusterReconciler(context));
-      register(controllers, new BackupReconciler(context, backups));
-      register(controllers, new RestoreReconciler(context));
-      register(controllers, new ReplicaReconciler(context));
-      register(controllers, new MigrationReconciler(context));
-      serve(controllers, metrics);
+      serve(
+          new Controllers(
+              client, options.namespaces(), () -> reconcilers(context, backups), this::fail),
+          metrics);
     } finally {
       background.shutdownNow();
     }
@@ -92,49 +92,43 @@ public final class LodestoneOperator {
 
   /** Makes {@link #run} store what its backups have captured, and return. From any thread. */
   public void stop() {
-    end.add(Optional.empty());
+    ended.countDown();
   }
 
-  private void configure(ConfigurationServiceOverrider settings, KubernetesClient client) {
-    settings
-        .withKubernetesClient(client)
-        .withCloseClientOnStop(false)
-        .withConcurrentReconciliationThreads(RECONCILIATIONS_AT_A_TIME)
-        .withInformerStoppedHandler(
-            (informer, failure) ->
-                Optional.ofNullable(failure).ifPresent(cause -> end.add(Optional.of(cause))));
+  private static List<Reconciler<?>> reconcilers(
+      OperatorContext context, BackupSupervisor backups) {
+    return List.of(
+        new ClusterReconciler(context),
+        new BackupReconciler(context, backups),
+        new RestoreReconciler(context),
+        new ReplicaReconciler(context),
+        new MigrationReconciler(context));
   }
 
-  private <R extends HasMetadata> void register(Operator controllers, Reconciler<R> reconciler) {
-    controllers.register(
-        reconciler,
-        settings -> {
-          // Deletions arrive without finalizers, so resources can be deleted after the operator is.
-          settings.withTriggerReconcilerOnAllEvents(true);
-          if (!options.namespaces().isEmpty()) {
-            settings.settingNamespaces(options.namespaces());
-          }
-        });
-  }
-
-  private void serve(Operator controllers, AgentMetrics metrics) throws InterruptedException {
+  private void serve(Controllers controllers, AgentMetrics metrics) throws InterruptedException {
     Optional<StatusServer> port = Optional.empty();
-    try {
+    try (controllers) {
       controllers.start();
       port = options.listen().map(address -> StatusServer.open(address, metrics));
       LOG.atInfo()
           .addKeyValue("namespaces", options.namespaces().isEmpty() ? "all" : options.namespaces())
           .log("the operator runs");
-      Optional<Throwable> failure = end.take();
-      if (failure.isPresent()) {
-        throw cannotWatch(failure.get());
+      while (!ended.await(NAMESPACE_CHECK_SECONDS, TimeUnit.SECONDS)) {
+        controllers.refresh();
       }
-    } catch (OperatorException e) {
+      if (watchFailure.isPresent()) {
+        throw cannotWatch(watchFailure.get());
+      }
+    } catch (OperatorException | KubernetesClientException e) {
       throw cannotWatch(e);
     } finally {
       port.ifPresent(StatusServer::close);
-      controllers.stop();
     }
+  }
+
+  private void fail(Throwable cause) {
+    watchFailure = Optional.of(cause);
+    ended.countDown();
   }
 
   private static LodestoneException cannotWatch(Throwable cause) {

@@ -35,6 +35,7 @@ import java.util.stream.Collectors;
 public final class BackupReconciler extends ResourceReconciler<BackupResource> {
   private static final String ACCEPTED = "Accepted";
   private static final String TASKS = "TasksSucceeded";
+  private static final String JOBS = "JobsCanStart";
 
   /** After this, a backup is behind, and the status of a silent writer is outdated. */
   private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -57,6 +58,7 @@ public final class BackupReconciler extends ResourceReconciler<BackupResource> {
   protected Duration step(BackupResource resource) throws IOException, InterruptedException {
     Assessment accepted = configure(resource);
     resource.setCondition(ACCEPTED, accepted);
+    resource.setCondition(JOBS, operator.pods().secrets().checkIn(operator.references(resource)));
     RunningBackup backup = running.get(resource.key());
     if (backup != null && backup.state().state() == ClusterState.WRITING) {
       return showWriting(resource, backup) && accepted.holds() ? STEADY : SOON;

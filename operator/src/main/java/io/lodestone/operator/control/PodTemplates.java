@@ -63,6 +63,10 @@ public final class PodTemplates {
     return new PodTemplates(template);
   }
 
+  public TemplateSecrets secrets() {
+    return new TemplateSecrets(template.getSpec());
+  }
+
   /** A new template that runs the program with these arguments, and has these values of Secrets. */
   public PodTemplateSpec running(
       List<String> arguments, Map<String, String> labels, Collection<SecretEntry> secrets) {

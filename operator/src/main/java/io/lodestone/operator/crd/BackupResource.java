@@ -29,6 +29,10 @@ import io.fabric8.kubernetes.model.annotation.Version;
     type = AdditionalPrinterColumn.Type.NUMBER,
     jsonPath = ".status.secondsBehind")
 @AdditionalPrinterColumn(
+    name = "Durable",
+    type = AdditionalPrinterColumn.Type.DATE,
+    jsonPath = ".status.durableTime")
+@AdditionalPrinterColumn(
     name = "Oldest",
     type = AdditionalPrinterColumn.Type.DATE,
     jsonPath = ".status.restorableFrom.time")

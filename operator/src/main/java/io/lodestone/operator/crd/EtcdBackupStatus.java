@@ -9,7 +9,8 @@ import java.util.Optional;
 @JsonClassDescription(
     "What the backup has stored, as of observedTime. The condition Accepted says whether the"
         + " present spec is in effect; if it is not, the backup goes on as before. TasksSucceeded"
-        + " says whether all scheduled tasks succeeded when they last ran.")
+        + " says whether all scheduled tasks succeeded when they last ran. JobsCanStart says"
+        + " whether this namespace has the Secrets that the Job of a restore needs to start.")
 public final class EtcdBackupStatus extends ResourceStatus {
   @JsonPropertyDescription("When the writer last reported, which it does every ten seconds.")
   public Optional<String> observedTime = Optional.empty();

@@ -1,0 +1,116 @@
+package io.lodestone.operator;
+
+import com.google.common.collect.Sets;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.javaoperatorsdk.operator.Operator;
+import io.javaoperatorsdk.operator.OperatorException;
+import io.javaoperatorsdk.operator.api.reconciler.Constants;
+import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the controllers for the namespaces that the operator may read. A namespace that becomes
+ * readable later gets controllers of its own, so that those which run are never paused. Confined to
+ * one thread.
+ */
+final class Controllers implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Controllers.class);
+  private static final int RECONCILIATIONS_AT_A_TIME = 8;
+
+  private final KubernetesClient client;
+  private final Set<String> namespaces;
+  private final Supplier<List<Reconciler<?>>> reconcilers;
+  private final Consumer<Throwable> watchFailed;
+  private final NamespaceAccess access;
+  private final List<Operator> running = new ArrayList<>();
+  private final Set<String> served = new HashSet<>();
+
+  /**
+   * @param namespaces empty for all
+   * @param reconcilers makes a new reconciler for each kind
+   * @param watchFailed is called, on any thread, if a watch has ended for good
+   */
+  Controllers(
+      KubernetesClient client,
+      Set<String> namespaces,
+      Supplier<List<Reconciler<?>>> reconcilers,
+      Consumer<Throwable> watchFailed) {
+    this.client = client;
+    this.namespaces = namespaces;
+    this.reconcilers = reconcilers;
+    this.watchFailed = watchFailed;
+    this.access = new NamespaceAccess(client, namespaces);
+  }
+
+  /** Returns once the resources are watched. Fails if the API server or a definition is missing. */
+  void start() {
+    serve(namespaces.isEmpty() ? Set.of(Constants.WATCH_ALL_NAMESPACES) : access.permitted());
+  }
+
+  /** Begins to serve the namespaces that have become readable since the last call. */
+  void refresh() {
+    try {
+      Set<String> added = Set.copyOf(Sets.difference(access.permitted(), served));
+      serve(added);
+      added.forEach(
+          namespace ->
+              LOG.atInfo().addKeyValue("namespace", namespace).log("a namespace is served again"));
+    } catch (KubernetesClientException | OperatorException e) {
+      LOG.atWarn()
+          .addKeyValue("reason", e.getMessage())
+          .log("cannot check the namespaces; what runs goes on");
+    }
+  }
+
+  private void serve(Set<String> more) {
+    if (more.isEmpty()) {
+      return;
+    }
+    CompletableFuture<Throwable> failure = new CompletableFuture<>();
+    Operator operator =
+        new Operator(
+            settings ->
+                settings
+                    .withKubernetesClient(client)
+                    .withCloseClientOnStop(false)
+                    .withConcurrentReconciliationThreads(RECONCILIATIONS_AT_A_TIME)
+                    .withInformerStoppedHandler(
+                        (informer, cause) ->
+                            Optional.ofNullable(cause).ifPresent(failure::complete)));
+    reconcilers.get().forEach(reconciler -> register(operator, reconciler, more));
+    try {
+      operator.start();
+    } catch (OperatorException e) {
+      operator.stop();
+      throw e;
+    }
+    running.add(operator);
+    served.addAll(more);
+    var unused = failure.thenAccept(watchFailed);
+  }
+
+  private static <R extends HasMetadata> void register(
+      Operator operator, Reconciler<R> reconciler, Set<String> namespaces) {
+    // Deletions arrive without finalizers, so resources can be deleted after the operator is.
+    operator.register(
+        reconciler,
+        settings -> settings.withTriggerReconcilerOnAllEvents(true).settingNamespaces(namespaces));
+  }
+
+  @Override
+  public void close() {
+    running.forEach(Operator::stop);
+    running.clear();
+  }
+}

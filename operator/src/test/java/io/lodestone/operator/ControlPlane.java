@@ -1,0 +1,134 @@
+package io.lodestone.operator;
+
+import static org.awaitility.Awaitility.await;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.peers.ChildProcess;
+import io.lodestone.peers.EtcdCluster;
+import io.lodestone.peers.EtcdRelease;
+import io.lodestone.peers.JavaProgram;
+import io.lodestone.peers.Kubernetes;
+import io.lodestone.peers.ProgramFolders;
+import io.lodestone.peers.ProgramRunner;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.awaitility.core.ConditionFactory;
+
+/**
+ * An API server with RBAC and without a node, for the chart and its operator. No pod runs, so the
+ * operator is a process of this machine, with the chart's account. Confined to one thread.
+ */
+final class ControlPlane implements AutoCloseable {
+  private final Path folder;
+  private final EtcdCluster etcd;
+  private final Kubernetes kubernetes;
+
+  ControlPlane(Path folder) throws Exception {
+    this.folder = folder;
+    etcd = EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("etcd")).start();
+    // The flag for authorization adds up if it is repeated, so a script replaces it.
+    Path withRbac =
+        Files.writeString(
+            folder.resolve("with-rbac"),
+            "#!/usr/bin/env bash\nexec '"
+                + Kubernetes.apiServers().get(0)
+                + "' \"${@/=AlwaysAllow/=RBAC}\"\n");
+    withRbac.toFile().setExecutable(true);
+    try {
+      kubernetes =
+          Kubernetes.start(folder.resolve("api"), etcd.endpoints().get(0), withRbac, List.of());
+    } catch (IOException e) {
+      etcd.close();
+      throw e;
+    }
+    kubernetes.startControllers("namespace-controller");
+  }
+
+  static boolean isPossible() {
+    return Kubernetes.isInstalled() && helmProgram().isPresent();
+  }
+
+  private static Optional<Path> helmProgram() {
+    return ProgramFolders.find("node-tools", "bin", "helm");
+  }
+
+  static ConditionFactory eventually() {
+    return await().atMost(Duration.ofSeconds(90)).pollInterval(Duration.ofMillis(300));
+  }
+
+  /** The address of the API server's own etcd. */
+  String etcdEndpoint() {
+    return etcd.endpoints().get(0);
+  }
+
+  /** Runs kubectl as an administrator; the words of {@code line} have no spaces. */
+  @CanIgnoreReturnValue
+  String kubectl(String line) throws IOException, InterruptedException {
+    return kubernetes.kubectl(line.split(" "));
+  }
+
+  void apply(String namespace, String yaml) throws IOException, InterruptedException {
+    Path file = Files.writeString(folder.resolve("applied.yaml"), yaml);
+    kubernetes.kubectl("apply", "--namespace=" + namespace, "--filename=" + file);
+  }
+
+  /** Installs or upgrades the chart, and returns its notes. */
+  @CanIgnoreReturnValue
+  String helmUpgrade(String values) throws IOException, InterruptedException {
+    return ProgramRunner.run(
+        List.of(
+            helmProgram().orElseThrow().toString(),
+            "--kubeconfig=" + kubernetes.kubeconfig(),
+            "upgrade",
+            "--install",
+            "lodestone",
+            "chart",
+            "--values=" + Files.writeString(folder.resolve("values.yaml"), values)));
+  }
+
+  /** Starts the operator that the chart has installed. The caller closes it. */
+  ChildProcess startOperator(String... namespaces) throws IOException, InterruptedException {
+    Path own = Files.createTempDirectory(folder, "operator");
+    Files.writeString(
+        own.resolve("pod.yaml"),
+        kubectl("get configmap/lodestone-operator -o jsonpath={.data.pod\\.yaml}"));
+    Path kubeconfig =
+        Files.writeString(
+            own.resolve("kubeconfig"),
+            Files.readString(kubernetes.kubeconfig())
+                .replace("admins", kubectl("create token lodestone-operator").strip()));
+    List<String> arguments = new ArrayList<>(List.of(own.toString()));
+    arguments.addAll(List.of(namespaces));
+    return ChildProcess.start(
+        JavaProgram.command(OperatorProgram.class, List.of(), arguments.toArray(String[]::new)),
+        Map.of("KUBECONFIG", kubeconfig.toString(), "AWS_EC2_METADATA_DISABLED", "true"),
+        own.resolve("log"));
+  }
+
+  @Override
+  public void close() {
+    kubernetes.close();
+    etcd.close();
+  }
+
+  /** Takes a folder with {@code pod.yaml}, and the namespaces. */
+  static final class OperatorProgram {
+    private OperatorProgram() {}
+
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+      Path folder = Path.of(arguments[0]);
+      Set<String> namespaces = Set.copyOf(List.of(arguments).subList(1, arguments.length));
+      new LodestoneOperator(
+              new OperatorOptions(
+                  namespaces, folder.resolve("pod.yaml"), Optional.empty(), folder, folder))
+          .run();
+    }
+  }
+}
