@@ -126,7 +126,7 @@ final class ArchitectureTest {
             "cli")
         .whereLayer("tls")
         .mayOnlyBeAccessedByLayers(
-            "proxy", "client", "repository", "kubernetes", "server", "console")
+            "proxy", "client", "repository", "kubernetes", "server", "backup", "console", "cli")
         .whereLayer("mvcc")
         .mayOnlyBeAccessedByLayers("server", "restore", "replica", "cli")
         .whereLayer("etcdfile")

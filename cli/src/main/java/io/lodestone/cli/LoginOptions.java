@@ -3,7 +3,7 @@ package io.lodestone.cli;
 import io.lodestone.client.Credentials;
 import io.lodestone.ctl.command.GlobalFlags;
 import io.lodestone.settings.InvalidConfigException;
-import io.lodestone.settings.TextFile;
+import io.lodestone.tls.ReloadingSecret;
 import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Option;
@@ -41,9 +41,8 @@ final class LoginOptions {
     if (user.isEmpty()) {
       return Optional.empty();
     }
-    Optional<String> given =
-        passwordFile.map(file -> TextFile.secret(file, file.toString())).or(() -> password);
-    return Credentials.of(user.get(), given)
+    return withPasswordFile(user.get())
+        .or(() -> Credentials.of(user.get(), password))
         .or(() -> Optional.of(new Credentials(user.get(), ofEnvironment(variables))));
   }
 
@@ -53,16 +52,20 @@ final class LoginOptions {
     if (name.isEmpty()) {
       return Optional.empty();
     }
-    Optional<String> secret =
-        passwordFile
-            .map(file -> TextFile.secret(file, file.toString()))
-            .or(() -> password)
-            .or(() -> variables.text(GlobalFlags.PASSWORD));
-    Optional<Credentials> login = Credentials.of(name.get(), secret);
+    Optional<Credentials> login =
+        withPasswordFile(name.get())
+            .or(
+                () ->
+                    Credentials.of(
+                        name.get(), password.or(() -> variables.text(GlobalFlags.PASSWORD))));
     if (login.isEmpty()) {
       EtcdctlVariables.ignore(GlobalFlags.USER, "there is no password for it");
     }
     return login;
+  }
+
+  private Optional<Credentials> withPasswordFile(String name) {
+    return passwordFile.map(file -> new Credentials(name, ReloadingSecret.inFile(file)));
   }
 
   private String ofEnvironment(EtcdctlVariables variables) {

@@ -8,6 +8,7 @@ import io.lodestone.settings.ListenAddress;
 import io.lodestone.settings.SettingsErrors;
 import io.lodestone.settings.SettingsGroup;
 import io.lodestone.settings.YamlFile;
+import io.lodestone.tls.ReloadingSecret;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,7 +92,7 @@ public final class AgentConfigFile {
   }
 
   /** Reads the secret that {@code name-file} or {@code name-env} refers to. */
-  public Optional<String> secret(SettingsGroup section, String name) {
+  public Optional<ReloadingSecret> secret(SettingsGroup section, String name) {
     return new SecretReader(environment).find(section, name);
   }
 

@@ -12,6 +12,7 @@ import io.lodestone.client.TlsOptions;
 import io.lodestone.repository.RetentionPolicy;
 import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.format.ContentCipher;
+import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.settings.Booleans;
 import io.lodestone.settings.Durations;
@@ -19,6 +20,7 @@ import io.lodestone.settings.FilePaths;
 import io.lodestone.settings.Numbers;
 import io.lodestone.settings.SettingsGroup;
 import io.lodestone.settings.Zones;
+import io.lodestone.tls.ReloadingSecret;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -111,7 +113,7 @@ final class ClusterSettingsReader {
 
   private Optional<Credentials> login(SettingsGroup group) {
     Optional<String> user = group.text("user");
-    Optional<String> password = secrets.find(group, "password");
+    Optional<ReloadingSecret> password = secrets.find(group, "password");
     if (user.isPresent() && !group.has("password-file") && !group.has("password-env")) {
       group.mistake(
           "user",
@@ -160,26 +162,27 @@ final class ClusterSettingsReader {
     Optional<String> address =
         group.required(
             "address", "write address: s3://bucket/prefix", ClusterSettingsReader::address);
-    Optional<String> access = secrets.find(group, "access-key");
-    Optional<String> secret = secrets.find(group, "secret-key");
+    Optional<ObjectStoreCredentials> credentials = credentials(group);
+    group.checkNames();
+    return address.map(at -> new RepositorySettings(at, credentials, cipher));
+  }
+
+  private Optional<ObjectStoreCredentials> credentials(SettingsGroup group) {
+    Optional<ReloadingSecret> access = secrets.find(group, "access-key");
+    Optional<ReloadingSecret> secret = secrets.find(group, "secret-key");
+    Optional<ReloadingSecret> token = secrets.find(group, "session-token");
     if (access.isPresent() != secret.isPresent()) {
       group.mistake(
           "address",
           "an access key and a secret key only work together",
           "refer to both, or to neither and let them be found in the environment");
+    } else if (token.isPresent() && access.isEmpty()) {
+      group.mistake(
+          "address",
+          "a session token only works with its access key and secret key",
+          "write access-key-file and secret-key-file beside it");
     }
-    group.checkNames();
-    return address.map(
-        at ->
-            new RepositorySettings(
-                at,
-                access.flatMap(
-                    key ->
-                        secret.map(
-                            word ->
-                                new io.lodestone.repository.objects.ObjectStoreCredentials(
-                                    key, word))),
-                cipher));
+    return access.flatMap(id -> secret.map(key -> new ObjectStoreCredentials(id, key, token)));
   }
 
   private static String address(String text) {

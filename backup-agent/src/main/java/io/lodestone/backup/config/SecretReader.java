@@ -5,7 +5,7 @@ import io.lodestone.repository.keys.Keyset;
 import io.lodestone.repository.keys.Keysets;
 import io.lodestone.settings.FilePaths;
 import io.lodestone.settings.SettingsGroup;
-import io.lodestone.settings.TextFile;
+import io.lodestone.tls.ReloadingSecret;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -13,8 +13,9 @@ import java.util.regex.Pattern;
 
 /**
  * Reads the secrets to which a settings file refers. The setting {@code <name>-file} names a file
- * whose first line is the secret. The setting {@code <name>-env} names an environment variable. The
- * settings file itself never contains a secret, and no message shows one. Immutable.
+ * whose first line is the secret, and which is read again when it changes. The setting {@code
+ * <name>-env} names an environment variable. The settings file itself never contains a secret, and
+ * no message shows one. Immutable.
  */
 final class SecretReader {
   /**
@@ -31,7 +32,7 @@ final class SecretReader {
   /**
    * The secret that {@code group} refers to; empty if it refers to none, or if a mistake was found.
    */
-  Optional<String> find(SettingsGroup group, String name) {
+  Optional<ReloadingSecret> find(SettingsGroup group, String name) {
     String file = name + "-file";
     String variable = name + "-env";
     if (group.has(file) && group.has(variable)) {
@@ -43,8 +44,8 @@ final class SecretReader {
           "'" + name + "' does not belong into a settings file",
           "write " + file + " instead");
     }
-    Optional<String> inFile = group.value(file, SecretReader::firstLine);
-    return inFile.or(() -> group.value(variable, this::variable));
+    Optional<ReloadingSecret> inFile = group.value(file, SecretReader::firstLine);
+    return inFile.or(() -> group.value(variable, this::variable).map(ReloadingSecret::fixed));
   }
 
   /**
@@ -65,9 +66,9 @@ final class SecretReader {
     }
   }
 
-  private static String firstLine(String path) {
+  private static ReloadingSecret firstLine(String path) {
     // If somebody has written the secret itself instead of a path, the message must not show it.
-    return TextFile.secret(
+    return ReloadingSecret.inFile(
         FilePaths.parse(path), path.contains("/") ? path : "the file that is named here");
   }
 

@@ -220,18 +220,28 @@ class AgentTroubleTest {
   }
 
   @Test
-  void aSecretThatWasReplacedIsReadAgainOnReload() throws Exception {
+  void aKeyAndAPasswordThatWereReplacedAreReadAgainWithoutASignal() throws Exception {
+    Path password = Files.writeString(folder.resolve("password"), "first\n");
     try (S3Server server = S3Server.start(Files.createDirectory(folder.resolve("s3")));
         EtcdCluster source = start("source")) {
-      String settings = "  prod: " + cluster(source, s3(server, server.bucket(), "expired"));
+      long revision = put(source);
+      source.etcdctl("user", "add", "root:second");
+      source.etcdctl("auth", "enable");
+      String settings =
+          String.format(
+              Locale.ROOT,
+              "  prod: {source: {endpoints: %s, user: root, password-file: %s}, repository: %s}",
+              source.endpoints(),
+              password,
+              s3(server, server.bucket(), "expired"));
       try (RunningDaemon agent = new RunningDaemon(folder, "agent", "clusters:", settings)) {
         agent.awaitState("prod", "failing");
 
-        Path secret = folder.resolve("secret-" + "expired".hashCode());
-        Files.writeString(secret, server.secretKey());
-        agent.reload(folder, "agent", "clusters:", settings);
-        agent.awaitDurable("prod", put(source));
-        assertThat(agent.get("/health").body()).isEqualTo("prod writing\n");
+        Files.writeString(folder.resolve("secret-" + "expired".hashCode()), server.secretKey());
+        Files.writeString(password, "second\n");
+
+        agent.awaitDurable("prod", revision);
+        agent.awaitState("prod", "writing");
       }
     }
   }

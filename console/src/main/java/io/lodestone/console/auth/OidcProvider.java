@@ -109,7 +109,10 @@ final class OidcProvider {
             .map(
                 secret ->
                     new TokenRequest(
-                        endpoint, new ClientSecretBasic(client, new Secret(secret)), grant, null))
+                        endpoint,
+                        new ClientSecretBasic(client, new Secret(secret.value())),
+                        grant,
+                        null))
             .orElseGet(() -> new TokenRequest(endpoint, client, grant, null));
     TokenResponse answer = OIDCTokenResponseParser.parse(send(request.toHTTPRequest()));
     if (!(answer instanceof OIDCTokenResponse success)) {

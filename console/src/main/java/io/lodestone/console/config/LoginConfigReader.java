@@ -8,6 +8,7 @@ import io.lodestone.settings.Durations;
 import io.lodestone.settings.FilePaths;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.settings.SettingsGroup;
+import io.lodestone.tls.ReloadingSecret;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -79,7 +80,7 @@ final class LoginConfigReader {
     Optional<String> client =
         section.required(
             "client-id", "write the id that the provider has given the console", String::strip);
-    Optional<String> secret = secrets.secret(section, "client-secret");
+    Optional<ReloadingSecret> secret = secrets.secret(section, "client-secret");
     Optional<Path> caFile = section.value("cacert", FilePaths::parse);
     List<String> scopes =
         section.has("scopes") ? section.list("scopes", String::strip) : List.of("profile", "email");

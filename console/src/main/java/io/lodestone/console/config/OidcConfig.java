@@ -1,5 +1,6 @@
 package io.lodestone.console.config;
 
+import io.lodestone.tls.ReloadingSecret;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -16,7 +17,7 @@ import java.util.Optional;
 public record OidcConfig(
     URI issuer,
     String clientId,
-    Optional<String> clientSecret,
+    Optional<ReloadingSecret> clientSecret,
     Optional<Path> caFile,
     List<String> scopes,
     String rolesClaim,

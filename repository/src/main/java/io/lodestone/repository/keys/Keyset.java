@@ -17,16 +17,21 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.CorruptionErrors;
 import io.lodestone.repository.format.Encryption;
+import io.lodestone.tls.ReloadedFiles;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 /**
  * Encrypts and decrypts the contents of a repository with a keyset of Google Tink. The primary key
- * encrypts new contents. The other keys still decrypt what they once encrypted. Immutable.
+ * encrypts new contents. The other keys still decrypt what they once encrypted. A keyset that was
+ * read from a file follows that file, so that a rotation needs no restart. Thread-safe.
  */
 public final class Keyset implements ContentCipher {
   private static final String HINT =
@@ -36,12 +41,43 @@ public final class Keyset implements ContentCipher {
   private static final ObjectMapper JSON =
       new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
-  private final KeysetHandle handle;
-  private final StreamingAead aead;
+  private final Supplier<Keys> current;
 
-  private Keyset(KeysetHandle handle) throws GeneralSecurityException {
-    this.handle = handle;
-    this.aead = handle.getPrimitive(RegistryConfiguration.get(), StreamingAead.class);
+  /**
+   * The keys whose primary {@link #newest} has last named to this thread. The caller writes that id
+   * into a header, so {@link #encrypt} must use them even if the file has changed in between.
+   */
+  @SuppressWarnings("ThreadLocalUsage") // each keyset has keys of its own
+  private final ThreadLocal<Optional<Keys>> announced = ThreadLocal.withInitial(Optional::empty);
+
+  /** One version of the keyset. */
+  private record Keys(KeysetHandle handle, StreamingAead aead) {
+    static Keys of(KeysetHandle handle) throws GeneralSecurityException {
+      return new Keys(
+          handle, handle.getPrimitive(RegistryConfiguration.get(), StreamingAead.class));
+    }
+
+    long primaryId() {
+      return Integer.toUnsignedLong(handle.getPrimary().getId());
+    }
+
+    List<Long> ids() {
+      List<Long> ids = new ArrayList<>();
+      for (int i = 0; i < handle.size(); i++) {
+        if (handle.getAt(i).getStatus().equals(KeyStatus.ENABLED)) {
+          ids.add(Integer.toUnsignedLong(handle.getAt(i).getId()));
+        }
+      }
+      return ids;
+    }
+  }
+
+  private Keyset(Supplier<Keys> current) {
+    this.current = current;
+  }
+
+  private static Keyset fixed(Keys keys) {
+    return new Keyset(() -> keys);
   }
 
   /** A keyset with one new key, AES256_GCM_HKDF_1MB. */
@@ -51,7 +87,7 @@ public final class Keyset implements ContentCipher {
 
   /** The same keys, and a new one that encrypts from now on. */
   public Keyset rotated() {
-    return withNewKey(KeysetHandle.newBuilder(handle));
+    return withNewKey(KeysetHandle.newBuilder(current.get().handle()));
   }
 
   private static Keyset withNewKey(KeysetHandle.Builder keys) {
@@ -60,7 +96,7 @@ public final class Keyset implements ContentCipher {
       var entry =
           KeysetHandle.generateEntryFromParameters(
               PredefinedStreamingAeadParameters.AES256_GCM_HKDF_1MB);
-      return new Keyset(keys.addEntry(entry.withRandomId().makePrimary()).build());
+      return fixed(Keys.of(keys.addEntry(entry.withRandomId().makePrimary()).build()));
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this Java platform cannot make an AES key", e);
     }
@@ -72,10 +108,41 @@ public final class Keyset implements ContentCipher {
    * @param origin where it came from, for messages
    */
   public static Keyset parse(String json, String origin) {
+    return fixed(parseKeys(json, origin));
+  }
+
+  /**
+   * Reads the keyset in {@code file}, and reads it again whenever the file has changed. New content
+   * is ignored, with a warning, if it lacks the key that encrypts now. That is another keyset, and
+   * a backup that used both could be restored with neither.
+   *
+   * @param json reads the file
+   */
+  static Keyset following(Path file, Supplier<String> json, String origin) {
+    AtomicReference<Optional<Keys>> accepted = new AtomicReference<>(Optional.empty());
+    Supplier<Keys> reader =
+        () -> {
+          Keys next = parseKeys(json.get(), origin);
+          accepted.get().ifPresent(before -> requireSuccessor(before, next, origin));
+          accepted.set(Optional.of(next));
+          return next;
+        };
+    return new Keyset(new ReloadedFiles<>(List.of(file), reader)::lastUsable);
+  }
+
+  private static void requireSuccessor(Keys before, Keys next, String origin) {
+    if (!next.ids().contains(before.primaryId())) {
+      throw new LodestoneException(
+          origin + " no longer has key " + before.primaryId() + ", which encrypts the backup",
+          "put the old keyset back, and add a key with 'lodestone backup keygen --rotate'");
+    }
+  }
+
+  private static Keys parseKeys(String json, String origin) {
     requireJson(json, origin);
     try {
       StreamingAeadConfig.register();
-      return new Keyset(TinkJsonProtoKeysetFormat.parseKeyset(json, InsecureSecretKeyAccess.get()));
+      return Keys.of(TinkJsonProtoKeysetFormat.parseKeyset(json, InsecureSecretKeyAccess.get()));
     } catch (GeneralSecurityException | RuntimeException e) {
       // Tink does not catch the exceptions of its JSON parser.
       throw new LodestoneException(
@@ -102,7 +169,8 @@ public final class Keyset implements ContentCipher {
   /** The keyset in Tink's JSON, with unencrypted keys: keep it secret. */
   public String toJson() {
     try {
-      return TinkJsonProtoKeysetFormat.serializeKeyset(handle, InsecureSecretKeyAccess.get());
+      return TinkJsonProtoKeysetFormat.serializeKeyset(
+          current.get().handle(), InsecureSecretKeyAccess.get());
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("a keyset that was read cannot be written", e);
     }
@@ -110,22 +178,20 @@ public final class Keyset implements ContentCipher {
 
   /** The ids of all keys that can decrypt, in the order of the keyset. */
   public List<Long> keyIds() {
-    List<Long> ids = new ArrayList<>();
-    for (int i = 0; i < handle.size(); i++) {
-      if (handle.getAt(i).getStatus().equals(KeyStatus.ENABLED)) {
-        ids.add(Integer.toUnsignedLong(handle.getAt(i).getId()));
-      }
-    }
-    return ids;
+    return current.get().ids();
   }
 
   @Override
   public Optional<Encryption> newest() {
-    return Optional.of(new Encryption(Integer.toUnsignedLong(handle.getPrimary().getId())));
+    Keys keys = current.get();
+    announced.set(Optional.of(keys));
+    return Optional.of(new Encryption(keys.primaryId()));
   }
 
   @Override
   public ByteString encrypt(ByteString content, ByteString head) {
+    StreamingAead aead = announced.get().orElseGet(current).aead();
+    announced.remove();
     ByteString.Output sealed = ByteString.newOutput(content.size() + 4096);
     try (OutputStream out = aead.newEncryptingStream(sealed, head.toByteArray())) {
       content.writeTo(out);
@@ -137,17 +203,18 @@ public final class Keyset implements ContentCipher {
 
   @Override
   public byte[] open(String object, Encryption encryption, ByteString sealed, ByteString head) {
-    if (!keyIds().contains(encryption.keyId())) {
+    Keys keys = current.get();
+    if (!keys.ids().contains(encryption.keyId())) {
       throw new LodestoneException(
           "object "
               + object
               + " is encrypted with key "
               + encryption.keyId()
               + ", and the keyset has "
-              + keyIds(),
+              + keys.ids(),
           "give the keyset that has this key: keys that have encrypted something must stay in it");
     }
-    try (var plain = aead.newDecryptingStream(sealed.newInput(), head.toByteArray())) {
+    try (var plain = keys.aead().newDecryptingStream(sealed.newInput(), head.toByteArray())) {
       return plain.readAllBytes();
     } catch (GeneralSecurityException | IOException e) {
       throw CorruptionErrors.corrupt(

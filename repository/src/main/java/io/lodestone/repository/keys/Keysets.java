@@ -5,7 +5,9 @@ import io.lodestone.settings.FilePaths;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.settings.TextFile;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.ServiceLoader;
@@ -20,7 +22,7 @@ public final class Keysets {
   private Keysets() {}
 
   /**
-   * Reads the keyset at {@code address}.
+   * Reads the keyset at {@code address}. One in a regular file is read again when the file changes.
    *
    * @param environment gives a variable's value, null if it is not set
    */
@@ -33,6 +35,10 @@ public final class Keysets {
     int colon = address.indexOf(':');
     String scheme = colon > 0 ? address.substring(0, colon) : "file";
     String reference = address.substring(colon + 1);
+    if (scheme.equals("file") && Files.isRegularFile(file(reference))) {
+      Path file = file(reference);
+      return Keyset.following(file, () -> text(file), address);
+    }
     List<String> known = new ArrayList<>();
     for (KeysetProvider provider : providers(environment)) {
       if (provider.scheme().equals(scheme)) {
@@ -42,6 +48,21 @@ public final class Keysets {
     }
     throw new InvalidConfigException(
         "no kind of keyset has the address '" + address + "'", "known are " + known);
+  }
+
+  private static Path file(String reference) {
+    return FilePaths.parse(reference.replaceFirst("^/+", "/"));
+  }
+
+  private static String text(Path file) {
+    try {
+      return TextFile.read(file);
+    } catch (IOException e) {
+      throw new LodestoneException(
+          "cannot read the keyset " + file + ": " + TextFile.reason(e),
+          "check the path and its permissions",
+          e);
+    }
   }
 
   private static List<KeysetProvider> providers(UnaryOperator<String> environment) {
@@ -61,7 +82,7 @@ public final class Keysets {
     @Override
     public String read(String reference) throws IOException {
       try {
-        return TextFile.read(FilePaths.parse(reference.replaceFirst("^/+", "/")));
+        return TextFile.read(file(reference));
       } catch (NoSuchFileException e) {
         throw new LodestoneException(
             "there is no keyset file " + reference,

@@ -16,9 +16,9 @@ import io.minio.Result;
 import io.minio.StatObjectArgs;
 import io.minio.credentials.AwsEnvironmentProvider;
 import io.minio.credentials.ChainedProvider;
+import io.minio.credentials.Credentials;
 import io.minio.credentials.MinioEnvironmentProvider;
 import io.minio.credentials.Provider;
-import io.minio.credentials.StaticProvider;
 import io.minio.errors.ErrorResponseException;
 import io.minio.errors.MinioException;
 import io.minio.errors.ServerException;
@@ -119,7 +119,9 @@ public final class MinioObjectStore implements ObjectStore {
     if (credentials.isEmpty()) {
       return new ChainedProvider(new MinioEnvironmentProvider(), new AwsEnvironmentProvider());
     }
-    return new StaticProvider(credentials.get().accessKey(), credentials.get().secretKey(), null);
+    ObjectStoreCredentials keys = credentials.get();
+    return () ->
+        new Credentials(keys.accessKey(), keys.secretKey(), keys.sessionToken().orElse(null), null);
   }
 
   @Override

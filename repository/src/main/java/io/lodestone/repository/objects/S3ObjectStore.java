@@ -23,8 +23,7 @@ import javax.net.ssl.TrustManager;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.ResponseInputStream;
@@ -43,7 +42,6 @@ import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
-import software.amazon.awssdk.utils.SdkAutoCloseable;
 
 /**
  * Stores objects in an S3 bucket, through the AWS SDK. Server errors and timeouts are retried with
@@ -63,7 +61,7 @@ public final class S3ObjectStore implements ObjectStore {
   private static final Pattern REGION = Pattern.compile("expecting '([a-z0-9-]+)'");
 
   private final BucketAddress address;
-  private final RenewedCredentials found = new RenewedCredentials();
+  private final DefaultAwsCredentials found = new DefaultAwsCredentials();
   private final Function<Optional<String>, S3Client> clients;
   private final List<S3Client> made = new CopyOnWriteArrayList<>();
   private final int pageKeys;
@@ -75,7 +73,7 @@ public final class S3ObjectStore implements ObjectStore {
   S3ObjectStore(BucketAddress address, Optional<ObjectStoreCredentials> credentials, int pageKeys) {
     this.address = address;
     this.pageKeys = pageKeys;
-    AwsCredentialsProvider provider = credentials.map(S3ObjectStore::fixed).orElse(found);
+    AwsCredentialsProvider provider = credentials.map(S3ObjectStore::provider).orElse(found);
     this.clients = region -> client(address, region, provider);
     this.client = make(address.region().or(() -> address.endpoint().map(any -> USUAL_REGION)));
   }
@@ -152,9 +150,12 @@ public final class S3ObjectStore implements ObjectStore {
         .build();
   }
 
-  private static AwsCredentialsProvider fixed(ObjectStoreCredentials keys) {
-    return StaticCredentialsProvider.create(
-        AwsBasicCredentials.create(keys.accessKey(), keys.secretKey()));
+  private static AwsCredentialsProvider provider(ObjectStoreCredentials keys) {
+    return () ->
+        keys.sessionToken()
+            .<AwsCredentials>map(
+                token -> AwsSessionCredentials.create(keys.accessKey(), keys.secretKey(), token))
+            .orElseGet(() -> AwsBasicCredentials.create(keys.accessKey(), keys.secretKey()));
   }
 
   @Override
@@ -401,33 +402,5 @@ public final class S3ObjectStore implements ObjectStore {
     return e.awsErrorDetails() == null || e.awsErrorDetails().errorCode() == null
         ? ""
         : e.awsErrorDetails().errorCode();
-  }
-
-  /**
-   * Credentials as the AWS SDK finds them. Remembers whether it has ever found any. If so, finding
-   * none later is a failure of the service that renews them, not a mistake of the settings.
-   * Thread-safe.
-   */
-  private static final class RenewedCredentials
-      implements AwsCredentialsProvider, SdkAutoCloseable {
-    private final DefaultCredentialsProvider provider =
-        DefaultCredentialsProvider.builder().build();
-    private volatile boolean found;
-
-    boolean wereFound() {
-      return found;
-    }
-
-    @Override
-    public AwsCredentials resolveCredentials() {
-      AwsCredentials credentials = provider.resolveCredentials();
-      found = true;
-      return credentials;
-    }
-
-    @Override
-    public void close() {
-      provider.close();
-    }
   }
 }

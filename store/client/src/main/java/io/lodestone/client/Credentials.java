@@ -1,9 +1,15 @@
 package io.lodestone.client;
 
+import io.lodestone.tls.ReloadingSecret;
 import java.util.Optional;
 
-/** A user of the cluster and its password. Prints without the password. Immutable. */
-public record Credentials(String user, String password) {
+/** A user of the cluster and its password. Prints without the password. Thread-safe. */
+public record Credentials(String user, ReloadingSecret secret) {
+  /** A login whose password never changes. */
+  public Credentials(String user, String password) {
+    this(user, ReloadingSecret.fixed(password));
+  }
+
   /**
    * Reads {@code USER} with a password, or else {@code USER:PASSWORD}, as etcdctl does. Empty if
    * neither has a password.
@@ -14,6 +20,11 @@ public record Credentials(String user, String password) {
       return Optional.of(new Credentials(user.substring(0, colon), user.substring(colon + 1)));
     }
     return password.map(secret -> new Credentials(user, secret));
+  }
+
+  /** The password to log in with now. */
+  public String password() {
+    return secret.value();
   }
 
   @Override
