@@ -6,6 +6,8 @@ import io.lodestone.api.KeyRange;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.kubernetes.backup.ClusterObjects;
+import io.lodestone.kubernetes.backup.DeletionTracker;
+import io.lodestone.kubernetes.backup.DeletionTracker.DeletionMark;
 import io.lodestone.kubernetes.backup.KubernetesBackup;
 import io.lodestone.kubernetes.resource.LabelSelector;
 import io.lodestone.kubernetes.resource.ObjectQuery;
@@ -32,6 +34,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Shows every version of a key or Kubernetes object that the repository has, oldest first.",
       "Versions that only a base has have no time. JSON comes as one object a line; JSON and YAML have the values.",
+      "The version with which the deletion of an object began is marked.",
       "Ends with 1 where there is none."
     },
     footerHeading = "%nExamples:%n",
@@ -117,10 +120,15 @@ final class BackupHistoryCommand implements Callable<Integer> {
       Optional<String> apiVersion,
       ObjectProblems problems)
       throws IOException {
+    DeletionTracker deletion = backup.newDeletionTracker();
     if (output.isTable() || values.showsBytes()) {
       backup
           .contents()
-          .history(key, 0, Long.MAX_VALUE, (version, row) -> print(version, row, Optional.empty()));
+          .history(
+              key,
+              0,
+              Long.MAX_VALUE,
+              (version, row) -> print(version, row, Optional.empty(), deletion.next(row)));
       return;
     }
     backup.history(
@@ -129,27 +137,40 @@ final class BackupHistoryCommand implements Callable<Integer> {
         apiVersion,
         (version, row, object) -> {
           object.ifPresent(value -> problems.check(key, value));
-          print(version, row, object.map(values.secrets()::shown));
+          print(version, row, object.map(values.secrets()::shown), deletion.next(row));
         });
   }
 
-  private void print(KeyVersion version, KeyValue row, Optional<ObjectNode> object) {
+  private void print(
+      KeyVersion version, KeyValue row, Optional<ObjectNode> object, DeletionMark mark) {
+    String remark =
+        switch (mark) {
+          case NONE -> "";
+          case BEGINS -> "  (the deletion begins)";
+          case UNDER_WAY -> "  (the deletion is under way)";
+        };
     if (printed++ == 0 && output.isTable()) {
       output.println(row("REVISION", "TIME", "CHANGE", "VERSION", "CREATED AT", "SIZE"));
     }
     if (output.isYaml() && object.isPresent()) {
       output.printYaml(
           object.get(),
-          "revision " + version.revision() + version.at().map(time -> " at " + time).orElse(""));
+          "revision "
+              + version.revision()
+              + version.at().map(time -> " at " + time).orElse("")
+              + remark);
       return;
     }
     ObjectNode json = KeyValueFormatOptions.json(version);
+    if (mark != DeletionMark.NONE) {
+      json.put("deletion", mark == DeletionMark.BEGINS ? "begins" : "underWay");
+    }
     if (object.isPresent()) {
       json.set("object", object.get());
     } else if (!version.deleted()) {
       KeyValueFormatOptions.putBytes(json, "value", row.getValue());
     }
-    output.printItem(json, row(version));
+    output.printItem(json, row(version) + remark);
   }
 
   private static String row(KeyVersion version) {

@@ -6,6 +6,7 @@ import io.lodestone.kubernetes.apply.ApplyPlan;
 import io.lodestone.kubernetes.apply.ApplyStep;
 import io.lodestone.kubernetes.backup.ClusterObjects;
 import io.lodestone.kubernetes.backup.KubernetesObject;
+import io.lodestone.kubernetes.backup.OwnerReference;
 import io.lodestone.kubernetes.codec.JsonTrees;
 import io.lodestone.kubernetes.print.KubectlJson;
 import io.lodestone.kubernetes.print.KubectlYaml;
@@ -121,8 +122,10 @@ final class ObjectPrinter {
     boolean large = manifest.toString().length() > CLIENT_SIDE_APPLY_BYTES;
     boolean bound =
         !step.source().ref().type().isCustom() && manifest.path("spec").has("volumeName");
+    List<String> owners = step.source().owners().stream().map(OwnerReference::toString).toList();
     return Stream.of(
             step.note(),
+            owners.isEmpty() ? "" : "it loses its owner " + String.join(" and ", owners),
             large ? "it is so large that it needs 'kubectl apply --server-side'" : "",
             bound
                 ? "it stays Pending until its volume "

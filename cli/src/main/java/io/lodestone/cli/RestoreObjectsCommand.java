@@ -41,6 +41,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Puts Kubernetes objects back as they were, through the API server of a kubeconfig.",
       "Creates those that are missing, in an order that works, and deletes none. It never writes into etcd.",
+      "What acts once, such as an EtcdRestore or a finished Job, comes only if you name it.",
       "Lists what it does, and what it cannot put back and why; it then ends with 1. If it breaks off, run it again."
     },
     footerHeading = "%nExamples:%n",

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -113,6 +114,116 @@ final class RestoreObjectsTest {
         .isEqualTo(cluster.kubectl("get wg/web -n shop -o jsonpath={.metadata.uid}"));
     assertThat(restore("ns/shop --all --at " + then).succeeded().json().findValuesAsText("result"))
         .containsOnly("same", "skipped");
+  }
+
+  @Test
+  void whatActsOnceComesOnlyByNameAndWhatIsLostIsNoted() throws Exception {
+    cluster.kubectl("create -f ../operator/chart/crds");
+    cluster.kubectl("create -f " + BackedUpKubernetes.FILES.resolve("one-time-definitions.yaml"));
+    cluster.kubectl("wait --for=condition=Established crd --all");
+    cluster.kubectl("create namespace once");
+    cluster.kubectl("create -n once -f " + BackedUpKubernetes.FILES.resolve("one-time.yaml"));
+    cluster.kubectl(
+        "patch job/done -n once --subresource=status --type=merge -p "
+            + "{\"status\":{\"startTime\":\"2026-01-01T00:00:00Z\",\"conditions\":["
+            + "{\"type\":\"FailureTarget\",\"status\":\"True\"},"
+            + "{\"type\":\"Failed\",\"status\":\"True\"}]}}");
+    createOwned("ServiceAccount", "undo-restore", "etcdrestore/undo", "");
+    createOwned("ConfigMap", "of-job", "job/done", "");
+    createOwned("ConfigMap", "of-ticket", "ticket/first", "");
+    createOwned(
+        "PersistentVolumeClaim",
+        "scratch",
+        "pod/web",
+        "spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}");
+    String then = now();
+    cluster.kubectl("delete namespace once");
+    now();
+
+    Cli.Outcome piped = cluster.run("backup get ns/once --all -o yaml --for-apply --at " + then);
+    assertThat(piped.succeeded().out())
+        .contains("allocated: id-17")
+        .doesNotContain("name: undo", "name: move", "name: nightly", "name: scratch");
+    assertThat(piped.err())
+        .contains(
+            "etcdrestores.lodestone.io/undo in namespace once is left out: it acts once",
+            "of-ticket in namespace once: it loses its owner Ticket first");
+    for (String dryRun : List.of("--dry-run=server", "--dry-run=none")) {
+      assertThat(results(restore("ns/once --all " + dryRun + " --at " + then)))
+          .contains(
+              "skipped undo: it acts once, and could act again: it comes only if you name it",
+              "skipped move: it acts once, and could act again: it comes only if you name it",
+              "skipped nightly: it acts once, and could act again: it comes only if you name it",
+              "skipped undo-restore: it belongs to EtcdRestore undo, which acts once",
+              "skipped scratch: it is managed by Pod web",
+              "created of-job: it loses its owner Job done, which the cluster lacks",
+              "created of-ticket: ");
+    }
+    assertThat(results(restore("etcdrestores -n once --at " + then)))
+        .allMatch(result -> result.startsWith("skipped"));
+    assertThat(cluster.kubectl("get lodestone,backups.velero.io,pvc -n once -o name")).isEmpty();
+    assertThat(results(restore("etcdrestore/undo -n once --at " + then)))
+        .containsExactly("created undo: it acts once, and will act again if it is created");
+
+    String allocated = "get ticket/first -n once -o jsonpath={.status.allocated}";
+    assertThat(cluster.kubectl(allocated)).isEqualTo("id-17");
+    cluster.kubectl("patch ticket/first -n once --type=merge -p {\"status\":null}");
+    assertThat(results(restore("ticket/first -n once --overwrite --at " + then)))
+        .containsExactly("overwritten first: status.allocated");
+    assertThat(cluster.kubectl(allocated)).isEqualTo("id-17");
+
+    checkTheStartOfTheDeletionIsNamed("ns/once");
+  }
+
+  /** The namespace was created, and then deleted, so its second version began the deletion. */
+  private static void checkTheStartOfTheDeletionIsNamed(String namespace) throws Exception {
+    List<JsonNode> versions =
+        cluster.run("backup history -o json " + namespace).succeeded().jsonLines();
+    assertThat(versions).filteredOn(one -> one.has("deletion")).containsExactly(versions.get(1));
+    long start = versions.get(1).get("revision").asLong();
+    assertThat(cluster.output("backup history " + namespace))
+        .containsPattern(" " + start + " .* put .*the deletion begins");
+    assertThat(results(restore(namespace + " --dry-run --at " + versions.get(2).get("revision"))))
+        .singleElement()
+        .asString()
+        .contains("its deletion began at revision " + start, "try --at " + (start - 1));
+  }
+
+  private static void createOwned(String kind, String name, String owner, String rest)
+      throws Exception {
+    String reference =
+        cluster.kubernetes.kubectl(
+            "get",
+            "--namespace=once",
+            owner,
+            "--output=jsonpath=apiVersion: {.apiVersion}, kind: {.kind}, name: {.metadata.name},"
+                + " uid: {.metadata.uid}");
+    cluster.kubectl(
+        "create -n once",
+        String.format(
+            Locale.ROOT,
+            "apiVersion: v1%nkind: %s%nmetadata: {name: %s, ownerReferences: [{controller: true, %s}]}%n%s",
+            kind,
+            name,
+            reference,
+            rest));
+  }
+
+  /** Such as {@code skipped web: it is managed by ...}, for each object. */
+  private static List<String> results(Cli.Outcome outcome) throws Exception {
+    return outcome
+        .succeeded()
+        .json()
+        .get("objects")
+        .valueStream()
+        .map(
+            row ->
+                row.get("result").asText()
+                    + " "
+                    + row.get("name").asText()
+                    + ": "
+                    + row.get("note").asText())
+        .toList();
   }
 
   @Test

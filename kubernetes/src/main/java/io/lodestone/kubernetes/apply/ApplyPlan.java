@@ -2,13 +2,16 @@ package io.lodestone.kubernetes.apply;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.lodestone.api.LodestoneException;
 import io.lodestone.kubernetes.backup.ClusterObjects;
 import io.lodestone.kubernetes.backup.KubernetesObject;
+import io.lodestone.kubernetes.backup.OwnerReference;
 import io.lodestone.kubernetes.codec.JsonTrees;
 import io.lodestone.kubernetes.diff.Noise;
 import io.lodestone.kubernetes.resource.ObjectRef;
 import io.lodestone.kubernetes.resource.ObjectSelection;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -42,9 +45,13 @@ public final class ApplyPlan {
           "resourceslices.resource.k8s.io",
           "storageversions.internal.apiserver.k8s.io");
 
+  /** Each costs a pass over the log. Namespaces come first, and matter most. */
+  private static final int MAX_HISTORIES_READ = 10;
+
   private final ClusterObjects cluster;
   private final ObjectSelection selection;
   private final Set<List<String>> servicesWithSelector = new HashSet<>();
+  private int historiesRead;
 
   public ApplyPlan(ClusterObjects cluster, ObjectSelection selection) {
     this.cluster = cluster;
@@ -63,7 +70,7 @@ public final class ApplyPlan {
         });
   }
 
-  private ApplyStep step(KubernetesObject object) {
+  private ApplyStep step(KubernetesObject object) throws IOException {
     ObjectRef ref = object.ref();
     if (ref.type().qualifiedName().equals("services")
         && !object.json().at("/spec/selector").isEmpty()) {
@@ -72,29 +79,62 @@ public final class ApplyPlan {
     Optional<String> reason =
         selection.named().contains(ref) ? Optional.empty() : reasonToSkip(object);
     if (reason.isPresent() || !object.value().readable()) {
-      return new ApplyStep(object, Optional.empty(), reason.orElse(""));
+      return ApplyStep.leftOut(object, reason.orElse(""));
     }
-    boolean terminating = object.json().path("metadata").has("deletionTimestamp");
-    return new ApplyStep(
-        object,
-        Optional.of(Manifests.of(ref.type(), object.json())),
-        terminating
-            ? "it was being deleted at this point, so what belongs to it may be gone: try an earlier one"
-            : "");
+    boolean statusIsData = cluster.isStatusData(object);
+    ObjectNode manifest = Manifests.of(ref.type(), object.json(), statusIsData);
+    List<String> notes = new ArrayList<>();
+    if (actsOnce(object) && !manifest.has("status")) {
+      notes.add("it acts once, and will act again if it is created");
+    }
+    if (object.json().path("metadata").has("deletionTimestamp")) {
+      notes.add(deletionNote(object));
+    }
+    return new ApplyStep(object, Optional.of(manifest), statusIsData, String.join("; ", notes));
+  }
+
+  private String deletionNote(KubernetesObject object) {
+    String vague =
+        "it was being deleted at this point, so what belongs to it may be gone: try an earlier one";
+    if (historiesRead++ >= MAX_HISTORIES_READ) {
+      return vague;
+    }
+    try {
+      return cluster
+          .deletionStart(object)
+          .map(
+              revision ->
+                  "its deletion began at revision "
+                      + revision
+                      + ", so what belongs to it may be gone: try --at "
+                      + (revision - 1))
+          .orElse(vague);
+    } catch (IOException | LodestoneException e) {
+      // The restore does not need the history, so damage there must not stop it.
+      return vague + " (its history cannot be read: " + e.getMessage() + ")";
+    }
+  }
+
+  private static boolean actsOnce(KubernetesObject object) {
+    return OneTimeKinds.contains(
+        object.json().path("apiVersion").asText(), object.json().path("kind").asText());
   }
 
   private Optional<String> reasonToSkip(KubernetesObject object) {
     ObjectRef ref = object.ref();
     String type = ref.type().qualifiedName();
-    if (MADE_BY_CONTROLLERS.contains(type) && object.controller().isPresent()) {
-      return object
-          .controller()
-          .map(
-              owner ->
-                  "it is managed by "
-                      + owner.path("kind").asText()
-                      + " "
-                      + owner.path("name").asText());
+    if (actsOnce(object)) {
+      return Optional.of("it acts once, and could act again: it comes only if you name it");
+    }
+    List<OwnerReference> owners = object.owners();
+    if (!owners.isEmpty()
+        && owners.stream()
+            .allMatch(owner -> OneTimeKinds.contains(owner.apiVersion(), owner.kind()))) {
+      return Optional.of("it belongs to " + owners.get(0) + ", which acts once");
+    }
+    Optional<OwnerReference> maker = object.controller().filter(owner -> makes(owner, type));
+    if (maker.isPresent()) {
+      return Optional.of("it is managed by " + maker.get());
     }
     if (type.equals("endpoints")
         && servicesWithSelector.contains(List.of(ref.namespace(), ref.name()))) {
@@ -111,6 +151,12 @@ public final class ApplyPlan {
         : Optional.empty();
   }
 
+  /** The claim of a pod is that of an ephemeral volume. Each new pod gets one of its own. */
+  private static boolean makes(OwnerReference controller, String type) {
+    return MADE_BY_CONTROLLERS.contains(type)
+        || (type.equals("persistentvolumeclaims") && controller.kind().equals("Pod"));
+  }
+
   /** {@code kubectl apply} fails if a controller creates the account at the same moment. */
   private static boolean isUnchangedDefaultAccount(KubernetesObject object) {
     if (!object.ref().typeAndName().equals("serviceaccounts/default")
@@ -118,7 +164,8 @@ public final class ApplyPlan {
       return false;
     }
     ObjectNode rest =
-        Manifests.of(object.ref().type(), object.json()).without(List.of("apiVersion", "kind"));
+        Manifests.of(object.ref().type(), object.json(), /* statusIsData= */ false)
+            .without(List.of("apiVersion", "kind"));
     JsonTrees.removeEntries(rest, "metadata", List.of("name", "namespace"));
     return rest.isEmpty();
   }

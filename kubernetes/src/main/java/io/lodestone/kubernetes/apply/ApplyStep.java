@@ -8,9 +8,15 @@ import java.util.Optional;
  * One object of an {@link ApplyPlan}.
  *
  * @param manifest what to create; empty if the object is unreadable, or is left out on purpose
+ * @param statusIsData whether {@code status} is a field like any other, and so in the manifest
  * @param note why it is left out, or what the user must know about it; may be empty
  */
-public record ApplyStep(KubernetesObject source, Optional<ObjectNode> manifest, String note) {
+public record ApplyStep(
+    KubernetesObject source, Optional<ObjectNode> manifest, boolean statusIsData, String note) {
+  static ApplyStep leftOut(KubernetesObject source, String reason) {
+    return new ApplyStep(source, Optional.empty(), false, reason);
+  }
+
   /** Whether the object is needed, but cannot be read. */
   public boolean isFailure() {
     return manifest.isEmpty() && note.isEmpty();

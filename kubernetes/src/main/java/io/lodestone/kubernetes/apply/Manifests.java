@@ -43,8 +43,11 @@ final class Manifests {
 
   private Manifests() {}
 
-  static ObjectNode of(ResourceType type, ObjectNode object) {
-    ObjectNode manifest = object.deepCopy().without("status");
+  /**
+   * @param statusIsData whether the server stores {@code status} as it is given, so that it stays
+   */
+  static ObjectNode of(ResourceType type, ObjectNode object, boolean statusIsData) {
+    ObjectNode manifest = statusIsData ? object.deepCopy() : object.deepCopy().without("status");
     ObjectNode metadata = objectAt(manifest, "metadata").remove(METADATA);
     removeEntries(metadata, "annotations", ANNOTATIONS);
     if (metadata.get("finalizers") instanceof ArrayNode finalizers

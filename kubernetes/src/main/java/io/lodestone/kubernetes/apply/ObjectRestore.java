@@ -40,25 +40,51 @@ public final class ObjectRestore {
     this.dryRun = dryRun;
     this.overwrite = overwrite;
     this.creator = new ObjectCreator(this.server, dryRun);
-    this.owners = new OwnerLinks(this.server);
+    this.owners = new OwnerLinks(this.server, dryRun);
   }
 
-  /** Reports each object when it is done. Returns the named objects that the backup lacks. */
+  /**
+   * Reports each object once, when it is done; one that needs its owners back is done at the end.
+   * Returns the named objects that the backup lacks.
+   */
   public List<ObjectRef> run(ApplyPlan plan, Consumer<ObjectOutcome> outcomes) throws IOException {
-    List<ObjectRef> missing = plan.visit(step -> outcomes.accept(restore(step)));
-    if (dryRun == DryRun.NONE) {
+    try {
+      List<ObjectRef> missing = plan.visit(step -> restore(step).ifPresent(outcomes));
       owners.link(outcomes);
+      return missing;
+    } finally {
+      owners.reportUnlinked(outcomes);
     }
-    return missing;
   }
 
-  private ObjectOutcome restore(ApplyStep step) {
-    KubernetesObject source = step.source();
+  /** Empty if the outcome waits for the object's owners. */
+  private Optional<ObjectOutcome> restore(ApplyStep step) {
+    ObjectRef ref = step.source().ref();
+    if (step.manifest().isEmpty()) {
+      RestoreAction action = step.isFailure() ? RestoreAction.FAILED : RestoreAction.SKIPPED;
+      return Optional.of(withNotes(new ObjectOutcome(ref, action, ""), step));
+    }
+    ObjectNode manifest = step.manifest().get();
+    ApiPath path = ApiPath.of(ref, manifest);
+    ApiResponse live = server.get(path.object());
+    Optional<ObjectOutcome> created = Optional.empty();
+    if (live.isNotFound()) {
+      created = creator.create(ref, manifest);
+      if (created.isEmpty()) {
+        live = server.get(path.object());
+      }
+    }
     ObjectOutcome outcome =
-        step.manifest().isPresent()
-            ? restore(source, step.manifest().get())
-            : new ObjectOutcome(
-                source.ref(), step.isFailure() ? RestoreAction.FAILED : RestoreAction.SKIPPED, "");
+        withNotes(created.isPresent() ? created.get() : reconcile(step, manifest, live), step);
+    boolean restored =
+        outcome.action() != RestoreAction.FAILED && outcome.action() != RestoreAction.KEPT;
+    return restored && owners.defer(step.source(), live.body(), outcome)
+        ? Optional.empty()
+        : Optional.of(outcome);
+  }
+
+  private static ObjectOutcome withNotes(ObjectOutcome outcome, ApplyStep step) {
+    KubernetesObject source = step.source();
     return outcome
         .withNote(step.note())
         .withNote(
@@ -71,26 +97,9 @@ public final class ObjectRestore {
                 .orElse(""));
   }
 
-  private ObjectOutcome restore(KubernetesObject source, ObjectNode manifest) {
-    ObjectRef ref = source.ref();
-    ApiPath path = ApiPath.of(ref, manifest);
-    ApiResponse live = server.get(path.object());
-    Optional<ObjectOutcome> created = Optional.empty();
-    if (live.isNotFound()) {
-      created = creator.create(ref, manifest);
-      if (created.isEmpty()) {
-        live = server.get(path.object());
-      }
-    }
-    ObjectOutcome outcome = created.isPresent() ? created.get() : reconcile(ref, manifest, live);
-    if (outcome.action() != RestoreAction.FAILED && outcome.action() != RestoreAction.KEPT) {
-      owners.remember(source, live.body());
-    }
-    return outcome;
-  }
-
   /** Deals with an object that the cluster has. */
-  private ObjectOutcome reconcile(ObjectRef ref, ObjectNode manifest, ApiResponse live) {
+  private ObjectOutcome reconcile(ApplyStep step, ObjectNode manifest, ApiResponse live) {
+    ObjectRef ref = step.source().ref();
     if (!live.isSuccess()) {
       return new ObjectOutcome(ref, RestoreAction.FAILED, live.message());
     }
@@ -98,8 +107,8 @@ public final class ObjectRestore {
       return new ObjectOutcome(
           ref, RestoreAction.FAILED, "it is still being deleted: run this again when it is gone");
     }
-    ObjectNode present = Manifests.of(ref.type(), live.body());
-    List<FieldChange> changes = FieldDiff.between(present, manifest, Noise::isField);
+    ObjectNode present = Manifests.of(ref.type(), live.body(), step.statusIsData());
+    List<FieldChange> changes = FieldDiff.between(present, manifest, Noise::isFieldBesideStatus);
     if (changes.isEmpty()) {
       return new ObjectOutcome(ref, RestoreAction.SAME, "");
     }

@@ -5,16 +5,20 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lodestone.kubernetes.apply.ObjectOutcome.RestoreAction;
 import io.lodestone.kubernetes.backup.KubernetesObject;
+import io.lodestone.kubernetes.backup.OwnerReference;
 import io.lodestone.kubernetes.client.ApiPath;
 import io.lodestone.kubernetes.client.ApiResponse;
 import io.lodestone.kubernetes.client.ApiServerClient;
 import io.lodestone.kubernetes.codec.JsonTrees;
 import io.lodestone.kubernetes.resource.ObjectRef;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -25,54 +29,79 @@ import java.util.function.Consumer;
  */
 final class OwnerLinks {
   private final ApiServerClient server;
-  private final List<Dependent> dependents = new ArrayList<>();
+  private final DryRun dryRun;
+  private final Queue<Dependent> dependents = new ArrayDeque<>();
   private final Map<String, JsonNode> resourcesByApiVersion = new HashMap<>();
 
-  private record Dependent(ObjectRef ref, ApiPath path, JsonNode references) {}
+  /** The uids in the backup of the objects that a dry run would have created. */
+  private final Set<String> wouldExist = new HashSet<>();
 
-  OwnerLinks(ApiServerClient server) {
+  private record Dependent(ObjectOutcome outcome, ApiPath path, List<OwnerReference> owners) {}
+
+  OwnerLinks(ApiServerClient server, DryRun dryRun) {
     this.server = server;
+    this.dryRun = dryRun;
   }
 
-  /** Notes an object that had owners, unless the cluster's has owners, or was never deleted. */
-  void remember(KubernetesObject source, JsonNode live) {
-    JsonNode before = source.json().path("metadata");
+  /**
+   * Takes an object that the cluster has now. Keeps its outcome for {@link #link} and returns true,
+   * if it had owners that the cluster's copy has lost by a deletion.
+   */
+  boolean defer(KubernetesObject source, JsonNode live, ObjectOutcome outcome) {
+    JsonNode uid = source.json().at("/metadata/uid");
+    if (dryRun != DryRun.NONE) {
+      wouldExist.add(uid.asText());
+    }
     JsonNode now = live.path("metadata");
-    if (before.has("ownerReferences")
-        && !now.has("ownerReferences")
-        && !before.path("uid").equals(now.path("uid"))) {
-      dependents.add(
-          new Dependent(
-              source.ref(),
-              ApiPath.of(source.ref(), source.json()),
-              before.get("ownerReferences")));
+    if (source.owners().isEmpty() || now.has("ownerReferences") || uid.equals(now.path("uid"))) {
+      return false;
+    }
+    dependents.add(
+        new Dependent(outcome, ApiPath.of(source.ref(), source.json()), source.owners()));
+    return true;
+  }
+
+  /** Sets the references, and reports each deferred object with the owners that it lacks. */
+  void link(Consumer<ObjectOutcome> outcomes) {
+    while (!dependents.isEmpty()) {
+      ObjectOutcome outcome = link(dependents.element());
+      dependents.remove();
+      outcomes.accept(outcome);
     }
   }
 
-  /** Sets the references, and reports each object for which the server refuses that. */
-  void link(Consumer<ObjectOutcome> failures) {
-    for (Dependent dependent : dependents) {
-      ObjectNode patch = JsonTrees.object();
-      ArrayNode references = patch.putObject("metadata").putArray("ownerReferences");
-      for (JsonNode reference : dependent.references) {
-        presentUid(reference, dependent.ref.namespace())
-            .ifPresent(uid -> references.add(JsonTrees.objectAt(reference).put("uid", uid)));
-      }
-      if (!references.isEmpty()) {
-        ApiResponse response = server.patch(dependent.path.object(), patch);
-        if (!response.isSuccess()) {
-          failures.accept(
-              new ObjectOutcome(
-                  dependent.ref,
-                  RestoreAction.FAILED,
-                  "it exists, but without its owners: " + response.message()));
-        }
-      }
-    }
+  /** Reports the deferred objects that a run has not linked, since it broke off. */
+  void reportUnlinked(Consumer<ObjectOutcome> outcomes) {
+    dependents.forEach(
+        dependent ->
+            outcomes.accept(dependent.outcome.withNote("it gets its owners in the next run")));
   }
 
-  private Optional<String> presentUid(JsonNode reference, String namespace) {
-    String apiVersion = reference.path("apiVersion").asText();
+  private ObjectOutcome link(Dependent dependent) {
+    ObjectOutcome outcome = dependent.outcome;
+    ObjectRef ref = outcome.object();
+    ObjectNode patch = JsonTrees.object();
+    ArrayNode references = patch.putObject("metadata").putArray("ownerReferences");
+    for (OwnerReference owner : dependent.owners) {
+      Optional<String> uid = presentUid(owner, ref.namespace());
+      if (uid.isPresent()) {
+        references.add(JsonTrees.objectAt(owner.json().deepCopy()).put("uid", uid.get()));
+      } else if (!wouldExist.contains(owner.uid())) {
+        outcome = outcome.withNote("it loses its owner " + owner + ", which the cluster lacks");
+      }
+    }
+    if (references.isEmpty() || dryRun != DryRun.NONE) {
+      return outcome;
+    }
+    ApiResponse response = server.patch(dependent.path.object(), patch);
+    return response.isSuccess()
+        ? outcome
+        : new ObjectOutcome(
+            ref, RestoreAction.FAILED, "it exists, but without its owners: " + response.message());
+  }
+
+  private Optional<String> presentUid(OwnerReference reference, String namespace) {
+    String apiVersion = reference.apiVersion();
     return resourcesByApiVersion
         .computeIfAbsent(
             apiVersion,
@@ -80,7 +109,7 @@ final class OwnerLinks {
         .valueStream()
         .filter(
             resource ->
-                resource.path("kind").equals(reference.path("kind"))
+                resource.path("kind").asText().equals(reference.kind())
                     && !resource.path("name").asText().contains("/"))
         .findFirst()
         .map(
@@ -89,7 +118,7 @@ final class OwnerLinks {
                     apiVersion,
                     resource.path("name").asText(),
                     resource.path("namespaced").asBoolean() ? namespace : "",
-                    reference.path("name").asText()))
+                    reference.name()))
         .map(path -> server.get(path.object()).body().path("metadata"))
         .filter(owner -> !owner.has("deletionTimestamp"))
         .map(owner -> owner.path("uid").textValue());

@@ -3,8 +3,8 @@ package io.lodestone.kubernetes.backup;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.mvccpb.KeyValue;
+import io.lodestone.kubernetes.backup.DeletionTracker.DeletionMark;
 import io.lodestone.kubernetes.codec.DecodedValue;
-import io.lodestone.kubernetes.codec.StorageCodec;
 import io.lodestone.kubernetes.conversion.CustomResourceDefinition;
 import io.lodestone.kubernetes.resource.CustomTypes;
 import io.lodestone.kubernetes.resource.KeyLayout;
@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ToIntFunction;
 
 /**
@@ -31,18 +32,20 @@ import java.util.function.ToIntFunction;
  * cost a look-up each, and any other selection one scan. Confined to one thread.
  */
 public final class ClusterObjects implements AutoCloseable {
+  private final KubernetesBackup backup;
   private final BackupState state;
   private final KeyLayout layout;
   private final StoredDiscovery discovery;
   private final StoredDefinitions definitions;
   private final ObjectReader reader;
 
-  ClusterObjects(BackupState state, KeyLayout layout, StorageCodec codec) {
+  ClusterObjects(KubernetesBackup backup, BackupState state) {
+    this.backup = backup;
     this.state = state;
-    this.layout = layout;
+    this.layout = backup.layout();
     this.discovery = new StoredDiscovery(state, layout);
-    this.definitions = new StoredDefinitions(state, layout, codec);
-    this.reader = new ObjectReader(layout, codec, discovery);
+    this.definitions = new StoredDefinitions(state, layout, backup.codec());
+    this.reader = new ObjectReader(layout, backup.codec(), discovery);
   }
 
   /** Takes objects, one after another. */
@@ -70,6 +73,45 @@ public final class ClusterObjects implements AutoCloseable {
   /** Whether an API server has used this etcd. */
   public boolean hasApiServer() {
     return discovery.hasApiServer();
+  }
+
+  /**
+   * Whether an API server stores an object's {@code status} as it is given, like any other field.
+   * That holds for a custom resource, unless its definition is known to have the status
+   * subresource.
+   */
+  public boolean isStatusData(KubernetesObject object) throws IOException {
+    ResourceType type = object.ref().type();
+    return type.isCustom()
+        && definitions
+            .of(type)
+            .filter(known -> known.hasStatusSubresource(object.json()))
+            .isEmpty();
+  }
+
+  /**
+   * The revision that has set the {@code deletionTimestamp} of an object; empty if the backup does
+   * not have it. Reads the object's history.
+   */
+  public Optional<Long> deletionStart(KubernetesObject object) throws IOException {
+    DeletionTracker tracker = backup.newDeletionTracker();
+    AtomicReference<Optional<Long>> start = new AtomicReference<>(Optional.empty());
+    backup
+        .contents()
+        .history(
+            object.key(),
+            0,
+            object.revision(),
+            (version, row) -> {
+              DeletionMark mark = tracker.next(row);
+              if (mark != DeletionMark.NONE) {
+                start.set(
+                    mark == DeletionMark.BEGINS
+                        ? Optional.of(version.revision())
+                        : Optional.empty());
+              }
+            });
+    return start.get();
   }
 
   /** Decodes the value of any key; empty if it is no object of an API server. */

@@ -30,7 +30,12 @@ public record KubernetesBackup(BackupContents contents, KeyLayout layout, Storag
 
   /** The objects at one revision of this backup; the caller closes them. */
   public ClusterObjects at(BackupState state) {
-    return new ClusterObjects(state, layout, codec);
+    return new ClusterObjects(this, state);
+  }
+
+  /** A tracker for the versions of one key. */
+  public DeletionTracker newDeletionTracker() {
+    return new DeletionTracker(layout, codec);
   }
 
   /**

@@ -1,10 +1,10 @@
 package io.lodestone.kubernetes.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.lodestone.kubernetes.codec.DecodedValue;
 import io.lodestone.kubernetes.resource.ObjectRef;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -18,12 +18,12 @@ public record KubernetesObject(ObjectRef ref, ByteString key, long revision, Dec
     return value.object();
   }
 
-  /** The ownerReference of the object that manages this one. */
-  public Optional<JsonNode> controller() {
-    return json()
-        .at("/metadata/ownerReferences")
-        .valueStream()
-        .filter(owner -> owner.path("controller").asBoolean())
-        .findFirst();
+  public List<OwnerReference> owners() {
+    return json().at("/metadata/ownerReferences").valueStream().map(OwnerReference::new).toList();
+  }
+
+  /** The owner that manages this object. */
+  public Optional<OwnerReference> controller() {
+    return owners().stream().filter(OwnerReference::isController).findFirst();
   }
 }

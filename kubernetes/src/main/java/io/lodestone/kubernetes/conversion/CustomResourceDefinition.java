@@ -100,12 +100,20 @@ public final class CustomResourceDefinition {
     }
   }
 
+  /** Whether the version of this object has the subresource, so that only it writes the status. */
+  public boolean hasStatusSubresource(ObjectNode object) {
+    return version(ApiVersions.of(object)).path("subresources").hasNonNull("status");
+  }
+
   private JsonNode schemaOf(String version) {
+    return version(version).at("/schema/openAPIV3Schema");
+  }
+
+  private JsonNode version(String version) {
     return spec.path("versions")
         .valueStream()
         .filter(one -> one.path("name").asText().equals(version))
         .findFirst()
-        .orElse(MissingNode.getInstance())
-        .at("/schema/openAPIV3Schema");
+        .orElse(MissingNode.getInstance());
   }
 }

@@ -49,9 +49,13 @@ public final class Noise {
 
   /** Status, counters and heartbeats. */
   public static boolean isField(FieldPath path) {
+    return path.names().equals(List.of("status")) || isFieldBesideStatus(path);
+  }
+
+  /** Counters and heartbeats. */
+  public static boolean isFieldBesideStatus(FieldPath path) {
     List<String> names = path.names();
     return isBookkeeping(path)
-        || names.equals(List.of("status"))
         || names.equals(List.of("metadata", "generation"))
         || (names.size() == 3
             && names.subList(0, 2).equals(List.of("metadata", "annotations"))
