@@ -145,13 +145,13 @@ final class AccessControlTest {
     assertThat(store.get("forged")).isEmpty();
   }
 
-  @Test
-  void aViewerChangesNothingAndSeesNoSecret() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"/registry/secrets/shop/db", "/other/secrets/shop/db"})
+  void aViewerChangesNothingAndSeesNoSecret(String key) throws Exception {
     long revision =
         store.put(
-            "/registry/secrets/shop/db",
-            "{\"apiVersion\":\"v1\",\"kind\":\"Secret\",\"data\":{\"p\":\"c3dvcmRmaXNo\"}}");
-    String secret = "?key=/registry/secrets/shop/db";
+            key, "{\"apiVersion\":\"v1\",\"kind\":\"Secret\",\"data\":{\"p\":\"c3dvcmRmaXNo\"}}");
+    String secret = "?key=" + key;
     Script viewer = withToken(session("bob"));
 
     assertThat(viewer.post(KEY, PUT).statusCode()).isEqualTo(403);

@@ -61,8 +61,9 @@ public final class ValueFormatter {
 
   /** Formats a value as wanted if it can be shown so, and else in its best format. */
   public FormattedValue format(KeyValue row, Optional<Format> wanted) {
-    Optional<DecodedValue> object = object(row);
-    boolean masked = !revealsSecrets && isSecret(row, object);
+    Optional<DecodedValue> decoded = object(row);
+    boolean masked = !revealsSecrets && isSecret(row, decoded);
+    Optional<DecodedValue> object = decoded.filter(found -> !masked || canMaskFields(found));
     Optional<String> json = object.isPresent() ? Optional.empty() : indentedJson(row.getValue());
     List<Format> formats = formats(row.getValue(), object.isPresent(), json.isPresent(), masked);
     Format format = wanted.filter(formats::contains).orElse(formats.get(0));
@@ -90,10 +91,17 @@ public final class ValueFormatter {
             .map(problem -> Failure.of(new LodestoneException(problem.cause(), problem.hint()))));
   }
 
-  /** The beginning of a value in one line. Empty for whatever may be a Kubernetes object. */
+  /** A Secret inside another object has no fixed place, so that value is masked as a whole. */
+  private static boolean canMaskFields(DecodedValue value) {
+    return !value.readable() || SecretMask.isSecret(value.object());
+  }
+
+  /** The beginning of a value in one line. Empty for a Secret, and for an API server's objects. */
   public String preview(KeyValue row) {
     ByteString value = row.getValue();
-    if (StorageCodec.hasMagic(value) || kubernetes.layout().parse(row.getKey()).isPresent()) {
+    if (StorageCodec.hasMagic(value)
+        || kubernetes.layout().parse(row.getKey()).isPresent()
+        || isSecret(row)) {
       return "";
     }
     String text =
@@ -108,7 +116,8 @@ public final class ValueFormatter {
   /** Goes by the key too, since a Secret that is damaged does not tell its kind. */
   private boolean isSecret(KeyValue row, Optional<DecodedValue> object) {
     return row.getKey().startsWith(kubernetes.layout().key("secrets/"))
-        || object.filter(found -> SecretMask.isSecret(found.object())).isPresent();
+        || object.filter(found -> SecretMask.isSecret(found.object())).isPresent()
+        || SecretManifests.areIn(row.getValue());
   }
 
   /** Other programs keep JSON below {@code /registry} too, but without an apiVersion and a kind. */

@@ -128,6 +128,40 @@ final class ValueFormatterTest {
         .contains("  password: c3dvcmRmaXNo");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'kind':'Secret','apiVersion':'v1','data':{'p':'c3dv'}}",
+        " \n{'apiVersion':'v1','data':{'p':'c3dv'},'kind':'Secret'}",
+        "{'kind':'Secret','stringData':{'p':'c3dv'}}",
+        "{'kind':'Secret','apiVersion':'v1','data':{'p':'c3dv",
+        "{'apiVersion':'v1','kind':'SecretList','items':[{'data':{'p':'c3dv'}}]}",
+        "{'apiVersion':'a.b/v1','kind':'Wrapper','spec':[{'kind':'Secret','data':{'p':'c3dv'}}]}",
+        "apiVersion: v1\r\ndata:\r\n  p: c3dv\r\nkind: Secret\r\n",
+        "\\xd9\\xd9\\xf7\\xa2Ddata\\xa1ApDc3dvDkindFSecret"
+      })
+  void aSecretThatIsNoProtobufIsMaskedBelowAnyKey(String manifest) {
+    ByteString value = KeyText.parse(manifest.replace('\'', '"'));
+    for (String key :
+        List.of(
+            "/k8s/secrets/shop/db", "/registry/a.b/wrappers/shop/db", "/registry/secrets/", "db")) {
+      KeyValue row = row(key, value);
+      for (Format format : Format.values()) {
+        FormattedValue shown = formatter.format(row, Optional.of(format));
+        assertThat(shown.masked()).as(key).isTrue();
+        assertThat(shown + formatter.preview(row)).doesNotContain("c3dv", "63 33");
+      }
+      assertThat(formatter.revealingSecrets().format(row, Optional.empty()).masked()).isFalse();
+    }
+  }
+
+  @Test
+  void aReferenceToASecretIsShown() {
+    String value = "{\"data\":1,\"certificateRefs\":[{\"kind\":\"Secret\",\"name\":\"db\"}]}";
+
+    assertThat(best("gateway", value).masked()).isFalse();
+  }
+
   @Test
   void aDiffKeepsThreeLinesAroundEachChange() {
     String before =
