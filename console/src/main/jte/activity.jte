@@ -12,6 +12,25 @@
         <p class="notice running"><a href="/jobs/${job.id()}">${job.title()}</a> <span>${job.cluster()} · ${job.text()}</span></p>
       @endfor
     </div>
+    <div>
+      @if(!page.outages().isEmpty())
+        <section class="card" aria-labelledby="outages-title">
+          <h2 id="outages-title">Outages since the console started</h2>
+          <table class="stacks dense">
+            <thead><tr><th>Cluster</th><th>Began</th><th>State</th></tr></thead>
+            <tbody>
+              @for(var outage : page.outages())
+                <tr>
+                  <th scope="row"><a href="/clusters/${outage.cluster()}">${outage.cluster()}</a></th>
+                  <td data-label="Began">@template.part.time(frame = frame, at = outage.from())</td>
+                  <td class="wide prose"><span class="badge ${outage.to().isPresent() ? "" : "problem"}">${outage.to().isPresent() ? "over" : "down"}</span> <span class="muted">${outage.text()}</span></td>
+                </tr>
+              @endfor
+            </tbody>
+          </table>
+        </section>
+      @endif
+    </div>
     @if(page.audit().isEmpty())
       <div class="card empty"><h2>Nothing was changed through the console yet</h2><p>Every change shows here, with who made it and from which revision. Begin with a <a href="/">cluster</a>.</p></div>
     @else

@@ -79,7 +79,7 @@
     </div>
     <div class="charts">
       @for(var chart : page.charts())
-        @template.part.chart(chart = chart)
+        @template.part.chart(chart = chart, reading = page.reading(chart))
       @endfor
     </div>
   </div>

@@ -50,6 +50,8 @@
               <div class="padded stack">
                 @if(action.getKey().equals("cutover") && migration.cutOver())
                   <p>The cutover is done.</p>
+                @elseif(migration.gaveUpRollback())
+                  <p>The migration is finished, so the destination's writes are no longer kept for a rollback. To go back all the same, run <code>lodestone migrate rollback --merge</code>.</p>
                 @else
                   @template.part.conditions(conditions = action.getValue(), notYet = action.getKey().equals("rollback") && !migration.cutOver())
                 @endif

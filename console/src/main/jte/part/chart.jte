@@ -1,7 +1,8 @@
 @import io.lodestone.console.page.Chart
 @param Chart chart
+@param String reading
 <figure class="card chart">
-  <figcaption><span class="muted">${chart.title()}</span> <b class="reading">${chart.latest()}</b></figcaption>
+  <figcaption><span class="muted">${chart.title()}</span> <b class="reading" data-latest="${reading}">${reading}</b></figcaption>
   @if(chart.samples().isEmpty())
     <p class="blank muted">No measurements yet</p>
   @else

@@ -114,6 +114,8 @@ final class ClustersInBrowserTest {
         assertThat(visitor.page().locator("tbody th a").allInnerTexts())
             .containsExactly("prod", "edge", "lab");
         visitor.follow("prod").sees("unreachable").inspect("cluster-down");
+        assertThat(visitor.page().locator(".reading").allInnerTexts().subList(0, 4))
+            .containsOnly("–");
         visitor
             .follow("Keys")
             .sees("No member of prod answers")
@@ -135,6 +137,7 @@ final class ClustersInBrowserTest {
 
         etcd.member(0).start();
         visitor.seesNo("no member answers").follow("prod").follow("Keys").sees("precious");
+        visitor.follow("Activity").sees("prod", "No member answered for").picture("outage");
       }
     }
   }
@@ -314,9 +317,44 @@ final class ClustersInBrowserTest {
         assertThatThrownBy(() -> source.put("moved", "too late"))
             .isInstanceOf(StoreException.class);
 
+        visitor.follow("Overview").sees("A migration has stopped its writes").seesNo("CORRUPT");
+        visitor.follow("Clusters").picture("fleet-fenced").follow("old").follow("Migration");
+
         stage.client(to).put("moved", "after");
         visitor.follow("Roll back…").confirm("Roll back").follow("Continue").sees("rolled back");
         assertThat(source.get("moved")).contains("after");
+      }
+    }
+  }
+
+  @Test
+  void aFinishedMigrationOffersNoRollbackAndClaimsNoFenceThatIsGone(@TempDir Path folder)
+      throws Exception {
+    try (Stage stage = new Stage(folder)) {
+      EtcdCluster old = stage.etcd("old", 1);
+      String from = old.member(0).endpoint();
+      stage.client(from).put("moved", "before");
+      MigrationOptions options = migration(stage, from, stage.store("new").endpoint());
+      stage.migration("migration.yaml", options);
+      stage.settings(
+          "console: {clusters: {old: {source: {endpoints: %s}, migration: FOLDER/migration.yaml}}}",
+          from);
+      stage.console();
+      Migration migration = new Migration(options, MigrationListener.SILENT);
+      runUntilClosed(stage, migration::run, migration::stop);
+      try (Visitor visitor = chromium.visit(stage.link())) {
+        visitor.follow("old").follow("Migration").follow("Cut over…").confirm("Cut over");
+        visitor.follow("Continue").sees("Roll back…");
+
+        new Migration(options, MigrationListener.SILENT).finish();
+        visitor
+            .sees("The migration is finished")
+            .seesNo("Roll back…")
+            .picture("migration-finished");
+        visitor.follow("Overview").sees("A migration has stopped its writes");
+
+        old.etcdctl("alarm", "disarm");
+        visitor.seesNo("A migration has stopped its writes");
       }
     }
   }

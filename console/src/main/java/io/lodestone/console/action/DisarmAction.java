@@ -8,7 +8,6 @@ import io.lodestone.api.etcdserverpb.AlarmType;
 import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.monitor.ClusterStatus;
-import io.lodestone.console.monitor.MigrationOverview;
 import io.lodestone.console.text.Formats;
 import java.util.List;
 import java.util.function.Consumer;
@@ -39,7 +38,7 @@ record DisarmAction(Cluster cluster, String alarm) implements Action {
                 "Every member is below its quota",
                 "compact, then defragment each member; or raise --quota-backend-bytes")
             : new Condition(
-                health.migration().filter(MigrationOverview::fenced).isEmpty(),
+                !health.isFenced(),
                 "The alarm is not the fence of this cluster's migration",
                 "roll the migration back instead"));
   }

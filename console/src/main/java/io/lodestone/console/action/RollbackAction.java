@@ -15,6 +15,12 @@ import java.util.function.Consumer;
 
 /** Takes the cutover of the cluster's migration back, as {@code migrate rollback} does. */
 public record RollbackAction(Cluster cluster) implements Action {
+  private static final Condition FINISHED =
+      new Condition(
+          false,
+          "The migration is not finished",
+          "to go back all the same, run 'lodestone migrate rollback --merge'");
+
   @Override
   public String title() {
     return "Roll back";
@@ -28,12 +34,14 @@ public record RollbackAction(Cluster cluster) implements Action {
   @Override
   public List<Condition> conditions() {
     MigrationOverview now = CutoverAction.progress(cluster);
-    return List.of(
+    Condition cutOver =
         new Condition(
             now.cutOver() && !now.outcome().equals(Optional.of(MigrationOutcome.ROLLED_BACK)),
             "Clients were sent to the destination",
-            "there is no cutover to undo"),
-        Condition.hasLeader(cluster));
+            "there is no cutover to undo");
+    return now.gaveUpRollback()
+        ? List.of(cutOver, Condition.hasLeader(cluster), FINISHED)
+        : List.of(cutOver, Condition.hasLeader(cluster));
   }
 
   @Override

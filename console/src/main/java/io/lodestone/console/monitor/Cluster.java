@@ -117,6 +117,11 @@ public final class Cluster {
         .reduce((one, other) -> one + "," + other);
   }
 
+  /** The last outages since the console started, the newest first. */
+  List<Outage> outages() {
+    return members.outages();
+  }
+
   public MetricHistory history() {
     return history;
   }

@@ -1,5 +1,6 @@
 package io.lodestone.console.monitor;
 
+import io.lodestone.api.etcdserverpb.AlarmType;
 import io.lodestone.console.monitor.MemberHealth.MemberState;
 import java.time.Instant;
 import java.util.Comparator;
@@ -61,6 +62,22 @@ public record ClusterStatus(
         .distinct()
         .sorted()
         .toList();
+  }
+
+  /** Whether the cluster's migration has stopped its writes. */
+  public boolean isFenced() {
+    return migration.filter(MigrationOverview::fenced).isPresent();
+  }
+
+  /** The alarms without the one by which a migration stops writes. */
+  public List<String> alarmsExceptFence() {
+    return alarms().stream()
+        .filter(alarm -> !(isFenced() && alarm.equals(AlarmType.CORRUPT.name())))
+        .toList();
+  }
+
+  ClusterStatus withMigration(MigrationOverview overview) {
+    return new ClusterStatus(members, lastSeen, writesPerSecond, replicas, Optional.of(overview));
   }
 
   /** The member that is nearest to its quota. */

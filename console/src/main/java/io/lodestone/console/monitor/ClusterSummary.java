@@ -1,5 +1,6 @@
 package io.lodestone.console.monitor;
 
+import io.lodestone.api.etcdserverpb.AlarmType;
 import io.lodestone.inspect.InspectionFinding.Verdict;
 import io.lodestone.repository.DrillProof;
 import java.time.Instant;
@@ -11,6 +12,7 @@ import java.util.Optional;
  *
  * @param verdict that of the worst concern; empty until the first poll has ended
  * @param sizeBytes the database of the member that is nearest to its quota
+ * @param fenced whether its migration has stopped its writes, as a rule by the alarm CORRUPT
  * @param recoveryPointSeconds the seconds of writes that would be lost now, at most
  * @param provedAt when a restore was last proved
  * @param migration the phase or the outcome of its migration
@@ -27,6 +29,7 @@ public record ClusterSummary(
     long quotaBytes,
     Optional<Double> writesPerSecond,
     List<String> alarms,
+    boolean fenced,
     Optional<Double> recoveryPointSeconds,
     Optional<Instant> provedAt,
     Optional<String> migration) {
@@ -48,9 +51,15 @@ public record ClusterSummary(
         health.fullest().map(MemberHealth::quotaBytes).orElse(0L),
         health.writesPerSecond(),
         health.alarms(),
+        health.isFenced(),
         backup.flatMap(BackupHealth::recoveryPointSeconds),
         backup.flatMap(BackupHealth::proof).map(DrillProof::provedAt),
         health.migration().map(MigrationOverview::label));
+  }
+
+  /** Whether one of the {@link #alarms} is the fence of a migration, and no sign of damage. */
+  public boolean isFence(String alarm) {
+    return fenced && alarm.equals(AlarmType.CORRUPT.name());
   }
 
   /** Sorts the cluster with the most urgent concern first. */

@@ -1,6 +1,5 @@
 package io.lodestone.console.monitor;
 
-import io.lodestone.api.etcdserverpb.AlarmType;
 import io.lodestone.console.monitor.MemberHealth.MemberState;
 import io.lodestone.console.text.Formats;
 import io.lodestone.inspect.InspectionFinding.Verdict;
@@ -80,11 +79,7 @@ public record Concern(Kind kind, Verdict verdict, String text) {
             .filter(member -> member.state() == MemberState.UNREACHABLE)
             .map(MemberHealth::name)
             .toList();
-    boolean fenced = cluster.migration().filter(MigrationOverview::fenced).isPresent();
-    List<String> alarms =
-        cluster.alarms().stream()
-            .filter(alarm -> !(fenced && alarm.equals(AlarmType.CORRUPT.name())))
-            .toList();
+    List<String> alarms = cluster.alarmsExceptFence();
     double full =
         cluster
             .fullest()
@@ -97,7 +92,7 @@ public record Concern(Kind kind, Verdict verdict, String text) {
             !alarms.isEmpty(), "alarm " + String.join(" and ", alarms) + ": writes are refused"),
         Kind.MEMBER_DOWN.when(
             answers && !silent.isEmpty(), "no answer from " + String.join(", ", silent)),
-        Kind.MIGRATION.when(fenced, "a migration has stopped its writes"),
+        Kind.MIGRATION.when(cluster.isFenced(), "a migration has stopped its writes"),
         Kind.MIGRATION.when(
             cluster.migration().flatMap(MigrationOverview::failure).isPresent(),
             "its migration has failed"),

@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
 /** All clusters of the console, and the threads that poll them. Thread-safe. */
 public final class Fleet implements AutoCloseable {
   private static final Pattern NUMBER = Pattern.compile("[0-9]+");
+  private static final int MOST_OUTAGES = 50;
 
   private final Map<String, Cluster> clusters = new LinkedHashMap<>();
   private final Duration pollInterval;
@@ -70,6 +71,15 @@ public final class Fleet implements AutoCloseable {
     return clusters.values().stream()
         .map(Cluster::summary)
         .sorted(Comparator.comparing(ClusterSummary::urgency).thenComparing(Fleet::sortableName))
+        .toList();
+  }
+
+  /** The last outages of all clusters, the newest first. */
+  public List<Outage> outages() {
+    return clusters.values().stream()
+        .flatMap(cluster -> cluster.outages().stream())
+        .sorted(Comparator.comparing(Outage::from).reversed())
+        .limit(MOST_OUTAGES)
         .toList();
   }
 

@@ -28,6 +28,7 @@ import org.slf4j.LoggerFactory;
 final class HealthPoller {
   private static final Logger LOG = LoggerFactory.getLogger(HealthPoller.class);
   private static final int POLLS_PER_SCRAPE = 12;
+  private static final int MOST_OUTAGES = 20;
 
   private final ClusterConfig config;
   private final MetricHistory history;
@@ -42,6 +43,7 @@ final class HealthPoller {
   private volatile EtcdConnection connection;
   private volatile ClusterStatus health = ClusterStatus.UNKNOWN;
   private volatile Instant unbrokenSince = Instant.MAX;
+  private volatile List<Outage> outages = List.of();
 
   HealthPoller(ClusterConfig config, MetricHistory history, Clock clock) {
     this.config = config;
@@ -80,6 +82,10 @@ final class HealthPoller {
     return unbrokenSince;
   }
 
+  List<Outage> outages() {
+    return outages;
+  }
+
   void invalidate() {
     stale.set(true);
   }
@@ -97,6 +103,7 @@ final class HealthPoller {
             .max(Comparator.comparingLong(ResponseHeader::getRevision))
             .map(header -> new Sighting(header.getClusterId(), header.getRevision(), now));
     noteBreak(seen);
+    noteOutage(seen.isPresent(), now);
     if (seen.isPresent()) {
       writes.add(now, (double) seen.get().revision());
       refreshIfDue(now);
@@ -112,6 +119,15 @@ final class HealthPoller {
       unbrokenSince = Instant.MAX;
     } else if (health.isDown() || health.lastSeen().filter(seen.get()::continues).isEmpty()) {
       unbrokenSince = seen.get().at();
+    }
+  }
+
+  private void noteOutage(boolean answered, Instant now) {
+    if (!answered && !health.isDown()) {
+      Outage begun = new Outage(config.name(), now, Optional.empty());
+      outages = Stream.concat(Stream.of(begun), outages.stream()).limit(MOST_OUTAGES).toList();
+    } else if (answered && health.isDown()) {
+      outages = outages.stream().map(outage -> outage.endedBy(now)).toList();
     }
   }
 
@@ -151,13 +167,20 @@ final class HealthPoller {
 
   private void publish(Optional<Sighting> seen, Instant now) {
     Optional<Sighting> last = seen.or(health::lastSeen);
-    health =
+    ClusterStatus polled =
         new ClusterStatus(
             members(),
             last,
             writes.perSecond(),
             replicas.stream().map(replica -> replica.ask(last)).toList(),
-            config.migration().map(migration -> MigrationOverview.read(migration.options(), now)));
+            Optional.empty());
+    health =
+        config
+            .migration()
+            .map(
+                migration ->
+                    polled.withMigration(MigrationOverview.read(migration.options(), polled, now)))
+            .orElse(polled);
     if (seen.isPresent()) {
       record(now);
     }

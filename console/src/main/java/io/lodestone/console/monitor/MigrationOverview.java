@@ -1,9 +1,11 @@
 package io.lodestone.console.monitor;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.etcdserverpb.AlarmType;
 import io.lodestone.client.Endpoint;
 import io.lodestone.console.request.Failure;
 import io.lodestone.console.text.Formats;
+import io.lodestone.migrate.FenceKind;
 import io.lodestone.migrate.MigrationDirectory;
 import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.MigrationReport;
@@ -59,6 +61,12 @@ public record MigrationOverview(
 
   /** Reads the directory. If that fails, the result has the failure. */
   public static MigrationOverview read(MigrationOptions options, Instant now) {
+    return read(options, ClusterStatus.UNKNOWN, now);
+  }
+
+  /** The same, with the journal's fence checked against what the members of the source say. */
+  public static MigrationOverview read(
+      MigrationOptions options, ClusterStatus source, Instant now) {
     MigrationDirectory directory = new MigrationDirectory(options.directory());
     try {
       MigrationReport report = MigrationReport.of(directory.entriesIfBegun());
@@ -77,10 +85,14 @@ public record MigrationOverview(
                       Failure.of(
                           new LodestoneException(
                               message, "remove the cause, and run 'lodestone migrate run' again")));
-      return of(options, report, replay, failure);
+      return of(options, source, report, replay, failure);
     } catch (IOException | LodestoneException e) {
       return of(
-          options, MigrationReport.of(List.of()), Optional.empty(), Optional.of(Failure.of(e)));
+          options,
+          source,
+          MigrationReport.of(List.of()),
+          Optional.empty(),
+          Optional.of(Failure.of(e)));
     }
   }
 
@@ -95,6 +107,7 @@ public record MigrationOverview(
 
   private static MigrationOverview of(
       MigrationOptions options,
+      ClusterStatus source,
       MigrationReport report,
       Optional<Replay> replay,
       Optional<Failure> failure) {
@@ -104,13 +117,33 @@ public record MigrationOverview(
         state.phase(),
         state.outcome(),
         report.phases(),
-        state.fenced(),
+        state.fenced() && !isUnfenced(source, state, options.fence()),
         state.opened(),
         replay,
         report.rehearsedMillis(),
         report.proof(),
         report.writersWaitedMillis(),
         failure);
+  }
+
+  /**
+   * Whether the cluster shows that the journal's fence is gone. That happens if the cluster was
+   * restored, or its alarm disarmed by hand. Only an alarm can be seen; any other fence counts as
+   * gone once the revision has moved after the migration's end.
+   */
+  private static boolean isUnfenced(ClusterStatus source, MigrationState state, FenceKind fence) {
+    if (source.fullest().isEmpty() || source.alarms().contains(AlarmType.CORRUPT.name())) {
+      return false;
+    }
+    return fence == FenceKind.ALARM
+        || (state.outcome().isPresent()
+            && !state.finalRevision().equals(OptionalLong.of(source.revision())));
+  }
+
+  /** Whether {@code migrate finish} has given up the way back that the migration kept. */
+  public boolean gaveUpRollback() {
+    return outcome.equals(Optional.of(MigrationOutcome.DONE))
+        && phases.stream().anyMatch(passed -> passed.phase() == Phase.REVERSE_SYNC);
   }
 
   /** When the destination will have caught up, in words. */

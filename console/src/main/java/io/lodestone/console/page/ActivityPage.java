@@ -4,18 +4,21 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import io.lodestone.console.action.Job;
 import io.lodestone.console.audit.AuditEntry;
+import io.lodestone.console.monitor.Outage;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The actions that run, and the end of the audit log, the newest first. */
-public record ActivityPage(List<Job> running, List<AuditEntry> audit) {
+/** The actions that run, the outages, and the end of the audit log, the newest first. */
+public record ActivityPage(List<Job> running, List<Outage> outages, List<AuditEntry> audit) {
   private static final int MOST_ENTRIES = 200;
 
   public static ActivityPage load(ConsoleRequest request) throws IOException {
     return new ActivityPage(
-        request.services().jobs().running(), request.services().audit().newest(MOST_ENTRIES));
+        request.services().jobs().running(),
+        request.services().fleet().outages(),
+        request.services().audit().newest(MOST_ENTRIES));
   }
 
   /**

@@ -6,6 +6,7 @@ import io.lodestone.console.monitor.ClusterSummary;
 import io.lodestone.console.monitor.MemberHealth;
 import io.lodestone.console.monitor.MetricHistory.Metric;
 import io.lodestone.console.request.Failure;
+import io.lodestone.console.text.Formats;
 import io.lodestone.settings.Durations;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,6 +44,13 @@ public record ClusterPage(
         cluster.health().members(),
         cluster.backupHealth().flatMap(BackupHealth::failure),
         charts);
+  }
+
+  /** The present value of a chart. What the members report is unknown while none answers. */
+  public String reading(Chart chart) {
+    return summary.answering() == 0 && chart.metric() != Metric.BACKUP_LAG
+        ? Formats.UNKNOWN
+        : chart.latest();
   }
 
   /** A revision to offer for a compaction, which leaves watchers a thousand revisions. */

@@ -42,7 +42,9 @@ public record MigrationPage(
         .map(
             known ->
                 new MigrationPage(
-                    Optional.of(MigrationOverview.read(known.options(), cluster.clock().instant())),
+                    Optional.of(
+                        MigrationOverview.read(
+                            known.options(), cluster.health(), cluster.clock().instant())),
                     new CutoverAction(cluster).conditions(),
                     new RollbackAction(cluster).conditions()))
         .orElse(new MigrationPage(Optional.empty(), List.of(), List.of()));

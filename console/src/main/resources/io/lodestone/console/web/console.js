@@ -125,7 +125,7 @@ function showReadout(event) {
   const [at, value, time] = samples.reduce((a, b) => (Math.abs(a[0] - x) < Math.abs(b[0] - x) ? a : b));
   const over = event.type === 'pointermove';
   chart.querySelector('.cursor').setAttribute('d', over ? `M${at},0V100` : '');
-  reading.textContent = over ? `${value} at ${time}` : samples.at(-1)[1];
+  reading.textContent = over ? `${value} at ${time}` : reading.dataset.latest;
 }
 
 function switchTheme() {
