@@ -258,6 +258,44 @@ final class ClusterCommandsTest {
   }
 
   @Test
+  void aClientWithACertificateWritesWhileUsersAreAdded() throws Exception {
+    CertificateAuthority authority = CertificateAuthority.named("ca", folder);
+    CertificateAuthority.Identity server = authority.issueEc("server");
+    CertificateAuthority.Identity root = authority.issueEc("root");
+    String tls =
+        " --cacert="
+            + authority.caFile()
+            + " --cert="
+            + root.certificate()
+            + " --key="
+            + root.key();
+    try (EtcdCluster secured =
+        plan(folder)
+            .flags(
+                "--cert-file=" + server.certificate(),
+                "--key-file=" + server.key(),
+                "--trusted-ca-file=" + authority.caFile(),
+                "--client-cert-auth")
+            .start()) {
+      for (String line : List.of("user add root --no-password", "auth enable")) {
+        run(secured, line + tls);
+      }
+      try (RunningCtl admin = start(secured, "shell" + tls);
+          RunningCtl writer = start(secured, "shell" + tls)) {
+        for (int i = 0; i < 200; i++) {
+          admin.type("user add u" + i + " --no-password\n");
+          writer.type("put k v\n");
+        }
+
+        assertThat(admin.exitCode()).as(admin.output()).isZero();
+        assertThat(writer.exitCode()).as(writer.output()).isZero();
+        assertThat(writer.output().lines()).hasSize(200).containsOnly("OK");
+        assertThat(run(secured, "get k -w fields" + tls)).contains("\"Version\" : 200\n");
+      }
+    }
+  }
+
+  @Test
   void anAlarmIsPrintedAsByEtcdctlAndMakesAMemberUnhealthy() throws Exception {
     AlarmResponse unused =
         MaintenanceGrpc.newBlockingStub(etcd.channel(0))

@@ -10,6 +10,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.api.etcdserverpb.PutResponse;
+import io.lodestone.client.AuthRetries;
 import io.lodestone.ctl.connection.RpcFailure;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -112,7 +113,10 @@ final class WriteLoad {
         ByteString.copyFrom(
             ByteBuffer.allocate(keyBytes).putLong(ThreadLocalRandom.current().nextLong()).array());
     PutRequest request = template.toBuilder().setKey(template.getKey().concat(suffix)).build();
-    long start = System.nanoTime();
+    send(member, request, System.nanoTime(), 1);
+  }
+
+  private void send(Channel member, PutRequest request, long start, int attempt) {
     StreamObserver<PutResponse> outcome =
         new StreamObserver<>() {
           @Override
@@ -122,6 +126,10 @@ final class WriteLoad {
 
           @Override
           public void onError(Throwable failure) {
+            if (attempt < AuthRetries.MOST_ATTEMPTS && RpcFailure.of(failure).isAuthRace()) {
+              send(member, request, start, attempt + 1);
+              return;
+            }
             failed(failure);
             idleClients.release();
           }

@@ -117,6 +117,11 @@ public final class CtlCluster implements AutoCloseable {
     }
   }
 
+  /** Makes the next stream begin with a new login. */
+  void dropToken() {
+    tokenFreshUntil = Optional.empty();
+  }
+
   /** Sends a request that may be repeated. */
   public <Q, A> A read(MethodDescriptor<Q, A> method, Q request, Duration timeout)
       throws InterruptedException {
@@ -201,7 +206,7 @@ public final class CtlCluster implements AutoCloseable {
         boolean repeatable = repetition == Repetition.ALLOWED && failure.isUnavailable();
         if (failure.is(ErrorCode.NOT_SUPPORTED_FOR_LEARNER) && candidates.size() > 1) {
           candidates.remove(member);
-        } else if (attempts == MOST_ATTEMPTS || !(newToken || repeatable)) {
+        } else if (attempts == MOST_ATTEMPTS || !(newToken || repeatable || failure.isAuthRace())) {
           throw failure;
         }
       }

@@ -10,6 +10,7 @@ import io.lodestone.api.etcdserverpb.WatchGrpc;
 import io.lodestone.api.etcdserverpb.WatchProgressRequest;
 import io.lodestone.api.etcdserverpb.WatchRequest;
 import io.lodestone.api.etcdserverpb.WatchResponse;
+import io.lodestone.client.AuthRetries;
 import io.lodestone.client.StreamingResponses;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.ctl.exit.CtlFailure;
@@ -112,6 +113,12 @@ public final class CtlWatch implements AutoCloseable {
       if (stream.get().isOver()) {
         close();
       }
+      if (response.filter(CtlWatch::isAuthRace).isPresent()) {
+        close();
+        cluster.dropToken();
+        TimeUnit.MILLISECONDS.sleep(AuthRetries.PAUSE.toMillis());
+        return Optional.empty();
+      }
       return response.filter(this::track);
     } catch (LodestoneException | RpcFailure e) {
       close();
@@ -125,6 +132,11 @@ public final class CtlWatch implements AutoCloseable {
       }
       return Optional.empty();
     }
+  }
+
+  /** Whether the server has refused the watch since a user or a role changed meanwhile. */
+  private static boolean isAuthRace(WatchResponse response) {
+    return response.getCancelReason().endsWith(ErrorCode.OLD_AUTH_REVISION.text());
   }
 
   /** Notes where to continue. Returns whether the response has events or progress. */

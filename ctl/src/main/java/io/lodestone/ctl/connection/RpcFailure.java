@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.client.AuthRetries;
 import io.lodestone.ctl.exit.CtlFailure;
 import java.io.IOException;
 import java.util.EnumSet;
@@ -101,10 +102,13 @@ public final class RpcFailure extends CtlFailure {
         || status.getCause() instanceof IOException;
   }
 
+  /** Whether a user or a role changed while the request was on its way. */
+  public boolean isAuthRace() {
+    return ErrorCode.of(status).filter(AuthRetries::isRace).isPresent();
+  }
+
   boolean isStaleToken() {
-    return is(ErrorCode.INVALID_AUTH_TOKEN)
-        || is(ErrorCode.OLD_AUTH_REVISION)
-        || is(ErrorCode.USER_EMPTY);
+    return ErrorCode.of(status).filter(AuthRetries::needsNewToken).isPresent();
   }
 
   /** The same failure with another exit code. */

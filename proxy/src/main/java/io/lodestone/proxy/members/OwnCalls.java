@@ -8,6 +8,7 @@ import io.lodestone.api.ErrorCode;
 import io.lodestone.api.etcdserverpb.AuthGrpc;
 import io.lodestone.api.etcdserverpb.AuthenticateRequest;
 import io.lodestone.api.etcdserverpb.AuthenticateResponse;
+import io.lodestone.client.AuthRetries;
 import io.lodestone.client.Credentials;
 import io.lodestone.proxy.call.CallMetadata;
 import io.lodestone.proxy.call.Cancellable;
@@ -18,7 +19,6 @@ import io.lodestone.proxy.call.UnaryHandler;
 import io.lodestone.proxy.call.UnaryRequest;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -38,7 +38,7 @@ public final class OwnCalls {
     this.thread = thread;
   }
 
-  /** Sends a request, and once more after a new login if the token is refused. */
+  /** Sends a request, and repeats it as {@link AuthRetries} says. */
   <Q extends Message, A> CompletableFuture<A> call(
       MethodDescriptor<Q, A> method, Q request, Parser<A> parser) {
     return withLogin(metadata -> send(method, request, metadata))
@@ -46,22 +46,33 @@ public final class OwnCalls {
   }
 
   <A> CompletableFuture<A> withLogin(Function<CallMetadata, CompletableFuture<A>> action) {
+    return withLogin(action, 1);
+  }
+
+  private <A> CompletableFuture<A> withLogin(
+      Function<CallMetadata, CompletableFuture<A>> action, int attempt) {
     return login()
         .thenCompose(action)
         .exceptionallyCompose(
             failure -> {
               login = Optional.empty();
-              return needsLogin(failure)
-                  ? login().thenCompose(action)
+              return mayRepeat(failure, attempt)
+                  ? pause().thenCompose(paused -> withLogin(action, attempt + 1))
                   : CompletableFuture.failedFuture(failure);
             });
   }
 
-  private boolean needsLogin(Throwable failure) {
-    Set<ErrorCode> codes =
-        Set.of(ErrorCode.INVALID_AUTH_TOKEN, ErrorCode.OLD_AUTH_REVISION, ErrorCode.USER_EMPTY);
-    return credentials.isPresent()
-        && ErrorCode.of(Status.fromThrowable(failure)).filter(codes::contains).isPresent();
+  private boolean mayRepeat(Throwable failure, int attempt) {
+    Optional<ErrorCode> refusal = ErrorCode.of(Status.fromThrowable(failure));
+    return (attempt == 1 && credentials.isPresent())
+        ? refusal.filter(AuthRetries::needsNewToken).isPresent()
+        : attempt < AuthRetries.MOST_ATTEMPTS && refusal.filter(AuthRetries::isRace).isPresent();
+  }
+
+  private CompletableFuture<Duration> pause() {
+    CompletableFuture<Duration> over = new CompletableFuture<>();
+    Cancellable unused = thread.schedule(AuthRetries.PAUSE, () -> over.complete(AuthRetries.PAUSE));
+    return over;
   }
 
   private CompletableFuture<CallMetadata> login() {

@@ -11,9 +11,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.lodestone.api.ErrorCode;
-import java.util.EnumSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -24,10 +22,6 @@ import java.util.function.Supplier;
 final class ConnectionLogin implements ClientInterceptor {
   private static final Metadata.Key<String> TOKEN =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
-
-  /** The errors with which a server refuses a token that a new login would replace. */
-  private static final Set<ErrorCode> STALE =
-      EnumSet.of(ErrorCode.INVALID_AUTH_TOKEN, ErrorCode.OLD_AUTH_REVISION, ErrorCode.USER_EMPTY);
 
   private final Supplier<String> login;
   private final Object lock = new Object();
@@ -41,11 +35,6 @@ final class ConnectionLogin implements ClientInterceptor {
    */
   ConnectionLogin(Supplier<String> login) {
     this.login = login;
-  }
-
-  /** True if {@code code} is cured by repeating the call with a new token. */
-  static boolean isStale(ErrorCode code) {
-    return STALE.contains(code);
   }
 
   /** Logs in now, whether or not there is a token. */
@@ -99,7 +88,7 @@ final class ConnectionLogin implements ClientInterceptor {
     return new SimpleForwardingClientCallListener<>(listener) {
       @Override
       public void onClose(Status status, Metadata trailers) {
-        if (ErrorCode.of(status).filter(ConnectionLogin::isStale).isPresent()) {
+        if (ErrorCode.of(status).filter(AuthRetries::needsNewToken).isPresent()) {
           forget(token);
         }
         super.onClose(status, trailers);

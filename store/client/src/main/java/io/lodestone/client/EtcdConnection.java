@@ -230,7 +230,7 @@ public final class EtcdConnection implements AutoCloseable {
     return anywhere(method, request, CallSafety.AT_MOST_ONCE, loggedIn);
   }
 
-  /** Sends a request to this member only. Repeats it only if the login has expired. */
+  /** Sends a request to this member only. Repeats it only as {@link AuthRetries} says. */
   public <Q extends Message, A extends Message> A ask(
       Endpoint endpoint, MethodDescriptor<Q, A> method, Q request) {
     return ask(endpoint, method, request, options.callTimeout());
@@ -239,7 +239,7 @@ public final class EtcdConnection implements AutoCloseable {
   private <Q extends Message, A extends Message> A ask(
       Endpoint endpoint, MethodDescriptor<Q, A> method, Q request, Duration timeout) {
     Call<Q, A> call = new Call<>(method, request, timeout, Channels.MAX_ANSWER_BYTES);
-    return withFreshLogin(endpoint, call, channel(endpoint));
+    return withAuthRetries(endpoint, call, channel(endpoint));
   }
 
   /**
@@ -431,7 +431,7 @@ public final class EtcdConnection implements AutoCloseable {
       Endpoint endpoint = endpoints().get(index);
       channels.get(endpoint).revive();
       try {
-        A answer = withFreshLogin(endpoint, call, through.get(endpoint));
+        A answer = withAuthRetries(endpoint, call, through.get(endpoint));
         preferred.set(index);
         return answer;
       } catch (LodestoneException e) {
@@ -455,15 +455,23 @@ public final class EtcdConnection implements AutoCloseable {
             || (safety == CallSafety.REPEATABLE && refused.code().isTransient()));
   }
 
-  private <Q extends Message, A extends Message> A withFreshLogin(
+  private <Q extends Message, A extends Message> A withAuthRetries(
       Endpoint endpoint, Call<Q, A> call, Channel channel) {
-    try {
-      return once(endpoint, call, channel);
-    } catch (StoreException e) {
-      if (!hasCredentials() || !ConnectionLogin.isStale(e.code())) {
-        throw e;
+    long deadline = System.nanoTime() + call.timeout().toNanos();
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return once(endpoint, call, channel);
+      } catch (StoreException e) {
+        if (attempt == 1 && hasCredentials() && AuthRetries.needsNewToken(e.code())) {
+          continue;
+        }
+        boolean exhausted =
+            attempt == AuthRetries.MOST_ATTEMPTS || System.nanoTime() - deadline >= 0;
+        if (exhausted || !AuthRetries.isRace(e.code())) {
+          throw e;
+        }
       }
-      return once(endpoint, call, channel);
+      pause(AuthRetries.PAUSE.toMillis());
     }
   }
 

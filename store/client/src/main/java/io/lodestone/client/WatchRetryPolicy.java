@@ -7,9 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether a broken watch is tried again, and after how long. Connection failures are
- * retried for ever, refusals a few times, since a new login may help. Confined to the reader's
- * thread.
+ * Decides whether a broken watch is tried again, and after how long. Connection failures and races
+ * with a change of users are retried for ever, other refusals a few times, since a new login may
+ * help. Confined to the reader's thread.
  */
 final class WatchRetryPolicy {
   private static final Logger LOG = LoggerFactory.getLogger(WatchRetryPolicy.class);
@@ -49,7 +49,8 @@ final class WatchRetryPolicy {
       return false;
     }
     connection.dropLogin();
-    return isCurable(refused.code()) && ++refusals < REFUSALS;
+    return AuthRetries.isRace(refused.code())
+        || (isCurable(refused.code()) && ++refusals < REFUSALS);
   }
 
   /**
@@ -57,7 +58,7 @@ final class WatchRetryPolicy {
    * expired token.
    */
   private boolean isCurable(ErrorCode code) {
-    boolean login = code == ErrorCode.PERMISSION_DENIED || ConnectionLogin.isStale(code);
+    boolean login = code == ErrorCode.PERMISSION_DENIED || AuthRetries.needsNewToken(code);
     return code == ErrorCode.WATCH_CANCELED || (login && connection.hasCredentials());
   }
 

@@ -2,13 +2,17 @@ package io.lodestone.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.HashKVResponse;
+import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.Member;
+import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.peers.EtcdRelease;
 import java.net.ServerSocket;
 import java.nio.channels.ClosedChannelException;
@@ -16,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -201,5 +206,21 @@ class EtcdConnectionTest {
     Status other = Status.UNKNOWN.withDescription("something else");
     assertThat(CallFailures.of("Txn", other, other.asRuntimeException()))
         .isNotInstanceOf(UnavailableException.class);
+  }
+
+  @Test
+  void aWriteThatRacesWithAChangeOfUsersIsRepeatedWithoutAPassword() throws Exception {
+    try (RefusingMember member = new RefusingMember(cluster.etcd.endpoints().get(0));
+        EtcdConnection connection = EtcdConnection.open(ClientOptions.of(member.endpoint()))) {
+      member.refuse(ErrorCode.OLD_AUTH_REVISION);
+      PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("raced")).build();
+      CompletableFuture<?> written =
+          CompletableFuture.runAsync(() -> connection.write(KVGrpc.getPutMethod(), put));
+
+      await().until(() -> written.isDone() || member.refused() > 2);
+      member.refuseNothing();
+
+      assertThat(written).succeedsWithin(Duration.ofSeconds(30));
+    }
   }
 }
