@@ -11,6 +11,8 @@ import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.profiles.ProfileFileLocation;
+import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
+import software.amazon.awssdk.profiles.ProfileProperty;
 import software.amazon.awssdk.utils.SdkAutoCloseable;
 
 /**
@@ -51,6 +53,25 @@ final class DefaultAwsCredentials implements AwsCredentialsProvider, SdkAutoClos
    */
   boolean wereFound() {
     return found;
+  }
+
+  /** What to do if no credentials are found. */
+  String hint() {
+    String name = ProfileFileSystemSetting.AWS_PROFILE.getStringValueOrThrow();
+    boolean singleSignOn =
+        profiles
+            .get()
+            .lastUsable()
+            .profile(name)
+            .filter(profile -> profile.property(ProfileProperty.SSO_ACCOUNT_ID).isPresent())
+            .isPresent();
+    return singleSignOn
+        ? "the profile "
+            + name
+            + " needs a session of IAM Identity Center: run 'aws sso login --profile "
+            + name
+            + "'"
+        : S3Failures.SET_KEYS + ", or use a profile or role";
   }
 
   @Override

@@ -57,6 +57,7 @@ public final class MinioObjectStore implements ObjectStore {
   private final Provider provider;
   private final List<MinioClient> clients = new CopyOnWriteArrayList<>();
   private volatile MinioClient client;
+  private volatile Optional<String> clientRegion = Optional.of(USUAL_REGION);
   private final int pageKeys;
 
   /**
@@ -320,21 +321,28 @@ public final class MinioObjectStore implements ObjectStore {
    */
   private <T> T inItsRegion(Request<T> request) throws MinioException {
     MinioClient used = client;
+    Optional<String> usedRegion = clientRegion;
     try {
       return send(request);
     } catch (ErrorResponseException e) {
-      if (!e.errorResponse().code().equals(S3Failures.OTHER_REGION)
-          || address.region().isPresent()) {
+      Optional<String> named =
+          S3Failures.bucketRegion(
+              status(e), name -> Optional.ofNullable(e.response().header(name)));
+      boolean elsewhere =
+          (named.isPresent() && !named.equals(usedRegion))
+              || e.errorResponse().code().equals(S3Failures.OTHER_REGION);
+      if (!elsewhere || address.region().isPresent()) {
         throw e;
       }
-      askForRegion(used);
+      goTo(named, used);
       return send(request);
     }
   }
 
-  private synchronized void askForRegion(MinioClient refused) {
+  private synchronized void goTo(Optional<String> region, MinioClient refused) {
     if (client == refused) {
-      client = client(Optional.empty());
+      client = client(region);
+      clientRegion = region;
     }
   }
 
@@ -369,7 +377,7 @@ public final class MinioObjectStore implements ObjectStore {
     try {
       provider.fetch();
     } catch (ProviderException e) {
-      throw S3Failures.noCredentials(action + " in " + location(), "", e);
+      throw S3Failures.noCredentials(action + " in " + location(), S3Failures.SET_KEYS, e);
     }
   }
 
@@ -390,7 +398,7 @@ public final class MinioObjectStore implements ObjectStore {
     if (e instanceof ServerException server) {
       return S3Failures.refused(where, server.statusCode(), "", e);
     }
-    return S3Failures.unreachable(where, e);
+    return S3Failures.unreachable(where, "add ?tls=false to the address", e);
   }
 
   private static boolean isMissing(ErrorResponseException e) {

@@ -3,7 +3,12 @@ package io.lodestone.repository.objects;
 import com.google.common.base.Throwables;
 import io.lodestone.api.LodestoneException;
 import java.security.cert.CertificateException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import javax.net.ssl.SSLException;
 
 /**
  * Turns error responses of an S3 server into exceptions, with a hint for the user. Both S3 clients
@@ -20,6 +25,11 @@ final class S3Failures {
 
   /** The request was signed for another region than the bucket's. */
   static final String OTHER_REGION = "AuthorizationHeaderMalformed";
+
+  static final String SET_KEYS = "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY";
+
+  /** The statuses with which Amazon refuses a request that went to another region. */
+  private static final Set<Integer> WRONG_REGION = Set.of(301, 307, 400);
 
   private static final int CONFLICT = 409;
   private static final int REDIRECTION = 300;
@@ -97,25 +107,53 @@ final class S3Failures {
   }
 
   /**
-   * @param otherwise how else this client finds credentials, to be appended to the hint
+   * The region that the headers of a refusal name as the bucket's, if its status is one that a
+   * wrong region causes.
    */
-  static LodestoneException noCredentials(String action, String otherwise, Exception cause) {
+  static Optional<String> bucketRegion(int status, Function<String, Optional<String>> headers) {
+    return headers
+        .apply("x-amz-bucket-region")
+        .filter(region -> WRONG_REGION.contains(status) && region.matches("[a-z0-9-]+"));
+  }
+
+  static LodestoneException otherRegion(String action, String region, Exception cause) {
     return new RefusedStoreException(
-        "cannot " + action + ": no credentials were found",
-        "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY" + otherwise,
+        "cannot " + action + ": the bucket is in the region " + region,
+        "correct region=NAME in the address, or leave it out",
         cause);
   }
 
-  static UnreachableStoreException unreachable(String action, Exception cause) {
-    boolean isDistrusted =
-        Throwables.getCausalChain(cause).stream().anyMatch(CertificateException.class::isInstance);
+  static LodestoneException noCredentials(String action, String hint, Exception cause) {
+    return new RefusedStoreException(
+        "cannot " + action + ": no credentials were found", hint, cause);
+  }
+
+  /**
+   * @param withoutTls how the address is written for a server without TLS
+   */
+  static UnreachableStoreException unreachable(String action, String withoutTls, Exception cause) {
+    List<Throwable> causes = Throwables.getCausalChain(cause);
+    if (causes.stream().anyMatch(S3Failures::isPlainHttp)) {
+      return new UnreachableStoreException(
+          "cannot " + action + ": the server does not speak TLS",
+          "if it serves plain HTTP, " + withoutTls,
+          cause);
+    }
     return new UnreachableStoreException(
         "cannot " + action + ": the server does not answer (" + cause.getMessage() + ")",
-        isDistrusted
+        causes.stream().anyMatch(CertificateException.class::isInstance)
             ? "check the server's certificate; a CA of your own is named by cacert=FILE in the"
                 + " address"
             : "check the endpoint, the network and whether the server runs with TLS or without",
         cause);
+  }
+
+  /** The JDK has two messages, and no exception class, for an answer that is not a TLS record. */
+  private static boolean isPlainHttp(Throwable failure) {
+    return failure instanceof SSLException
+        && String.valueOf(failure.getMessage())
+            .toLowerCase(Locale.ROOT)
+            .contains("unrecognized ssl message");
   }
 
   private static String hintToWait(String code) {

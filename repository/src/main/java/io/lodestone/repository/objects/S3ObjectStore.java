@@ -34,6 +34,8 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.http.apache5.ProxyConfiguration;
 import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.regions.providers.AwsRegionProvider;
+import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
 import software.amazon.awssdk.retries.StandardRetryStrategy;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
@@ -62,7 +64,7 @@ public final class S3ObjectStore implements ObjectStore {
 
   private final BucketAddress address;
   private final DefaultAwsCredentials found = new DefaultAwsCredentials();
-  private final Function<Optional<String>, S3Client> clients;
+  private final Function<String, S3Client> clients;
   private final List<S3Client> made = new CopyOnWriteArrayList<>();
   private final int pageKeys;
   private volatile S3Client client;
@@ -75,7 +77,24 @@ public final class S3ObjectStore implements ObjectStore {
     this.pageKeys = pageKeys;
     AwsCredentialsProvider provider = credentials.map(S3ObjectStore::provider).orElse(found);
     this.clients = region -> client(address, region, provider);
-    this.client = make(address.region().or(() -> address.endpoint().map(any -> USUAL_REGION)));
+    this.client = make(firstRegion(address, new DefaultAwsRegionProviderChain()));
+  }
+
+  /**
+   * The region for the first request. Any region will do, since the refusal of a wrong one names
+   * the right one.
+   *
+   * @param configured finds the region of this machine's variables, profile or instance
+   */
+  static String firstRegion(BucketAddress address, AwsRegionProvider configured) {
+    if (address.region().isPresent() || address.endpoint().isPresent()) {
+      return address.region().orElse(USUAL_REGION);
+    }
+    try {
+      return configured.getRegion().id();
+    } catch (SdkClientException e) {
+      return USUAL_REGION; // the SDK reports in this way that no region is configured
+    }
   }
 
   /**
@@ -84,7 +103,7 @@ public final class S3ObjectStore implements ObjectStore {
    * connections, and fail.
    */
   private static S3Client client(
-      BucketAddress address, Optional<String> region, AwsCredentialsProvider credentials) {
+      BucketAddress address, String region, AwsCredentialsProvider credentials) {
     Apache5HttpClient.Builder http =
         Apache5HttpClient.builder().connectionTimeout(CONNECT_TIMEOUT).socketTimeout(READ_TIMEOUT);
     if (address.endpoint().map(URI::getScheme).orElse("https").equals("https")) {
@@ -100,18 +119,18 @@ public final class S3ObjectStore implements ObjectStore {
         S3Client.builder()
             .httpClientBuilder(google ? new GoogleHttpClient.Builder(http, credentials) : http)
             .credentialsProvider(credentials)
+            .region(Region.of(region))
             .forcePathStyle(address.pathStyle())
             .serviceConfiguration(
                 c -> c.expectContinueThresholdInBytes(0L).chunkedEncodingEnabled(amazons))
             .overrideConfiguration(c -> configure(c, address.endpoint()));
     address.endpoint().ifPresent(endpoint -> builder.endpointOverride(accepted(endpoint)));
-    region.ifPresent(name -> builder.region(Region.of(name)));
     try {
       return builder.build();
     } catch (SdkClientException e) {
       throw new LodestoneException(
           "cannot set up a client for bucket " + address.bucket() + ": " + e.getMessage(),
-          "name the region: s3://" + address.bucket() + "?region=...",
+          "check the address, and the AWS variables and profiles of this user",
           e);
     }
   }
@@ -333,7 +352,7 @@ public final class S3ObjectStore implements ObjectStore {
     return address.prefix() + ObjectNames.checked(name);
   }
 
-  private S3Client make(Optional<String> region) {
+  private S3Client make(String region) {
     S3Client one = clients.apply(region);
     made.add(one);
     return one;
@@ -349,15 +368,31 @@ public final class S3ObjectStore implements ObjectStore {
       return request.apply(used);
     } catch (S3Exception e) {
       Optional<String> region =
-          address.region().isEmpty() && code(e).equals(S3Failures.OTHER_REGION)
-              ? regionIn(e.awsErrorDetails())
-              : Optional.empty();
+          address.region().isEmpty() ? otherRegion(e, used) : Optional.empty();
       if (region.isEmpty()) {
         throw e;
       }
       goTo(region.get(), used);
       return request.apply(client);
     }
+  }
+
+  /**
+   * The bucket's region, if the refusal names another one than the client's. Amazon names it in a
+   * header, also in an answer to HEAD, which has no body. Other servers name it in the message.
+   */
+  private static Optional<String> otherRegion(S3Exception refusal, S3Client refused) {
+    Optional<AwsErrorDetails> details = Optional.ofNullable(refusal.awsErrorDetails());
+    return details
+        .map(AwsErrorDetails::sdkHttpResponse)
+        .flatMap(
+            answer -> S3Failures.bucketRegion(refusal.statusCode(), answer::firstMatchingHeader))
+        .or(
+            () ->
+                details
+                    .filter(any -> code(refusal).equals(S3Failures.OTHER_REGION))
+                    .flatMap(S3ObjectStore::regionIn))
+        .filter(region -> !region.equals(refused.serviceClientConfiguration().region().id()));
   }
 
   private static Optional<String> regionIn(AwsErrorDetails refusal) {
@@ -369,7 +404,7 @@ public final class S3ObjectStore implements ObjectStore {
 
   private synchronized void goTo(String region, S3Client refused) {
     if (client == refused) {
-      client = make(Optional.of(region));
+      client = make(region);
     }
   }
 
@@ -387,6 +422,11 @@ public final class S3ObjectStore implements ObjectStore {
 
   private LodestoneException failed(String action, SdkException e) {
     String where = action + " in " + location();
+    Optional<String> region =
+        e instanceof S3Exception answer ? otherRegion(answer, client) : Optional.empty();
+    if (region.isPresent()) {
+      return S3Failures.otherRegion(where, region.get(), e);
+    }
     if (e instanceof AwsServiceException refusal) {
       // Services other than S3 are called for credentials only.
       String what = e instanceof S3Exception ? where : "get credentials to " + where;
@@ -394,8 +434,8 @@ public final class S3ObjectStore implements ObjectStore {
     }
     boolean without = String.valueOf(e.getMessage()).contains("Unable to load credentials");
     return without && !found.wereFound()
-        ? S3Failures.noCredentials(where, ", or use a profile or role", e)
-        : S3Failures.unreachable(where, e);
+        ? S3Failures.noCredentials(where, found.hint(), e)
+        : S3Failures.unreachable(where, "write the endpoint with http://", e);
   }
 
   private static String code(AwsServiceException e) {

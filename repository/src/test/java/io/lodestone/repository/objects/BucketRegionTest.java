@@ -13,8 +13,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.regions.providers.AwsRegionProvider;
 
 /** A server whose region has a name of its own, and refuses what is signed for another. */
 final class BucketRegionTest {
@@ -41,13 +45,30 @@ final class BucketRegionTest {
       answer(exchange, 200, "<LocationConstraint>" + REGION + "</LocationConstraint>");
     } else if (signed.contains("/" + REGION + "/s3/")) {
       exchange.getResponseHeaders().set("ETag", "\"0123456789abcdef0123456789abcdef\"");
+      exchange.getResponseHeaders().set("Content-Length", "0");
+      exchange.getResponseHeaders().set("Last-Modified", "Thu, 01 Jan 2026 00:00:00 GMT");
       exchange.sendResponseHeaders(200, -1);
+    } else if (exchange.getRequestURI().getPath().contains("amazon")) {
+      redirect(exchange);
     } else {
       String why = "the region is wrong; expecting '" + REGION + "'";
       String code = "<Code>AuthorizationHeaderMalformed</Code>";
       answer(exchange, 400, "<Error>" + code + "<Message>" + why + "</Message></Error>");
     }
     exchange.close();
+  }
+
+  /** Answers as Amazon does at the endpoint of another region. */
+  private static void redirect(HttpExchange exchange) throws IOException {
+    exchange.getResponseHeaders().set("x-amz-bucket-region", REGION);
+    if (exchange.getRequestMethod().equals("HEAD")) {
+      exchange.sendResponseHeaders(301, -1);
+    } else {
+      answer(
+          exchange,
+          301,
+          "<Error><Code>PermanentRedirect</Code><Message>Use another endpoint.</Message></Error>");
+    }
   }
 
   private static void answer(HttpExchange exchange, int status, String xml) throws IOException {
@@ -82,5 +103,34 @@ final class BucketRegionTest {
           .isInstanceOfSatisfying(
               LodestoneException.class, e -> assertThat(e.hint()).contains("region=NAME"));
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"s3", "minio"})
+  void aRedirectToTheRegionIsFollowedWithOrWithoutABody(String kind) throws Exception {
+    try (ObjectStore writer = open(kind, "");
+        ObjectStore reader = open(kind, "")) {
+      assertThat(writer.create("amazon", ByteString.EMPTY)).isTrue();
+      assertThat(reader.size("amazon")).hasValue(0);
+    }
+  }
+
+  @Test
+  void aRedirectFromTheRegionInTheAddressNamesTheRightOne() {
+    try (ObjectStore store = open("s3", "&region=eu-west-1")) {
+      assertThatThrownBy(() -> store.size("amazon")).hasMessageEndingWith("the region " + REGION);
+    }
+  }
+
+  @Test
+  void aMachineWithoutARegionBeginsWithTheUsualOne() {
+    BucketAddress address = BucketAddress.ofS3("s3://backups/prod");
+    AwsRegionProvider none =
+        () -> {
+          throw SdkClientException.create("Unable to load region");
+        };
+
+    assertThat(S3ObjectStore.firstRegion(address, none)).isEqualTo("us-east-1");
+    assertThat(S3ObjectStore.firstRegion(address, () -> Region.EU_WEST_1)).isEqualTo("eu-west-1");
   }
 }

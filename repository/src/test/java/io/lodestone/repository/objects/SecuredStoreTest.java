@@ -20,6 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A server whose certificate a CA of the house has signed, which no JDK knows. */
@@ -80,6 +81,24 @@ final class SecuredStoreTest {
           .isInstanceOfSatisfying(
               UnreachableStoreException.class,
               failure -> assertThat(failure.hint()).contains("cacert=FILE"));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "s3://backups?region=us-east-1&endpoint=https://HOST,endpoint with http://",
+    "minio://HOST/backups?region=us-east-1,?tls=false"
+  })
+  void aServerWithoutTlsIsNamedAsSuch(String address, String remedy) {
+    String host = server.endpoint().replaceFirst("http://", "");
+    ObjectStoreCredentials keys =
+        new ObjectStoreCredentials(server.accessKey(), server.secretKey());
+    try (ObjectStore store = ObjectStores.open(address.replace("HOST", host), keys)) {
+      assertThatThrownBy(() -> store.size("name"))
+          .hasMessageEndingWith("the server does not speak TLS")
+          .isInstanceOfSatisfying(
+              UnreachableStoreException.class,
+              failure -> assertThat(failure.hint()).contains(remedy));
     }
   }
 }
