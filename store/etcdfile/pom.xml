@@ -17,6 +17,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.lodestone</groupId>
       <artifactId>lodestone-revisions</artifactId>
       <version>${project.version}</version>

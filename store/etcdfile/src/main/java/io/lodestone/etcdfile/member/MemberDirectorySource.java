@@ -2,6 +2,7 @@ package io.lodestone.etcdfile.member;
 
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.TruncatedDataException;
 import io.lodestone.etcdfile.db.EtcdDatabase;
 import io.lodestone.etcdfile.db.ItemReader;
 import io.lodestone.etcdfile.replay.CommittedLogStream;
@@ -73,7 +74,7 @@ public final class MemberDirectorySource implements RevisionSource {
   @Override
   public RevisionStream openAtBase(Reason reason) throws IOException {
     requireLog();
-    MemberLog log = MemberLog.read(snapDirectory, walDirectory);
+    MemberLog log = readLog();
     Path path = database(log);
     EtcdDatabase database = EtcdDatabase.open(path);
     try {
@@ -85,6 +86,39 @@ public final class MemberDirectorySource implements RevisionSource {
     } catch (IOException | RuntimeException e) {
       database.close();
       throw e;
+    }
+  }
+
+  private MemberLog readLog() throws IOException {
+    try {
+      MemberLog log = MemberLog.read(walDirectory);
+      if (Files.exists(snapDirectory.resolve("db"))) {
+        log.checkEnd(consistentIndex(snapDirectory.resolve("db")));
+      }
+      return log;
+    } catch (CorruptDataException e) {
+      throw new CorruptDataException(e.getMessage(), e.hint() + databaseAlone(), e);
+    } catch (TruncatedDataException e) {
+      throw new TruncatedDataException(e.getMessage(), e.hint() + databaseAlone(), e);
+    }
+  }
+
+  /** The end of a hint that says what can be had without the log; empty if nothing can. */
+  private String databaseAlone() throws IOException {
+    Path path = snapDirectory.resolve("db");
+    if (!Files.exists(path)) {
+      return "";
+    }
+    try (EtcdDatabase database = EtcdDatabase.open(path)) {
+      return "; or restore the database alone, which ends at entry "
+          + database.consistentIndex()
+          + " and revision "
+          + database.revision()
+          + ": --skip-hash-check --from-snapshot-file "
+          + path;
+    } catch (LodestoneException e) {
+      // The caller is reporting a failure already, and a damaged database offers no way out.
+      return "";
     }
   }
 
@@ -113,7 +147,7 @@ public final class MemberDirectorySource implements RevisionSource {
     Path database = snapDirectory.resolve("db");
     Path received =
         snapDirectory.resolve(String.format(Locale.ROOT, "%016x.snap.db", log.snapshotIndex()));
-    if (Files.exists(database) && isUpToDate(database, log)) {
+    if (Files.exists(database) && consistentIndex(database) >= log.snapshotIndex()) {
       return database;
     }
     if (Files.exists(received)) {
@@ -133,9 +167,9 @@ public final class MemberDirectorySource implements RevisionSource {
         "copy the whole directory, or use another member's");
   }
 
-  private static boolean isUpToDate(Path path, MemberLog log) throws IOException {
+  private static long consistentIndex(Path path) throws IOException {
     try (EtcdDatabase database = EtcdDatabase.open(path)) {
-      return database.consistentIndex() >= log.snapshotIndex();
+      return database.consistentIndex();
     }
   }
 

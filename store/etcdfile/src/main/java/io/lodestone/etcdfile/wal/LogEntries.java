@@ -1,5 +1,6 @@
 package io.lodestone.etcdfile.wal;
 
+import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.raftpb.Entry;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,6 +13,7 @@ public final class LogEntries implements AutoCloseable {
   private final LogSurvey survey;
   private final long after;
   private final long upTo;
+  private long lastReturned;
   private Instant fileTime = Instant.EPOCH;
 
   LogEntries(WalReader reader, LogSurvey survey, long after, long upTo) {
@@ -19,11 +21,12 @@ public final class LogEntries implements AutoCloseable {
     this.survey = survey;
     this.after = after;
     this.upTo = upTo;
+    this.lastReturned = after;
   }
 
   /** The next valid entry; empty after the last. */
   public Optional<Entry> next() throws IOException {
-    if (upTo <= after) {
+    if (upTo <= lastReturned) {
       return Optional.empty();
     }
     for (Optional<WalRecord> record = reader.next(); record.isPresent(); record = reader.next()) {
@@ -33,11 +36,14 @@ public final class LogEntries implements AutoCloseable {
             && entry.getIndex() <= upTo
             && survey.isValid(record.get().ordinal(), entry.getIndex())) {
           fileTime = Files.getLastModifiedTime(record.get().segment()).toInstant();
+          lastReturned = entry.getIndex();
           return Optional.of(entry);
         }
       }
     }
-    return Optional.empty();
+    throw new CorruptDataException(
+        reader.end().description() + ", though it could be read a moment ago",
+        "stop the member before its directory is read, and check the disk");
   }
 
   /**

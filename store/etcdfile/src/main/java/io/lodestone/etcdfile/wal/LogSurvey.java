@@ -6,9 +6,10 @@ import io.lodestone.api.raftpb.HardState;
 import io.lodestone.api.walpb.Snapshot;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashSet;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Finds out from the records of a WAL to which member it belongs, what is committed, and which
@@ -20,26 +21,15 @@ import java.util.Set;
  * or a lower index covers the earlier one, which is then forgotten.
  */
 final class LogSurvey {
-  private final Set<SnapshotId> wanted;
-  private final Set<SnapshotId> snapshots = new HashSet<>();
+  private final NavigableSet<Long> snapshotIndexes = new TreeSet<>(Set.of(0L));
   private final Deque<Cut> cuts = new ArrayDeque<>();
   private Optional<Metadata> metadata = Optional.empty();
   private HardState state = HardState.getDefaultInstance();
   private long lastIndex;
   private long unbrokenFrom;
 
-  /** Term and index of a raft snapshot. */
-  record SnapshotId(long term, long index) {}
-
   /** From record {@code ordinal} on, earlier entries at or above {@code index} are invalid. */
   private record Cut(long ordinal, long index) {}
-
-  /**
-   * @param wanted the snapshots that exist as files; others are not remembered
-   */
-  LogSurvey(Set<SnapshotId> wanted) {
-    this.wanted = wanted;
-  }
 
   void accept(WalRecord record) {
     if (record.type() == RecordType.METADATA) {
@@ -49,11 +39,7 @@ final class LogSurvey {
     } else if (record.type() == RecordType.STATE) {
       state = record.parse(HardState.parser());
     } else if (record.type() == RecordType.SNAPSHOT) {
-      Snapshot snapshot = record.parse(Snapshot.parser());
-      SnapshotId id = new SnapshotId(snapshot.getTerm(), snapshot.getIndex());
-      if (wanted.contains(id)) {
-        snapshots.add(id);
-      }
+      snapshotIndexes.add(record.parse(Snapshot.parser()).getIndex());
     } else {
       throw record.corrupt("has the unknown type " + record.type());
     }
@@ -106,9 +92,9 @@ final class LogSurvey {
     return unbrokenFrom;
   }
 
-  /** Whether the log has a record of this snapshot, and had committed everything that it covers. */
-  boolean confirms(SnapshotId snapshot) {
-    return snapshots.contains(snapshot) && snapshot.index() <= commit();
+  /** The index of the newest raft snapshot that covers only committed entries; 0 without any. */
+  long snapshotIndex() {
+    return snapshotIndexes.headSet(Math.max(0, commit()), true).last();
   }
 
   /** Whether the entry in record {@code ordinal} was not replaced later. */

@@ -4,63 +4,138 @@ import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.TruncatedDataException;
 import io.lodestone.api.etcdserverpb.Metadata;
-import io.lodestone.etcdfile.wal.LogSurvey.SnapshotId;
+import io.lodestone.etcdfile.wal.WalEnd.Cause;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Reads the Raft log of a stopped member as etcd does at boot. The log starts at the newest .snap
- * file that the WAL confirms. The entries after that count up to the commit index. Immutable.
+ * Reads the Raft log of a stopped member as etcd does at boot. The log starts at the newest raft
+ * snapshot that the WAL records. The entries after that count up to the commit index. The .snap
+ * files are not needed, and etcd 3.8 writes none.
+ *
+ * <p>A crash may leave an incomplete write at the end of the last file: it is cut short, or sectors
+ * of it were never written and are zero. Such a write ends the log. The same anywhere else is
+ * damage, and so is any other wrong checksum. Immutable.
  */
 public final class MemberLog {
+  private static final Logger LOG = LoggerFactory.getLogger(MemberLog.class);
+
+  /** etcd begins another file as soon as one has this size. */
+  private static final long SEGMENT_BYTES = 64_000_000;
+
   private final List<Path> segments;
   private final LogSurvey survey;
+  private final WalEnd end;
   private final long snapshotIndex;
 
-  private MemberLog(List<Path> segments, LogSurvey survey, long snapshotIndex) {
+  private MemberLog(List<Path> segments, LogSurvey survey, WalEnd end) {
     this.segments = segments;
     this.survey = survey;
-    this.snapshotIndex = snapshotIndex;
+    this.end = end;
+    this.snapshotIndex = survey.snapshotIndex();
   }
 
   /** Reads the log once. Fails if a record is damaged, or if needed entries are missing. */
-  public static MemberLog read(Path snapDirectory, Path walDirectory) throws IOException {
+  public static MemberLog read(Path walDirectory) throws IOException {
     List<Path> segments = LogFiles.segments(walDirectory);
-    List<SnapFile> snapshots = LogFiles.snapshots(snapDirectory);
-    LogSurvey survey = new LogSurvey(LogFiles.ids(snapshots));
+    LogSurvey survey = new LogSurvey();
+    MemberLog log;
     try (WalReader reader = new WalReader(segments)) {
       for (Optional<WalRecord> record = reader.next(); record.isPresent(); record = reader.next()) {
         survey.accept(record.get());
       }
+      log = new MemberLog(segments, survey, reader.end());
     }
+    log.requireTornEnd();
     if (survey.metadata().isEmpty()) {
       throw new TruncatedDataException(
           walDirectory + " holds a log without its first record",
           "the member never started completely, or the copy was cut; use another member's");
     }
-    MemberLog log = new MemberLog(segments, survey, newestConfirmed(snapshots, survey));
     log.requireUnbroken(walDirectory);
     return log;
   }
 
-  private static long newestConfirmed(List<SnapFile> newestFirst, LogSurvey survey)
-      throws IOException {
-    for (SnapFile file : newestFirst) {
-      SnapshotId id = file.id();
-      if (survey.confirms(id) && file.isIntact()) {
-        return id.index();
-      }
+  private void requireTornEnd() throws IOException {
+    if (!endsInLastFile() && end.cause() == Cause.CUT) {
+      throw new TruncatedDataException(end.description() + ", and more files follow", damageHint());
     }
-    return 0;
+    if (!endsInLastFile()) {
+      throw new CorruptDataException(end.description() + ", and more files follow", damageHint());
+    }
+    if (!end.cause().mayBeTorn()) {
+      throw new CorruptDataException(end.description(), damageHint());
+    }
+    WalRemainder remainder = WalRemainder.scan(end, survey.lastIndex());
+    if (remainder.provesDamage()) {
+      throw new CorruptDataException(
+          end.description() + ", and " + remainder.description(), damageHint());
+    }
+    if (remainder.records() > 0
+        || end.cause() == Cause.CUT
+        || end.cause() == Cause.UNWRITTEN_SECTOR) {
+      LOG.atWarn()
+          .addKeyValue("reason", end.description())
+          .addKeyValue("lastEntry", lastIndex())
+          .log("the member's log ends with a torn write, which is left out");
+    }
+  }
+
+  private boolean endsInLastFile() {
+    return end.segment().equals(segments.get(segments.size() - 1));
+  }
+
+  private String damageHint() {
+    String other = "the log is damaged; use another copy or another member's directory";
+    if (survey.lastIndex() == 0) {
+      return other;
+    }
+    return other
+        + "; or give up the writes after entry "
+        + survey.lastIndex()
+        + ": in a copy of the directory, "
+        + (endsInLastFile() ? "" : "delete the later WAL files, and ")
+        + "run truncate -s "
+        + end.offset()
+        + " "
+        + end.segment().getFileName();
+  }
+
+  /**
+   * Looks for signs that the log has lost its end. Fails if its last file is certainly missing, and
+   * warns if a crash can also explain the signs.
+   *
+   * @param appliedIndex of the last entry that the member's database has
+   */
+  public void checkEnd(long appliedIndex) {
+    boolean full = end.cause() == Cause.END_OF_FILE && end.offset() >= SEGMENT_BYTES;
+    boolean behind = appliedIndex > lastIndex();
+    if (full && behind) {
+      throw new TruncatedDataException(
+          "the WAL file after "
+              + end.segment()
+              + " is missing: the log ends at entry "
+              + lastIndex()
+              + ", and the database has entry "
+              + appliedIndex,
+          "copy the whole directory, or use another member's");
+    }
+    if (full || behind) {
+      LOG.atWarn()
+          .addKeyValue("lastFile", end.segment())
+          .addKeyValue("lastEntry", lastIndex())
+          .addKeyValue("entryOfDatabase", appliedIndex)
+          .addKeyValue("hint", "check that the copy is complete, or use another member's directory")
+          .log("the member's log may have lost its end, and with it the newest writes");
+    }
   }
 
   private void requireUnbroken(Path walDirectory) {
@@ -72,7 +147,7 @@ public final class MemberLog {
               + " to "
               + (survey.unbrokenFrom() - 1)
               + " are missing after the raft snapshot",
-          "a WAL or .snap file is missing; copy the whole directory, or use another member's");
+          "a WAL file is missing; copy the whole directory, or use another member's");
     }
   }
 
@@ -121,20 +196,17 @@ public final class MemberLog {
     return new LogEntries(new WalReader(segments), survey, after, upTo);
   }
 
-  /**
-   * Finds the WAL and .snap files of a member's Raft log by their names, and ignores other files.
-   */
+  /** Finds the WAL files of a member's Raft log by their names, and ignores other files. */
   private static final class LogFiles {
     private static final int HEX = 16;
     private static final Pattern SEGMENT = Pattern.compile("([0-9a-f]{16})-[0-9a-f]{16}\\.wal");
-    private static final Pattern SNAPSHOT = Pattern.compile("([0-9a-f]{16})-([0-9a-f]{16})\\.snap");
 
     private LogFiles() {}
 
     /** All WAL files in order; fails if there is none, or if one is missing between two others. */
     static List<Path> segments(Path directory) throws IOException {
       List<Path> segments =
-          list(directory).stream().filter(path -> matches(SEGMENT, path)).sorted().toList();
+          list(directory).stream().filter(path -> name(path).matches()).sorted().toList();
       if (segments.isEmpty()) {
         throw new LodestoneException(
             directory + " holds no WAL file",
@@ -154,21 +226,6 @@ public final class MemberLog {
       return segments;
     }
 
-    /** All .snap files, the newest first. */
-    static List<SnapFile> snapshots(Path directory) throws IOException {
-      return list(directory).stream()
-          .filter(path -> matches(SNAPSHOT, path))
-          .sorted(Comparator.reverseOrder())
-          .map(path -> new SnapFile(path, id(path)))
-          .toList();
-    }
-
-    static Set<SnapshotId> ids(List<SnapFile> files) {
-      Set<SnapshotId> ids = new HashSet<>();
-      files.forEach(file -> ids.add(file.id()));
-      return ids;
-    }
-
     private static List<Path> list(Path directory) throws IOException {
       if (!Files.isDirectory(directory)) {
         throw new LodestoneException(
@@ -179,24 +236,12 @@ public final class MemberLog {
       }
     }
 
-    private static boolean matches(Pattern pattern, Path path) {
-      return pattern.matcher(path.getFileName().toString()).matches();
+    private static Matcher name(Path path) {
+      return SEGMENT.matcher(path.getFileName().toString());
     }
 
     private static long sequence(Path segment) {
-      return hexGroup(SEGMENT, segment, 1);
-    }
-
-    private static SnapshotId id(Path snapshot) {
-      return new SnapshotId(hexGroup(SNAPSHOT, snapshot, 1), hexGroup(SNAPSHOT, snapshot, 2));
-    }
-
-    private static long hexGroup(Pattern pattern, Path path, int group) {
-      Matcher matcher = pattern.matcher(path.getFileName().toString());
-      if (!matcher.matches()) {
-        throw new IllegalArgumentException(path + " does not match " + pattern);
-      }
-      return Long.parseUnsignedLong(matcher.group(group), HEX);
+      return Long.parseUnsignedLong(name(segment).replaceFirst("$1"), HEX);
     }
   }
 }

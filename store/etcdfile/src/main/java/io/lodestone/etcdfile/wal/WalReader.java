@@ -1,9 +1,8 @@
 package io.lodestone.etcdfile.wal;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.lodestone.api.CorruptDataException;
-import io.lodestone.api.TruncatedDataException;
 import io.lodestone.api.walpb.Record;
+import io.lodestone.etcdfile.wal.WalEnd.Cause;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,10 +17,9 @@ import java.util.Optional;
 /**
  * Reads the records of a WAL over all its files (segments), and checks the chained checksum.
  *
- * <p>A crash may leave an incomplete record at the end of the last segment. It is truncated, or
- * complete 512-byte sectors of it were never written and are zero. Such a record ends the log. The
- * same anywhere else is damage, and so is any other wrong checksum. Memory: one record. Confined to
- * one thread.
+ * <p>Reading stops at the first record that cannot be read, which {@link #end} describes. {@link
+ * MemberLog} decides whether that is a torn write or damage. Memory: one record. Confined to one
+ * thread.
  */
 final class WalReader implements AutoCloseable {
   private static final int BUFFER_BYTES = 256 << 10;
@@ -29,7 +27,7 @@ final class WalReader implements AutoCloseable {
   /**
    * etcd 3.4 refuses more than 10 MiB; anything above this is damage, and must not be allocated.
    */
-  private static final int MAX_RECORD_BYTES = 64 << 20;
+  static final int MAX_RECORD_BYTES = 64 << 20;
 
   private static final int SECTOR_BYTES = 512;
   private static final long LENGTH_MASK = (1L << WalWriter.PADDING_SHIFT) - 1;
@@ -42,7 +40,10 @@ final class WalReader implements AutoCloseable {
   private long size;
   private long offset;
   private long ordinal;
-  private boolean ended;
+  private Optional<WalEnd> end = Optional.empty();
+
+  /** Where the segment before ended in zeros. Records are missing there if the chain breaks. */
+  private Optional<WalEnd> zerosBefore = Optional.empty();
 
   /**
    * @param segments in order, at least one
@@ -54,13 +55,13 @@ final class WalReader implements AutoCloseable {
 
   /** The next record; empty at the end of the log. Checksum records are not returned. */
   Optional<WalRecord> next() throws IOException {
-    while (!ended) {
+    while (end.isEmpty()) {
       byte[] prefix = in.readNBytes(Long.BYTES);
       long length = prefix.length == Long.BYTES ? littleEndian(prefix) : 0;
       if (prefix.length > 0 && prefix.length < Long.BYTES) {
-        endsTorn("a length field");
+        stop(Cause.CUT);
       } else if (length == 0) {
-        endSegment();
+        endSegment(prefix.length == 0 ? Cause.END_OF_FILE : Cause.ZEROS);
       } else {
         Optional<WalRecord> record = readRecord(length);
         if (record.isPresent()) {
@@ -71,27 +72,38 @@ final class WalReader implements AutoCloseable {
     return Optional.empty();
   }
 
+  /** Where and why {@link #next} has found no more records. */
+  WalEnd end() {
+    return end.orElseThrow();
+  }
+
+  static long length(long lengthField) {
+    return lengthField & LENGTH_MASK;
+  }
+
+  static int padding(long lengthField) {
+    return lengthField < 0 ? (int) (lengthField >>> WalWriter.PADDING_SHIFT) & PADDING_MASK : 0;
+  }
+
   private Optional<WalRecord> readRecord(long lengthField) throws IOException {
-    long length = lengthField & LENGTH_MASK;
-    int padding =
-        lengthField < 0 ? (int) (lengthField >>> WalWriter.PADDING_SHIFT) & PADDING_MASK : 0;
+    long length = length(lengthField);
+    int padding = padding(lengthField);
     long start = offset + Long.BYTES;
     if (length + padding > size - start) {
-      endsTorn("a record of " + length + " bytes");
+      stop(Cause.CUT);
       return Optional.empty();
     }
     if (length > MAX_RECORD_BYTES) {
-      throw corrupt("claims " + length + " bytes; no more than " + MAX_RECORD_BYTES + " are read");
+      stop(Cause.TOO_LONG);
+      return Optional.empty();
     }
     byte[] frame = in.readNBytes((int) length + padding);
     Optional<Record> record = decode(frame, (int) length);
     if (record.isEmpty()) {
-      if (!segments.hasNext() && hasUnwrittenSector(frame, start)) {
-        endsTorn("a record with sectors that were never written");
-        return Optional.empty();
-      }
-      throw corrupt("has a wrong checksum");
+      stop(hasUnwrittenSector(frame, start) ? Cause.UNWRITTEN_SECTOR : Cause.WRONG_CHECKSUM);
+      return Optional.empty();
     }
+    zerosBefore = Optional.empty();
     WalRecord result =
         new WalRecord(record.get().getType(), record.get().getData(), ordinal++, segment, offset);
     offset = start + frame.length;
@@ -144,12 +156,15 @@ final class WalReader implements AutoCloseable {
     return true;
   }
 
-  private void endSegment() throws IOException {
-    if (segments.hasNext()) {
-      openNextSegment();
-    } else {
-      ended = true;
+  private void endSegment(Cause cause) throws IOException {
+    if (!segments.hasNext()) {
+      stop(cause);
+      return;
     }
+    if (cause == Cause.ZEROS && zerosBefore.isEmpty()) {
+      zerosBefore = Optional.of(new WalEnd(segment, offset, cause));
+    }
+    openNextSegment();
   }
 
   private void openNextSegment() throws IOException {
@@ -160,20 +175,8 @@ final class WalReader implements AutoCloseable {
     offset = 0;
   }
 
-  private void endsTorn(String what) {
-    if (segments.hasNext()) {
-      throw new TruncatedDataException(
-          segment + " ends at byte offset " + size + " within " + what + " that began at " + offset,
-          "a later part of the log exists, so this one was cut after it was complete; use another"
-              + " copy or another member's directory");
-    }
-    ended = true;
-  }
-
-  private CorruptDataException corrupt(String what) {
-    return new CorruptDataException(
-        segment + ": the record at byte offset " + offset + " " + what,
-        "the log is damaged; use another copy or another member's directory");
+  private void stop(Cause cause) {
+    end = Optional.of(zerosBefore.orElse(new WalEnd(segment, offset, cause)));
   }
 
   private static long littleEndian(byte[] bytes) {

@@ -39,14 +39,20 @@ final class WalWriter {
 
   private void frame(Record record) throws IOException {
     byte[] bytes = record.toByteArray();
-    int padding = (ALIGNMENT - bytes.length % ALIGNMENT) % ALIGNMENT;
-    long length = bytes.length;
-    if (padding > 0) {
-      length |= (0x80L | padding) << PADDING_SHIFT;
-    }
+    long length = lengthField(bytes.length);
     ByteBuffer prefix = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
     out.write(prefix.putLong(length).array());
     out.write(bytes);
-    out.write(new byte[padding]);
+    out.write(new byte[padding(bytes.length)]);
+  }
+
+  /** The first eight bytes of the frame of a record of {@code length} bytes. */
+  static long lengthField(long length) {
+    int padding = padding(length);
+    return padding == 0 ? length : length | (0x80L | padding) << PADDING_SHIFT;
+  }
+
+  private static int padding(long length) {
+    return (int) ((ALIGNMENT - length % ALIGNMENT) % ALIGNMENT);
   }
 }

@@ -3,6 +3,7 @@
  *
  * <p>Start at {@link io.lodestone.etcdfile.wal.NewClusterLog} for writing the log of a new cluster
  * and {@link io.lodestone.etcdfile.wal.MemberLog} for reading that of a stopped member. A torn end
- * is tolerated exactly where etcd tolerates it; damage before it is named with its file and offset.
+ * is tolerated unless the records behind it show that acknowledged writes would be lost, which etcd
+ * does not check. Damage is named with its file and offset.
  */
 package io.lodestone.etcdfile.wal;

@@ -1,11 +1,15 @@
 package io.lodestone.etcdfile.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
+import io.lodestone.api.CorruptDataException;
+import io.lodestone.api.TruncatedDataException;
 import io.lodestone.api.authpb.Permission;
 import io.lodestone.api.etcdserverpb.AlarmRequest;
 import io.lodestone.api.etcdserverpb.AlarmType;
@@ -122,6 +126,7 @@ class KilledMemberTest {
     }
     Path whole = folder.resolve("whole");
     Directories.copy(plan.dataDir("m1"), whole);
+    assertASectorOfZerosIsDamage(plan.dataDir("m1"));
     Random random = new Random(1);
     for (int i = 0; i < 2; i++) {
       delete(plan.dataDir("m1"));
@@ -263,7 +268,7 @@ class KilledMemberTest {
     try (EtcdCluster cluster = plan.start()) {
       KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(cluster.channel(0));
       byte[] megabyte = new byte[1 << 20];
-      for (int i = 0; i < 80; i++) {
+      for (int i = 0; i < 100; i++) {
         new Random(i).nextBytes(megabyte);
         kv.put(
             PutRequest.newBuilder()
@@ -273,7 +278,24 @@ class KilledMemberTest {
       }
       cluster.member(0).kill();
     }
-    assertReadAsServed(plan, "m1");
+    Path copy = folder.resolve("copy");
+    Directories.copy(plan.dataDir("m1"), copy);
+    Content whole = assertReadAsServed(plan, "m1");
+    MemberDirectorySource source = new MemberDirectorySource(copy, LogEnd.LAST_ENTRY);
+
+    // etcd 3.8 writes no .snap files, and every release purges the first files of its log.
+    for (Path snap : files(copy.resolve("member").resolve("snap"), ".snap")) {
+      Files.delete(snap);
+    }
+    List<Path> wal = walFiles(copy);
+    Path aside = Files.move(wal.get(0), folder.resolve("aside"));
+    assertThat(Directories.read(source).liveKeys()).isEqualTo(whole.liveKeys());
+
+    Files.move(aside, wal.get(0));
+    Files.delete(wal.get(1));
+    assertThatThrownBy(() -> Directories.read(source))
+        .isInstanceOf(TruncatedDataException.class)
+        .hasMessageContaining("the WAL file after " + wal.get(0) + " is missing");
   }
 
   @Test
@@ -335,12 +357,35 @@ class KilledMemberTest {
     return ids;
   }
 
+  /** Zeroes one sector in the middle of the log, and follows the hint of the failure. */
+  private static void assertASectorOfZerosIsDamage(Path dataDir) throws Exception {
+    MemberDirectorySource source = new MemberDirectorySource(dataDir, LogEnd.LAST_ENTRY);
+    long whole = Directories.read(source).revision;
+    try (RandomAccessFile file = new RandomAccessFile(walFiles(dataDir).get(0).toFile(), "rw")) {
+      file.seek(used(file) / 2 / 512 * 512);
+      file.write(new byte[512]);
+      CorruptDataException damage =
+          catchThrowableOfType(CorruptDataException.class, () -> Directories.read(source));
+      assertThat(damage).hasMessageContaining("records follow it");
+      assertThat(damage.hint()).contains("restore the database alone");
+      file.setLength(Long.parseLong(damage.hint().replaceAll(".*truncate -s (\\d+) .*", "$1")));
+    }
+    assertThat(Directories.read(source).revision).isStrictlyBetween(1L, whole);
+  }
+
+  private static List<Path> walFiles(Path dataDir) throws Exception {
+    return files(dataDir.resolve("member").resolve("wal"), ".wal");
+  }
+
+  private static List<Path> files(Path directory, String ending) throws Exception {
+    try (var files = Files.list(directory)) {
+      return files.filter(file -> file.toString().endsWith(ending)).sorted().toList();
+    }
+  }
+
   /** Cuts the last file somewhere behind its middle, or zeroes it from there on. */
   private static void tear(Path dataDir, Random random) throws Exception {
-    Path wal;
-    try (var files = Files.list(dataDir.resolve("member").resolve("wal"))) {
-      wal = files.filter(f -> f.toString().endsWith(".wal")).sorted().toList().get(0);
-    }
+    Path wal = walFiles(dataDir).get(0);
     try (RandomAccessFile file = new RandomAccessFile(wal.toFile(), "rw")) {
       long used = used(file);
       long cut = used / 2 + random.nextLong(used / 2);

@@ -23,17 +23,18 @@ import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class WalDamageTest {
   private static final String FIRST = "0000000000000000-0000000000000000.wal";
+  private static final int SECTOR = 512;
 
   @TempDir Path folder;
-  private Path snap;
   private Path wal;
 
   @BeforeEach
   void makeFolders() throws Exception {
-    snap = Files.createDirectory(folder.resolve("snap"));
     wal = Files.createDirectory(folder.resolve("wal"));
   }
 
@@ -46,7 +47,7 @@ class WalDamageTest {
   @Test
   void aShorterRewriteCutsTheRest() throws Exception {
     write(log(entry(1, "a"), entry(2, "b"), entry(3, "c"), entry(2, "B")));
-    MemberLog log = MemberLog.read(snap, wal);
+    MemberLog log = MemberLog.read(wal);
     assertThat(log.lastIndex()).isEqualTo(2);
     assertThat(read()).containsExactly("a", "B");
   }
@@ -82,6 +83,54 @@ class WalDamageTest {
         .isInstanceOf(CorruptDataException.class)
         .hasMessageContaining(FIRST)
         .hasMessageContaining("byte offset");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void everySectorOfZerosBeforeTheLastWritesIsDamage(int commitLag) throws Exception {
+    byte[] whole = syncedOneByOne(40, commitLag);
+    for (int sector = 0; sector < whole.length / SECTOR - 1; sector++) {
+      write(withZeros(whole, sector));
+      assertThatThrownBy(this::read, "sector %d", sector)
+          .isInstanceOf(CorruptDataException.class)
+          .hasMessageContaining(FIRST)
+          .hasMessageEndingWith("up to entry 40");
+    }
+  }
+
+  @Test
+  void aLengthThatReachesBeyondTheFileIsDamageIfRecordsFollow() throws Exception {
+    byte[] whole = syncedOneByOne(40, 0);
+    whole[syncedOneByOne(20, 0).length + 2] = 1;
+    write(whole);
+    assertThatThrownBy(this::read)
+        .isInstanceOfSatisfying(
+            CorruptDataException.class, e -> assertThat(e.hint()).contains("after entry 20:"));
+  }
+
+  @Test
+  void zerosInAnEarlierFileAreNamedThere() throws Exception {
+    byte[] whole = syncedOneByOne(40, 0);
+    int cut = syncedOneByOne(20, 0).length;
+    int next = syncedOneByOne(30, 0).length;
+    Arrays.fill(whole, cut, next, (byte) 0);
+    write(Arrays.copyOf(whole, next));
+    Files.write(
+        wal.resolve("0000000000000001-000000000000001f.wal"),
+        Arrays.copyOfRange(whole, next, whole.length));
+    assertThatThrownBy(this::read)
+        .isInstanceOf(CorruptDataException.class)
+        .hasMessageContaining(FIRST + ": the record at byte offset " + cut);
+  }
+
+  @Test
+  void theSectorsOfTheLastWriteMayArriveInAnyOrder() throws Exception {
+    String value = "x".repeat(700);
+    byte[] whole = log(entry(1, "a"), entry(2, value), entry(3, value), entry(4, value));
+    for (int sector = 1; sector < whole.length / SECTOR; sector++) {
+      write(withZeros(whole, sector));
+      assertThat(read()).startsWith("a").hasSizeLessThan(4);
+    }
   }
 
   @Test
@@ -135,7 +184,7 @@ class WalDamageTest {
   }
 
   private List<String> read() throws Exception {
-    MemberLog log = MemberLog.read(snap, wal);
+    MemberLog log = MemberLog.read(wal);
     List<String> values = new ArrayList<>();
     try (LogEntries entries = log.entries(0, log.lastIndex())) {
       for (Optional<Entry> entry = entries.next(); entry.isPresent(); entry = entries.next()) {
@@ -155,6 +204,24 @@ class WalDamageTest {
     }
     writer.write(RecordType.STATE, HardState.newBuilder().setTerm(1).setCommit(1).build());
     return bytes.toByteArray();
+  }
+
+  /** A log in which each entry is one write, with a hard state behind it. */
+  private static byte[] syncedOneByOne(int entries, int commitLag) throws Exception {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    WalWriter writer = new WalWriter(bytes);
+    writer.write(RecordType.METADATA, Metadata.newBuilder().setNodeID(1).setClusterID(2).build());
+    for (int index = 1; index <= entries; index++) {
+      writer.write(RecordType.ENTRY, entry(index, "v".repeat(100 + index)));
+      writer.write(RecordType.STATE, HardState.newBuilder().setCommit(index - commitLag).build());
+    }
+    return bytes.toByteArray();
+  }
+
+  private static byte[] withZeros(byte[] whole, int sector) {
+    byte[] bytes = whole.clone();
+    Arrays.fill(bytes, sector * SECTOR, (sector + 1) * SECTOR, (byte) 0);
+    return bytes;
   }
 
   private static Entry entry(long index, String data) {
