@@ -4,20 +4,36 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.Writer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Stream;
 
 /**
- * Simulates a disk whose machine loses power, for tests. After that, the disk has only the data
- * that were synced. Needs root and a free loop device. Confined to one thread.
+ * Simulates a disk whose machine loses power, for tests. After that, the disk has the data that
+ * were synced, and if asked for, random parts of the others. Needs root and a free loop device.
+ * Confined to one thread.
  *
  * <p>The disk is an ext4 file system in a file. Like {@link SmallDisk}, it is mounted in a mount
  * namespace of its own. {@link #crash} makes ext4 stop without writing its journal out, as {@code
  * xfstests} do to find out what a file system keeps. The next mount finds what any boot would find.
  * The disk is mounted without {@code auto_da_alloc}, so ext4 does not sync on behalf of programs
  * that replace files.
+ *
+ * <p>ext4 on a loop device never keeps a part of a write. So {@link #crashTearing} and {@link
+ * #crashDuring} read all files into memory before the crash, and {@link #recover} writes some of
+ * the lost sectors back ({@link TornWrite}).
  */
 public final class CrashDisk implements AutoCloseable {
   private static final long MIB = 1 << 20;
@@ -37,6 +53,18 @@ public final class CrashDisk implements AutoCloseable {
   private final BufferedReader answers;
   private final Writer steps;
   private final Path root;
+  private Optional<Tear> tear = Optional.empty();
+
+  /** Writes to the disk, and syncs each file once at most. */
+  public interface Write {
+    void run() throws Exception;
+  }
+
+  /** Tells a file from a later one with the same name. */
+  private record FileId(Path path, Object inode) {}
+
+  /** The files as programs saw them before the interrupted write, and at the crash. */
+  private record Tear(Map<FileId, byte[]> before, Map<FileId, byte[]> after, Random random) {}
 
   private CrashDisk(Process holder, Path mountPoint) {
     this.holder = holder;
@@ -96,10 +124,89 @@ public final class CrashDisk implements AutoCloseable {
   }
 
   /**
+   * Like {@link #crash}, but the disk keeps random sectors of what was not synced, in any order.
+   * Nothing may overwrite a file meanwhile.
+   */
+  public void crashTearing(Random random) throws IOException {
+    crashTearing(Map.of(), random);
+  }
+
+  /**
+   * Like {@link #crashTearing}, but the power fails before {@code write} has completed its syncs.
+   * Only the files that it creates and syncs stay whole. The caller must not count on its result.
+   */
+  public void crashDuring(Write write, Random random) throws Exception {
+    Map<FileId, byte[]> before = contents();
+    write.run();
+    crashTearing(before, random);
+  }
+
+  private void crashTearing(Map<FileId, byte[]> before, Random random) throws IOException {
+    if (random.nextBoolean()) {
+      commitNames();
+    }
+    tear = Optional.of(new Tear(before, contents(), random));
+    crash();
+  }
+
+  /** Makes ext4 write its journal, which has the names of all files but not their data. */
+  private void commitNames() throws IOException {
+    Files.setLastModifiedTime(root, FileTime.from(Instant.now()));
+    try (FileChannel directory = FileChannel.open(root)) {
+      directory.force(true);
+    }
+  }
+
+  /** All files, sorted so that a seed repeats its choices. */
+  private Map<FileId, byte[]> contents() throws IOException {
+    Map<FileId, byte[]> contents = new LinkedHashMap<>();
+    addContents(root, contents);
+    return contents;
+  }
+
+  private static void addContents(Path path, Map<FileId, byte[]> contents) throws IOException {
+    try {
+      if (Files.isDirectory(path)) {
+        try (Stream<Path> children = Files.list(path)) {
+          for (Path child : children.sorted().toList()) {
+            addContents(child, contents);
+          }
+        }
+      } else if (Files.isRegularFile(path)) {
+        FileId id = new FileId(path, Files.getAttribute(path, "unix:ino"));
+        contents.put(id, Files.readAllBytes(path));
+      }
+    } catch (NoSuchFileException e) {
+      // A program that still runs has deleted it, so there is nothing to tear.
+    }
+  }
+
+  private void keepParts(Tear lost) throws IOException {
+    for (Map.Entry<FileId, byte[]> file : contents().entrySet()) {
+      byte[] survived = file.getValue();
+      byte[] after = lost.after().getOrDefault(file.getKey(), survived);
+      boolean synced = Arrays.equals(survived, after);
+      byte[] before = synced ? lost.before().getOrDefault(file.getKey(), survived) : survived;
+      // A file that is longer than it was read has been written and synced since.
+      if (after.length >= survived.length && !Arrays.equals(before, after)) {
+        Files.write(
+            file.getKey().path(),
+            TornWrite.mix(before, after, lost.random()),
+            StandardOpenOption.TRUNCATE_EXISTING,
+            StandardOpenOption.SYNC);
+      }
+    }
+  }
+
+  /**
    * Mounts the disk again, as after the next boot. Files that are still open are those from before.
    */
   public void recover() throws IOException {
     step("recover");
+    if (tear.isPresent()) {
+      keepParts(tear.get());
+      tear = Optional.empty();
+    }
   }
 
   /** Unmounts the disk. Its files may not be in use any more. */

@@ -33,6 +33,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -133,7 +134,7 @@ final class PowerLossTest {
           kind.sink(disk.root()),
           history,
           () -> {
-            disk.crash();
+            disk.crashTearing(new Random(1));
             disk.recover();
           });
 

@@ -1,13 +1,17 @@
 package io.lodestone.console.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.lodestone.peers.CrashDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +37,25 @@ final class AuditLogTest {
       log.append(entry("next"));
 
       assertThat(log.newest(10)).containsExactly(entry("next"), entry("first"));
+    }
+  }
+
+  @Test
+  void aPowerLossThatTearsALineHidesNoOtherEntry() throws Exception {
+    assumeTrue(CrashDisk.isPossible(), "needs root and a loop device");
+    Random random = new Random(1);
+    AuditEntry torn = entry("torn ".repeat(2000));
+    try (CrashDisk disk = CrashDisk.make(folder.resolve("disk"), 32)) {
+      AuditLog log = AuditLog.open(disk.root().resolve("state/audit.jsonl"));
+      for (int crash = 1; crash <= 8; crash++) {
+        log.append(entry("kept"));
+        disk.crashDuring(() -> log.append(torn), random);
+        disk.recover();
+
+        assertThat(log.newest(100))
+            .filteredOn(found -> !found.equals(torn))
+            .isEqualTo(Collections.nCopies(crash, entry("kept")));
+      }
     }
   }
 

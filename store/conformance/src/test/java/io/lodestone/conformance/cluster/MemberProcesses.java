@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -174,7 +175,7 @@ final class MemberProcesses implements Members {
     // It has to end first: what it says once its disk has crashed, no machine without power says.
     kill(index);
     CrashDisk disk = surroundings.power().get(index);
-    disk.crash();
+    disk.crashTearing(new Random());
     disk.recover();
   }
 
