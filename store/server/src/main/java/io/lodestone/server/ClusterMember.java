@@ -1,6 +1,7 @@
 package io.lodestone.server;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.Attributes;
 import io.lodestone.api.etcdserverpb.ClusterMemberAttrSetRequest;
@@ -19,6 +20,7 @@ import io.lodestone.raft.FollowerProgress;
 import io.lodestone.raft.Peer;
 import io.lodestone.raft.RaftConfig;
 import io.lodestone.raft.SnapshotTransferListener;
+import io.lodestone.raft.ratis.DamagedLogException;
 import io.lodestone.raft.ratis.RatisConsensus;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.revisions.files.PrivateFiles;
@@ -192,7 +194,7 @@ final class ClusterMember implements RunningMember {
         corruption.beforeStart();
       }
       Changes changes = new Changes(alone.isPresent());
-      consensus = closeables.add(RatisConsensus.open(raftConfig(dataDir, joins), engine, changes));
+      consensus = closeables.add(openConsensus(raftConfig(dataDir, joins), engine, changes));
       environment.files().keep(consensus.lockFile());
       closeables.add(() -> environment.files().release(consensus.lockFile()));
       counted.begin(consensus.peers());
@@ -212,6 +214,20 @@ final class ClusterMember implements RunningMember {
     } catch (IOException | RuntimeException e) {
       closeables.close();
       throw e;
+    }
+  }
+
+  private static RatisConsensus<ApplyResult> openConsensus(
+      RaftConfig raft, ReplicatedEngine engine, Changes changes) throws IOException {
+    try {
+      return RatisConsensus.open(raft, engine, changes);
+    } catch (DamagedLogException e) {
+      throw new CorruptDataException(
+          "the Raft log is damaged: " + e.getMessage(),
+          "check the disk; then remove this member, and add it again with an empty data directory."
+              + " If the others are lost too, --force-new-cluster continues with what this member"
+              + " had applied",
+          e);
     }
   }
 

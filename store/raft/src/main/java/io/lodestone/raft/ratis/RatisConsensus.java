@@ -35,6 +35,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageDirectory;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCallStreamObserver;
 import org.apache.ratis.util.ExitUtils;
 import org.slf4j.Logger;
@@ -56,6 +57,7 @@ public final class RatisConsensus<R> implements Consensus<R> {
   private static final Duration LONGEST_SILENCE = Duration.ofMinutes(1);
 
   private static final String POSITION_FILE = "position";
+  private static final String SYNCED_FILE = "synced";
   private static final String CHECKPOINTS = "checkpoints";
 
   /** The name of Ratis' lock file. */
@@ -87,6 +89,8 @@ public final class RatisConsensus<R> implements Consensus<R> {
   private final DiskStallDetector stallDetector;
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(task -> daemon(task, "raft-timer"));
+  private final ScheduledExecutorService recording =
+      Executors.newSingleThreadScheduledExecutor(task -> daemon(task, "raft-synced-index"));
   private final ExecutorService transfers =
       Executors.newCachedThreadPool(task -> daemon(task, "raft-checkpoint"));
   private final ExecutorService answering =
@@ -195,6 +199,7 @@ public final class RatisConsensus<R> implements Consensus<R> {
   /**
    * Starts a member; its state must be open, and stays open when the member is closed.
    *
+   * @throws DamagedLogException if the log has lost entries that were on disk
    * @throws IOException if the port is taken, the log cannot be read, belongs to another cluster,
    *     or has commands that the state lacks; or with a release of Ratis that was not tested
    */
@@ -212,6 +217,8 @@ public final class RatisConsensus<R> implements Consensus<R> {
     PositionFile file = new PositionFile(config.directory().resolve(POSITION_FILE));
     RaftGroup group = group(config);
     CommandPosition position = position(config, state, file, group);
+    Path segments = log(config, group).resolve(RaftStorageDirectory.CURRENT_DIR_NAME);
+    new LogRecovery(segments, position.index(), syncedIndexFile(config).read()).run();
     RatisConsensus<R> consensus =
         new RatisConsensus<>(config, state, listener, file, position, group, segmentBytes);
     try {
@@ -235,6 +242,10 @@ public final class RatisConsensus<R> implements Consensus<R> {
 
   private static Path log(RaftConfig config, RaftGroup group) {
     return config.directory().resolve(group.getGroupId().getUuid().toString());
+  }
+
+  private static SyncedIndexFile syncedIndexFile(RaftConfig config) {
+    return new SyncedIndexFile(config.directory().resolve(SYNCED_FILE));
   }
 
   private static CommandPosition position(
@@ -274,6 +285,13 @@ public final class RatisConsensus<R> implements Consensus<R> {
     batcher.start();
     var unused =
         timer.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    Runnable recorder =
+        new SyncedIndexRecorder(
+            syncedIndexFile(config),
+            () -> Math.min(division.committedIndex(), division.writtenIndex()));
+    var unusedToo =
+        recording.scheduleWithFixedDelay(
+            () -> doOnce(recorder), 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private void tick() {
@@ -529,6 +547,7 @@ public final class RatisConsensus<R> implements Consensus<R> {
     stop(Optional.empty());
     batcher.close();
     timer.shutdown();
+    recording.shutdown();
     try {
       server.close();
     } catch (IOException e) {
@@ -540,6 +559,7 @@ public final class RatisConsensus<R> implements Consensus<R> {
     awaitEnd(transfers);
     awaitEnd(answering);
     awaitEnd(timer);
+    awaitEnd(recording);
   }
 
   /** Waits for the remaining tasks, so that none of them uses the state any more. */
