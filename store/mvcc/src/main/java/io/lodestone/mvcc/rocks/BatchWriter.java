@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
@@ -25,6 +26,10 @@ final class BatchWriter implements AutoCloseable {
   private final WriteOptions synced;
   private final WriteOptions unsynced;
   private final WriteOptions unlogged;
+  private final SyncedSequenceFile syncedSequence;
+
+  /** A sequence number that a batch in RocksDB's log has reached. */
+  private final AtomicLong loggedSequence = new AtomicLong();
 
   @GuardedBy("this")
   private Optional<RedoLog> redo = Optional.empty();
@@ -36,13 +41,22 @@ final class BatchWriter implements AutoCloseable {
   BatchWriter(NativeResources natives, RocksDB db, Path directory) {
     this.db = db;
     this.directory = directory;
+    this.syncedSequence = new SyncedSequenceFile(directory);
     this.synced = natives.add(new WriteOptions()).setSync(true);
     this.unsynced = natives.add(new WriteOptions());
     this.unlogged = natives.add(new WriteOptions()).setDisableWAL(true);
   }
 
   void write(EncodedBatch batch) throws IOException {
+    long before = db.getLatestSequenceNumber();
     write(batch, unsynced);
+    logged(before, batch);
+  }
+
+  private void logged(long before, EncodedBatch batch) {
+    if (batch.rows() > 0) {
+      loggedSequence.accumulateAndGet(before + batch.rows(), Math::max);
+    }
   }
 
   void writeUnlogged(EncodedBatch batch) throws IOException {
@@ -58,11 +72,13 @@ final class BatchWriter implements AutoCloseable {
             && redo.get().hasRoomFor(batch.bytes().length);
     durableSequence = UNKNOWN;
     write(batch, copied ? unsynced : synced);
+    logged(before, batch);
     batch.setFirstSequence(before + 1);
     long after = db.getLatestSequenceNumber();
     // Other threads write without this lock, and what they write is not copied.
     boolean alone = after == batch.lastSequence();
     if (!copied) {
+      syncedSequence.advance(batch.rows() > 0 ? batch.lastSequence() : 0);
       redo.ifPresent(RedoLog::restart);
       durableSequence = alone ? after : UNKNOWN;
       return;
@@ -105,7 +121,9 @@ final class BatchWriter implements AutoCloseable {
   /** Syncs RocksDB's log. Writes continue meanwhile. */
   void sync() throws IOException {
     try {
+      long logged = loggedSequence.get();
       db.syncWal();
+      syncedSequence.advance(logged);
     } catch (RocksDBException e) {
       throw RocksFailures.checked("syncing the log", e);
     }

@@ -1,6 +1,5 @@
 package io.lodestone.mvcc.rocks;
 
-import com.google.common.collect.Iterables;
 import io.lodestone.revisions.files.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,6 +11,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
@@ -107,8 +107,9 @@ final class RedoLog implements AutoCloseable {
   }
 
   /**
-   * The batches since the last restart that was followed by an append. They end before the first
-   * record that is torn, or left from before that restart.
+   * The newest batches that follow each other without a gap. Each record was synced before the next
+   * was written, so an unreadable record with newer ones behind it is damage, and does not end the
+   * log. The caller checks that the database has what comes before these batches.
    */
   static List<EncodedBatch> read(Path directory) throws IOException {
     byte[] content;
@@ -116,15 +117,16 @@ final class RedoLog implements AutoCloseable {
       content = in.readNBytes(FILE_BYTES);
     }
     List<EncodedBatch> batches = new ArrayList<>();
-    int position = PAGE_BYTES;
-    Optional<EncodedBatch> next = recordAt(content, position);
-    while (next.isPresent()
-        && (batches.isEmpty() || next.get().follows(Iterables.getLast(batches)))) {
-      batches.add(next.get());
-      position += recordBytes(next.get().bytes().length);
-      next = recordAt(content, position);
+    for (int position = PAGE_BYTES; position < content.length; position += PAGE_BYTES) {
+      recordAt(content, position).ifPresent(batches::add);
     }
-    return batches;
+    batches.sort(
+        Comparator.comparingLong(EncodedBatch::firstSequence).thenComparingInt(EncodedBatch::rows));
+    int first = Math.max(0, batches.size() - 1);
+    while (first > 0 && batches.get(first).follows(batches.get(first - 1))) {
+      first--;
+    }
+    return batches.subList(first, batches.size());
   }
 
   private static Optional<EncodedBatch> recordAt(byte[] content, int position) {

@@ -1,7 +1,6 @@
 package io.lodestone.mvcc.rocks;
 
 import com.google.common.collect.Iterables;
-import io.lodestone.api.TruncatedDataException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,37 +15,32 @@ final class RedoRecovery {
 
   private RedoRecovery() {}
 
-  /** Removes the log, if there is one, once the database has synced all of it. */
+  /**
+   * Removes the log, if there is one, once the database has synced all of it. Fails if rows that
+   * were on disk are in neither log.
+   */
   static void run(Path directory, RocksDB db, BatchWriter writer) throws IOException {
     Path file = RedoLog.file(directory);
-    if (!Files.exists(file)) {
-      return;
-    }
-    List<EncodedBatch> batches = RedoLog.read(directory);
+    List<EncodedBatch> batches = Files.exists(file) ? RedoLog.read(directory) : List.of();
     long stored = db.getLatestSequenceNumber();
-    if (!batches.isEmpty() && stored <= Iterables.getLast(batches).lastSequence()) {
+    long copied = batches.isEmpty() ? -1 : Iterables.getLast(batches).lastSequence();
+    new SyncedSequenceFile(directory).requireReached(Math.max(stored, copied));
+    if (stored <= copied) {
       requireNoGap(file, stored, batches.get(0));
       // Also those that the database seems to have: it may have lost the end of one file of its
       // log, and kept the next. As one batch, so that a recovery that is cut off can be repeated.
       writer.writeDurably(EncodedBatch.concat(batches));
-      logLost(Iterables.getLast(batches).lastSequence() - stored);
+      logLost(copied - stored);
     }
-    writer.sync();
-    Files.delete(file);
+    if (Files.exists(file)) {
+      writer.sync();
+      Files.delete(file);
+    }
   }
 
   private static void requireNoGap(Path file, long stored, EncodedBatch first) {
     if (first.firstSequence() > stored + 1) {
-      throw new TruncatedDataException(
-          "the store in "
-              + file.getParent()
-              + " is incomplete: it lacks at least "
-              + (first.firstSequence() - stored - 1)
-              + " rows that were synced to disk",
-          "check the disk, and restore from a backup into an empty directory; or delete "
-              + file
-              + " to go on without the newest writes",
-          null);
+      throw SyncedSequenceFile.lostRows(file, first.firstSequence() - stored - 1);
     }
   }
 

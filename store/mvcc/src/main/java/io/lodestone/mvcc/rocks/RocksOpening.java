@@ -26,6 +26,7 @@ final class RocksOpening {
       List<ColumnFamilyHandle> handles)
       throws IOException {
     requireComplete(directory);
+    RocksWalHoles.mark(directory);
     try {
       return RocksDB.open(options, directory.toString(), families, handles);
     } catch (RocksDBException e) {

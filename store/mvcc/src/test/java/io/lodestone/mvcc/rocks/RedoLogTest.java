@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import io.lodestone.api.TruncatedDataException;
 import io.lodestone.peers.CrashDisk;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class RedoLogTest {
   private static final RocksSettings SETTINGS = RocksSettings.serving(64 << 20);
   private static final int PAGE_BYTES = 4096;
+  private static final int BLOCK_BYTES = 32 << 10;
 
   private static final ByteString COUNT = ByteString.copyFromUtf8("count");
 
@@ -115,6 +117,90 @@ final class RedoLogTest {
         .isInstanceOf(TruncatedDataException.class)
         .hasMessageContaining("lacks at least 2 rows");
     assertThat(RedoLog.file(crashed)).exists();
+  }
+
+  @Test
+  void aSectorOfZerosBeforeLaterRecordsIsNotTheEndOfTheRedoLog() throws IOException {
+    long synced = logBytes();
+    write(store, 10, 100);
+    Path lost = crash(synced);
+    zeroSector(RedoLog.file(lost), 5 * PAGE_BYTES);
+    Path kept = crash(logBytes());
+    zeroSector(RedoLog.file(kept), 5 * PAGE_BYTES);
+
+    assertThatThrownBy(() -> rowsIn(lost))
+        .isInstanceOf(TruncatedDataException.class)
+        .hasMessageContaining("lacks at least 10 rows");
+    assertThat(rowsIn(kept)).isEqualTo(11);
+  }
+
+  @Test
+  void aSectorOfZerosInWhatRocksDbHasSyncedIsRefusedUntilItsLossIsAccepted() throws IOException {
+    write(store, 40, 100);
+    store.removeRedoLog();
+    store.close();
+    zeroSector(log(running), 2048);
+
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertThatThrownBy(() -> rowsIn(running))
+          .isInstanceOfSatisfying(
+              TruncatedDataException.class, e -> assertThat(e.hint()).contains("lodestone.synced"));
+    }
+    Files.delete(running.resolve("lodestone.synced"));
+    assertThat(rowsIn(running)).isBetween(1, 40);
+  }
+
+  @Test
+  void batchesBehindAHoleInRocksDbsLogAreNotRecoveredWithoutThoseInIt() throws IOException {
+    long synced = logBytes();
+    store.write(next(store, 1000));
+    int overhead = (int) (logBytes() - synced) - 1000;
+    store.write(next(store, BLOCK_BYTES - (int) logBytes() - overhead - 3));
+    assertThat(logBytes())
+        .as("the next batch begins a block")
+        .isBetween(BLOCK_BYTES - 6L, (long) BLOCK_BYTES);
+    store.write(next(store, 10));
+    Path crashed = crash(logBytes());
+    zeroSector(log(crashed), synced);
+
+    assertThat(rowsIn(crashed)).isEqualTo(1);
+  }
+
+  @Test
+  void aPowerLossThatTearsAWriteKeepsAllBeforeIt() throws Exception {
+    assumeTrue(CrashDisk.isPossible(), "needs root and a loop device");
+    Random random = new Random(43);
+    written = 0;
+    try (CrashDisk disk = CrashDisk.make(folder.resolve("disk"), 512)) {
+      Path directory = disk.root().resolve("store");
+      for (int life = 0; life < 12; life++) {
+        int acknowledged;
+        try (RocksStore opened = RocksStore.open(directory, SETTINGS)) {
+          opened.openRedoLog();
+          write(opened, 2 + random.nextInt(30), random.nextInt(6000));
+          acknowledged = written;
+          if (life % 2 == 0) {
+            disk.crashDuring(() -> write(opened, 1, 20_000), random);
+          } else {
+            // As a member of a cluster writes, whose Raft log has the rows.
+            for (int i = 0; i < 50; i++) {
+              opened.write(next(opened, random.nextInt(3000)));
+            }
+            disk.crashTearing(random);
+          }
+        }
+        disk.recover();
+        int rows = rowsIn(directory);
+        assertThat(rows).as("life %d", life).isBetween(acknowledged, written);
+        written = rows;
+      }
+    }
+  }
+
+  private static void zeroSector(Path file, long offset) throws IOException {
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      channel.write(ByteBuffer.allocate(512), offset);
+    }
   }
 
   @Test
