@@ -1,11 +1,13 @@
 package io.lodestone.migrate;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.migrate.journal.Journal;
 import io.lodestone.migrate.journal.JournalEntry;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.revisions.files.PrivateFiles;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -18,6 +20,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Clock;
+import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Optional;
 
@@ -202,6 +205,8 @@ public final class MigrationDirectory {
           MigrationStatus.of(JSON.readTree(Files.readAllBytes(path.resolve("status.json")))));
     } catch (NoSuchFileException e) {
       return Optional.empty(); // nothing was replayed so far
+    } catch (JsonProcessingException | CharConversionException | DateTimeParseException e) {
+      return Optional.empty(); // the file is never synced, so a power loss may tear it
     }
   }
 

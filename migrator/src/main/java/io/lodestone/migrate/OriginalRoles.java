@@ -10,6 +10,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,8 +37,8 @@ record OriginalRoles(Path file) {
       }
       channel.force(true);
     }
-    Files.deleteIfExists(file);
-    DurableFiles.publish(temporary, file);
+    Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+    DurableFiles.syncDirectory(DurableFiles.parent(file));
   }
 
   /** The saved roles; empty if there are none. */

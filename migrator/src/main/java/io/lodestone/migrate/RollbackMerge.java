@@ -1,7 +1,5 @@
 package io.lodestone.migrate;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.KeyRange;
@@ -19,15 +17,9 @@ import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.lockstep.RetryingCalls;
 import io.lodestone.migrate.compare.KeyPages;
-import io.lodestone.revisions.files.PrivateFiles;
-import java.io.BufferedWriter;
 import java.io.IOException;
-import java.nio.channels.Channels;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -87,7 +79,7 @@ final class RollbackMerge {
   }
 
   MergeReport run() throws IOException, InterruptedException {
-    try (BufferedWriter saved = OverwrittenValues.append(overwrittenFile)) {
+    try (OverwrittenValues saved = OverwrittenValues.open(overwrittenFile)) {
       KeyPages here = KeyPages.atFirstRevision(source, calls, KeyRange.all());
       KeyPages there = KeyPages.atFirstRevision(destination, calls, KeyRange.all());
       Optional<KeyValue> ours = here.next();
@@ -112,7 +104,7 @@ final class RollbackMerge {
   /**
    * Merges one key. If somebody changes it at the source meanwhile, tries again with its new value.
    */
-  private void settle(Optional<KeyValue> ours, Optional<KeyValue> theirs, BufferedWriter saved)
+  private void settle(Optional<KeyValue> ours, Optional<KeyValue> theirs, OverwrittenValues saved)
       throws IOException, InterruptedException {
     Optional<KeyValue> found = ours;
     while (!isSettled(found, theirs, saved)) {
@@ -121,7 +113,7 @@ final class RollbackMerge {
   }
 
   private boolean isSettled(
-      Optional<KeyValue> ours, Optional<KeyValue> theirs, BufferedWriter saved)
+      Optional<KeyValue> ours, Optional<KeyValue> theirs, OverwrittenValues saved)
       throws IOException, InterruptedException {
     boolean oursIsNewer = ours.isPresent() && ours.get().getModRevision() > last;
     boolean theirsIsNewer = theirs.isPresent() && theirs.get().getModRevision() > last;
@@ -130,7 +122,7 @@ final class RollbackMerge {
     }
     if (theirsIsNewer) {
       if (oursIsNewer) {
-        OverwrittenValues.write(ours.get(), saved);
+        saved.add(ours.get());
       }
       boolean done = put(theirs.get(), ours);
       if (done && oursIsNewer) {
@@ -215,39 +207,5 @@ final class RollbackMerge {
         ErrorCode.LEASE_EXISTS, () -> source.write(LeaseGrpc.getLeaseGrantMethod(), grant));
     leases.add(id);
     return id;
-  }
-
-  /**
-   * Values of the source that a merge replaces: one JSON object per line, with {@code key} and
-   * {@code value} in base64 as etcd's gateway has them, and {@code modRevision}.
-   */
-  private static final class OverwrittenValues {
-    private static final ObjectMapper JSON = new ObjectMapper();
-
-    private OverwrittenValues() {}
-
-    /** Opens the file, and keeps the values that an earlier attempt has saved. */
-    static BufferedWriter append(Path file) throws IOException {
-      return new BufferedWriter(
-          Channels.newWriter(
-              PrivateFiles.open(
-                  file,
-                  StandardOpenOption.CREATE,
-                  StandardOpenOption.WRITE,
-                  StandardOpenOption.APPEND),
-              StandardCharsets.UTF_8));
-    }
-
-    /** Adds a value. When this returns, the operating system has it. */
-    static void write(KeyValue value, BufferedWriter to) throws IOException {
-      Base64.Encoder base64 = Base64.getEncoder();
-      ObjectNode line = JSON.createObjectNode();
-      line.put("key", base64.encodeToString(value.getKey().toByteArray()));
-      line.put("value", base64.encodeToString(value.getValue().toByteArray()));
-      line.put("modRevision", value.getModRevision());
-      to.write(JSON.writeValueAsString(line));
-      to.newLine();
-      to.flush();
-    }
   }
 }

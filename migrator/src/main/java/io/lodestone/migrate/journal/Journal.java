@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.UnsupportedFormatException;
 import io.lodestone.migrate.journal.JournalEntry.Event;
+import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.revisions.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,6 +24,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
@@ -35,6 +38,11 @@ public final class Journal implements AutoCloseable {
   static final String VERSION = "1";
 
   private static final int CHECKSUM_DIGITS = 8;
+  private static final int SECTOR_BYTES = 512;
+
+  /** In a line that follows unsynced ones: the length of the file at its last sync. */
+  private static final String SYNCED = "syncedBytes";
+
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final TypeReference<LinkedHashMap<String, String>> OBJECT =
       new TypeReference<>() {};
@@ -46,11 +54,18 @@ public final class Journal implements AutoCloseable {
   private static final Pattern TORN_LINE =
       Pattern.compile("([0-9a-f]{0,8}|[0-9a-f]{8} (\\{[^\\x00-\\x1f]*)?)\\x00*");
 
+  private static final Pattern ZEROS = Pattern.compile("\\x00+");
+  private static final Pattern LINE = Pattern.compile("([^\\x00\\n]+)\\n");
+  private static final Pattern SYNCED_AT_END =
+      Pattern.compile("\"" + SYNCED + "\":\"(\\d{1,18})\"}$");
+
   private final FileChannel channel;
   private final Clock clock;
   private final List<JournalEntry> entries;
+  private long syncedBytes;
 
-  private Journal(FileChannel channel, Clock clock, List<JournalEntry> entries) {
+  private Journal(FileChannel channel, Clock clock, List<JournalEntry> entries, long syncedBytes) {
+    this.syncedBytes = syncedBytes;
     this.channel = channel;
     this.clock = clock;
     this.entries = entries;
@@ -63,10 +78,12 @@ public final class Journal implements AutoCloseable {
         PrivateFiles.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     channel.truncate(content.bytes());
     channel.position(content.bytes());
-    return new Journal(channel, clock, content.entries());
+    channel.force(true);
+    DurableFiles.syncDirectory(DurableFiles.parent(file));
+    return new Journal(channel, clock, content.entries(), content.bytes());
   }
 
-  /** The entries in {@code file}; none if it does not exist. A torn last line is left out. */
+  /** The entries in {@code file}; none if it does not exist. A torn end is left out. */
   public static List<JournalEntry> read(Path file) throws IOException {
     return List.copyOf(Content.of(file).entries());
   }
@@ -88,6 +105,7 @@ public final class Journal implements AutoCloseable {
   public void record(Event event, Map<String, String> facts) throws IOException {
     note(event, facts);
     channel.force(false);
+    syncedBytes = channel.position();
   }
 
   /** Adds an entry that may be lost in a power loss, but not if the process dies. */
@@ -100,11 +118,14 @@ public final class Journal implements AutoCloseable {
     entries.add(entry);
   }
 
-  private static byte[] line(JournalEntry entry) {
+  private byte[] line(JournalEntry entry) throws IOException {
     Map<String, String> object = new LinkedHashMap<>();
     object.put("at", entry.at().toString());
     object.put("event", entry.event().name());
     object.putAll(entry.facts());
+    if (syncedBytes < channel.position()) {
+      object.put(SYNCED, Long.toString(syncedBytes));
+    }
     try {
       String json = JSON.writeValueAsString(object);
       String checksum = checksum(json.getBytes(StandardCharsets.UTF_8));
@@ -140,6 +161,9 @@ public final class Journal implements AutoCloseable {
       String text = new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1);
       int start = 0;
       for (int end = text.indexOf('\n'); end >= 0; end = text.indexOf('\n', start)) {
+        if (isTornWithHole(text, start, end)) {
+          return new Content(entries, start);
+        }
         int number = entries.size() + 1;
         JournalEntry entry = entry(file, number, text.substring(start, end));
         entries.add(entry);
@@ -147,8 +171,37 @@ public final class Journal implements AutoCloseable {
         requireDetails(file, number, entry);
         start = end + 1;
       }
-      requireTorn(file, entries.size() + 1, text.substring(start));
+      if (!isTornWithHole(text, start, text.length())) {
+        requireTorn(file, entries.size() + 1, text.substring(start));
+      }
       return new Content(entries, start);
+    }
+
+    /**
+     * Whether the line in {@code [start, end)} has a sector that was never written, while later
+     * ones were. That is a torn write only if each complete line behind it was written before the
+     * line at {@code start} was synced.
+     */
+    private static boolean isTornWithHole(String text, int start, int end) {
+      Matcher zeros = ZEROS.matcher(text).region(start, end);
+      return zeros.find()
+          && (zeros.start() == start || zeros.start() % SECTOR_BYTES == 0)
+          && zeros.end() % SECTOR_BYTES == 0
+          && TORN_LINE.matcher(text).region(start, zeros.start()).matches()
+          && LINE.matcher(text)
+              .region(zeros.end(), text.length())
+              .results()
+              .map(line -> line.group(1))
+              .filter(Content::isComplete)
+              .allMatch(line -> syncedBytes(line).orElse(Long.MAX_VALUE) <= start);
+    }
+
+    /** Empty if all before the line was synced. */
+    private static OptionalLong syncedBytes(String line) {
+      Matcher synced = SYNCED_AT_END.matcher(line);
+      return synced.find()
+          ? OptionalLong.of(Long.parseLong(synced.group(1)))
+          : OptionalLong.empty();
     }
 
     private static JournalEntry entry(Path file, int number, String line) {
@@ -164,6 +217,7 @@ public final class Journal implements AutoCloseable {
         requireKnownNames(file, number, object);
         Instant at = Instant.parse(object.remove("at"));
         String event = object.remove("event");
+        object.remove(SYNCED);
         return new JournalEntry(at, Event.valueOf(String.valueOf(event)), object);
       } catch (JsonProcessingException | DateTimeException | IllegalArgumentException e) {
         throw damaged(file, number, e);

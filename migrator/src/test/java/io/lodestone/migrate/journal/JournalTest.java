@@ -2,11 +2,13 @@ package io.lodestone.migrate.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.UnsupportedFormatException;
 import io.lodestone.migrate.journal.JournalEntry.Event;
+import io.lodestone.peers.CrashDisk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -76,6 +78,54 @@ final class JournalTest {
     List<JournalEntry> entries = Journal.read(file);
     assertThat(entries).hasSize(4);
     assertThat(MigrationState.of(entries).fenced()).isTrue();
+  }
+
+  @Test
+  void aPowerLossThatTearsTheLastLinesKeepsAllThatWereRecorded() throws Exception {
+    assumeTrue(CrashDisk.isPossible(), "needs root and a loop device");
+    Random random = new Random(1);
+    try (CrashDisk disk = CrashDisk.make(folder.resolve("disk"), 32)) {
+      Path torn = Files.copy(file, disk.root().resolve("journal"));
+      for (int crash = 0; crash < 20; crash++) {
+        List<JournalEntry> recorded;
+        List<JournalEntry> written;
+        try (Journal journal = Journal.open(torn, CLOCK)) {
+          journal.record(Event.FENCING, Map.of());
+          recorded = journal.entries();
+          disk.crashDuring(() -> noteAndRecord(journal, random.nextInt(20)), random);
+          written = journal.entries();
+        }
+        disk.recover();
+
+        List<JournalEntry> found = Journal.read(torn);
+        assertThat(found).hasSizeGreaterThanOrEqualTo(recorded.size());
+        assertThat(found).isEqualTo(written.subList(0, found.size()));
+      }
+    }
+  }
+
+  private static void noteAndRecord(Journal journal, int notes) throws IOException {
+    for (int i = 0; i < notes; i++) {
+      journal.note(Event.ENTERED, Map.of("phase", Phase.DRAIN.name()));
+    }
+    journal.record(Event.FAILED, Map.of("message", "long ".repeat(150)));
+  }
+
+  @Test
+  void aSectorOfZerosIsDamageOnceALaterLineShowsThatItWasSynced() throws Exception {
+    try (Journal journal = Journal.open(file, CLOCK)) {
+      noteAndRecord(journal, 20);
+      byte[] beforeSync = Files.readAllBytes(file);
+      journal.note(Event.ENTERED, Map.of("phase", Phase.ALIGN.name()));
+      byte[] afterSync = Files.readAllBytes(file);
+      Arrays.fill(beforeSync, 512, 1024, (byte) 0);
+      Arrays.fill(afterSync, 512, 1024, (byte) 0);
+
+      Files.write(file, beforeSync);
+      assertThat(Journal.read(file)).hasSizeBetween(3, 8);
+      Files.write(file, afterSync);
+      assertThatThrownBy(() -> Journal.read(file)).isInstanceOf(CorruptDataException.class);
+    }
   }
 
   @Test
