@@ -99,7 +99,7 @@ rules:
   - {apiGroups: [apps], resources: [statefulsets], verbs: [get, create, patch]}
   - {apiGroups: [apps], resources: [statefulsets/scale], verbs: [patch]}
   # Each Job gets an account for the objects of its task. Kubernetes lets it have nothing that is not listed here.
-  - {apiGroups: [batch], resources: [jobs], verbs: [get, create, patch]}
+  - {apiGroups: [batch], resources: [jobs], verbs: [get, create, patch, delete]}
   - {apiGroups: [""], resources: [serviceaccounts], verbs: [get, create]}
   - {apiGroups: [rbac.authorization.k8s.io], resources: [roles], verbs: [get, create, patch]}
   - {apiGroups: [rbac.authorization.k8s.io], resources: [rolebindings], verbs: [get, create]}

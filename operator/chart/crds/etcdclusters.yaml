@@ -34,6 +34,9 @@ spec:
     - jsonPath: .status.sizeBytes
       name: Bytes
       type: integer
+    - jsonPath: .status.observedTime
+      name: Observed
+      type: date
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
@@ -243,6 +246,10 @@ spec:
                 description: The generation of the spec that the operator has last
                   acted on.
                 type: integer
+              observedTime:
+                description: When an operator last confirmed this status. It does
+                  so at least once a minute, except for a migration that is over.
+                type: string
               readyMembers:
                 description: 'How many members answer, of how many: 2/3.'
                 type: string

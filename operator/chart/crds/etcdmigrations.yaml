@@ -37,6 +37,9 @@ spec:
     - jsonPath: .status.progress.writersWaitedMillis
       name: Waited-ms
       type: integer
+    - jsonPath: .status.observedTime
+      name: Observed
+      type: date
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
@@ -200,7 +203,8 @@ spec:
                 == has(oldSelf.cutoverJob) && has(self.rollbackJob) == has(oldSelf.rollbackJob)
           status:
             description: How far the migration is. It is Ready whenever it has done
-              all that the spec asks for.
+              all that the spec asks for. The condition SwitchIsSafe warns of what
+              could leave the clients without a cluster after the cutover.
             properties:
               conditions:
                 description: Ready says whether the resource does what it declares.
@@ -229,6 +233,10 @@ spec:
                 description: The generation of the spec that the operator has last
                   acted on.
                 type: integer
+              observedTime:
+                description: When an operator last confirmed this status. It does
+                  so at least once a minute, except for a migration that is over.
+                type: string
               plan:
                 description: What the checks have found before it began, with an estimate
                   of its time.

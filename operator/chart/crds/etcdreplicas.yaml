@@ -34,6 +34,9 @@ spec:
     - jsonPath: .status.lastComparison.time
       name: Compared
       type: date
+    - jsonPath: .status.observedTime
+      name: Observed
+      type: date
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
@@ -140,6 +143,10 @@ spec:
                 description: The generation of the spec that the operator has last
                   acted on.
                 type: integer
+              observedTime:
+                description: When an operator last confirmed this status. It does
+                  so at least once a minute, except for a migration that is over.
+                type: string
               readyReplicas:
                 description: How many copies answer.
                 type: integer

@@ -45,8 +45,8 @@ spec:
     schema:
       openAPIV3Schema:
         description: One restore of any revision or time. It is tried until it has
-          succeeded, and never again after that. Deleting the resource stops it; what
-          it has written stays.
+          succeeded or cannot succeed, and never again after that. Deleting the resource
+          stops it; what it has written stays.
         properties:
           spec:
             description: 'What to restore, and into what. Without volumes and keys,
@@ -72,7 +72,8 @@ spec:
                     type: boolean
                   dryRun:
                     default: false
-                    description: Count what would be done, and change nothing.
+                    description: Show in the status what would be done, and change
+                      nothing. Set it to false to restore the same point.
                     type: boolean
                   names:
                     description: Single keys; \xHH is a byte.
@@ -104,6 +105,15 @@ spec:
                 x-kubernetes-validations:
                 - message: give names or prefixes
                   rule: has(self.names) || has(self.prefixes)
+                - message: 'a restore cannot be changed, except keys.dryRun to false:
+                    delete it, and create another one'
+                  rule: '(has(self.names) ? has(oldSelf.names) && self.names == oldSelf.names
+                    : !has(oldSelf.names)) && (has(self.prefixes) ? has(oldSelf.prefixes)
+                    && self.prefixes == oldSelf.prefixes : !has(oldSelf.prefixes))
+                    && (has(self.rename) ? has(oldSelf.rename) && self.rename == oldSelf.rename
+                    : !has(oldSelf.rename)) && self.overwrite == oldSelf.overwrite
+                    && self.deleteExtra == oldSelf.deleteExtra && self.withLeases
+                    == oldSelf.withLeases && (oldSelf.dryRun || !self.dryRun)'
               lineage:
                 description: Which history of the repository. Needed only if several
                   have the point; the condition then lists them.
@@ -178,14 +188,29 @@ spec:
                     maximum: 7.0
                     minimum: 1.0
                     type: integer
+                  runAsUser:
+                    description: 'The user that the files belong to. Default: the
+                      members'' runAsUser. Needed if only their image names their
+                      user, unless that is root with its capabilities.'
+                    minimum: 0.0
+                    type: integer
                 type: object
             required:
             - cluster
             type: object
             x-kubernetes-validations:
-            - message: 'a restore cannot be changed: delete it, and create another
-                one'
-              rule: self == oldSelf
+            - message: 'a restore cannot be changed, except keys.dryRun to false:
+                delete it, and create another one'
+              rule: 'self.cluster == oldSelf.cluster && (has(self.backup) ? has(oldSelf.backup)
+                && self.backup == oldSelf.backup : !has(oldSelf.backup)) && (has(self.repository)
+                ? has(oldSelf.repository) && self.repository == oldSelf.repository
+                : !has(oldSelf.repository)) && (has(self.lineage) ? has(oldSelf.lineage)
+                && self.lineage == oldSelf.lineage : !has(oldSelf.lineage)) && (has(self.toRevision)
+                ? has(oldSelf.toRevision) && self.toRevision == oldSelf.toRevision
+                : !has(oldSelf.toRevision)) && (has(self.toTime) ? has(oldSelf.toTime)
+                && self.toTime == oldSelf.toTime : !has(oldSelf.toTime)) && (has(self.volumes)
+                ? has(oldSelf.volumes) && self.volumes == oldSelf.volumes : !has(oldSelf.volumes))
+                && has(self.keys) == has(oldSelf.keys)'
             - message: give one of backup and repository
               rule: has(self.backup) != has(self.repository)
             - message: toRevision and toTime exclude each other
@@ -215,6 +240,9 @@ spec:
                       type: string
                   type: object
                 type: array
+              dryRun:
+                description: Whether keys and keyNames only tell what would be done.
+                type: boolean
               hashKv:
                 description: The HashKV that the backup's rows have, for a restore
                   into volumes.
@@ -237,6 +265,35 @@ spec:
                   the backup's rows. Absent for keys, and if the members compacted
                   before they were asked.
                 type: boolean
+              keyNames:
+                description: Names up to 20 of these keys for each result.
+                properties:
+                  created:
+                    description: Keys that were missing.
+                    items:
+                      type: string
+                    type: array
+                  deleted:
+                    description: Keys that the backup has not.
+                    items:
+                      type: string
+                    type: array
+                  keptNewer:
+                    description: Keys that keep another value.
+                    items:
+                      type: string
+                    type: array
+                  leftOutForLease:
+                    description: Keys that were left out, since they had a lease.
+                    items:
+                      type: string
+                    type: array
+                  overwritten:
+                    description: Keys that got their old value.
+                    items:
+                      type: string
+                    type: array
+                type: object
               keys:
                 description: What was done with the selected keys.
                 properties:
@@ -271,10 +328,12 @@ spec:
                 description: How much is done.
                 type: integer
               phase:
-                description: Pending until the point is found, then Restoring; Starting
-                  while members start on restored volumes; Completed.
+                description: Pending until the point is found and the target may be
+                  written, then Restoring; Starting while members start on restored
+                  volumes; Completed. Failed if the point lacks the selected keys.
                 enum:
                 - Completed
+                - Failed
                 - Pending
                 - Restoring
                 - Starting

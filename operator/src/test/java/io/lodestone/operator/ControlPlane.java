@@ -48,7 +48,7 @@ final class ControlPlane implements AutoCloseable {
       etcd.close();
       throw e;
     }
-    kubernetes.startControllers("namespace-controller");
+    kubernetes.startControllers("namespace-controller", "pvc-protection");
   }
 
   static boolean isPossible() {
@@ -106,8 +106,13 @@ final class ControlPlane implements AutoCloseable {
                 .replace("admins", kubectl("create token lodestone-operator").strip()));
     List<String> arguments = new ArrayList<>(List.of(own.toString()));
     arguments.addAll(List.of(namespaces));
+    // The names of pods must not be looked up outside.
+    Path hosts = Files.writeString(own.resolve("hosts"), "127.0.0.1 localhost");
     return ChildProcess.start(
-        JavaProgram.command(OperatorProgram.class, List.of(), arguments.toArray(String[]::new)),
+        JavaProgram.command(
+            OperatorProgram.class,
+            List.of("-Djdk.net.hosts.file=" + hosts),
+            arguments.toArray(String[]::new)),
         Map.of("KUBECONFIG", kubeconfig.toString(), "AWS_EC2_METADATA_DISABLED", "true"),
         own.resolve("log"));
   }

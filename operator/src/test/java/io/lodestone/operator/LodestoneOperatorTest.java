@@ -2,13 +2,17 @@ package io.lodestone.operator;
 
 import static io.lodestone.operator.ControlPlane.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.peers.ChildProcess;
 import io.lodestone.peers.S3Server;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -62,6 +66,12 @@ final class LodestoneOperatorTest {
     awaitReason("etcdbackup/own", "Writing");
   }
 
+  /** Resources that wait take a step each second. */
+  @AfterEach
+  void deleteWhatWaits() throws Exception {
+    cluster.kubectl("delete -n shop ers,em,ec --field-selector=metadata.name!=own --wait=false");
+  }
+
   @AfterAll
   static void stop() {
     // After a start that has failed, some are missing.
@@ -105,6 +115,185 @@ final class LodestoneOperatorTest {
     cluster.kubectl("create secret generic proxy -n shop --from-literal=url=none");
 
     awaitReason("etcdbackup/own", "JobSecretsFound");
+  }
+
+  @Test
+  void theTableOfClustersShowsTheAgeOfTheirStatus() throws Exception {
+    assertThat(cluster.kubectl("get etcdcluster/own -n shop"))
+        .containsPattern("OBSERVED +AGE\\n.* \\d+s +\\w+\\n");
+  }
+
+  @Test
+  void membersThatWouldWaitForEachOtherAreRefusedBeforeAnythingIsChanged() throws Exception {
+    String probe =
+        "readinessProbe: {httpGet: {path: '/readyz?exclude=data_corruption', port: 2381}}";
+    declareMembers("ordered", 3, "OrderedReady", probe);
+    declareMembers("parallel", 3, "Parallel", probe);
+    declareMembers("unprobed", 3, "OrderedReady", "readinessProbe: {tcpSocket: {port: 2379}}");
+    for (String name : List.of("ordered", "parallel", "unprobed")) {
+      declare("EtcdRestore", name, "cluster: " + name + ", backup: own, volumes: {}");
+    }
+    cluster.kubectl("create service clusterip ordered-clients -n shop --tcp=2379");
+    declare(
+        "EtcdMigration",
+        "ordered",
+        "source: parallel, destination: ordered, service: {name: ordered-clients, disconnectClients: true}");
+
+    assertThat(awaitReason("etcdrestore/ordered", "OrderedReady"))
+        .contains("kubectl delete statefulset ordered --cascade=orphan", "Parallel");
+    assertThat(awaitReason("etcdmigration/ordered", "OrderedReady"))
+        .contains("StatefulSet ordered");
+    assertThat(awaitReason("etcdrestore/parallel", "MembersRunning")).contains("delete its claims");
+    awaitReason("etcdrestore/unprobed", "MembersRunning");
+    assertThat(field("etcdrestore/ordered", ".status.phase")).isEqualTo("Pending");
+    assertThat(cluster.kubectl("get jobs,pvc -n shop -o name")).doesNotContain("ordered");
+  }
+
+  @Test
+  void aVolumeIsWrittenAsAUserWhoseFilesTheMembersCanRead() throws Exception {
+    String hardened = "securityContext: {capabilities: {drop: [ALL]}";
+    declareMembers("unknown", 0, "Parallel", hardened + "}");
+    declareMembers("hardened", 0, "Parallel", hardened + ", runAsUser: 0}");
+    declareMembers("capable", 0, "Parallel", "securityContext: {runAsUser: 0}");
+    for (String name : List.of("unknown", "hardened", "capable")) {
+      declare("EtcdRestore", name, "cluster: " + name + ", backup: own, volumes: {members: 1}");
+    }
+    assertThat(awaitReason("etcdrestore/unknown", "UserUnknown")).contains("volumes.runAsUser");
+    assertThat(cluster.kubectl("get jobs,pvc -n shop -o name")).doesNotContain("unknown");
+    declare(
+        "EtcdRestore",
+        "given",
+        "cluster: unknown, backup: own, volumes: {members: 1, runAsUser: 1001}");
+
+    assertThat(userOf("hardened")).isEqualTo("0 false");
+    assertThat(userOf("capable")).isEqualTo("10001 true");
+    assertThat(userOf("given")).isEqualTo("1001 true");
+  }
+
+  /** No pod runs here, so the test reports in the worker's place. */
+  @Test
+  void aJobThatRefusesItsVolumeLetsGoOfItAndAnotherWritesTheNextClaim() throws Exception {
+    declareMembers("used", 0, "Parallel", "");
+    declare("EtcdRestore", "used", "cluster: used, backup: own, volumes: {members: 1}");
+    awaitReason("etcdrestore/used", "Restoring");
+    String job = "job/used-restore-0";
+    cluster.kubectl(
+        "annotate -n shop "
+            + job
+            + " lodestone.io/report={\"failure\":{\"reason\":\"VolumeNotEmpty\",\"message\":\"\"}}");
+
+    awaitReason("etcdrestore/used", "VolumeNotEmpty");
+    assertThat(field(job, ".spec.suspend")).isEqualTo("true");
+    assertThat(field("etcdrestore/used", ".status.phase")).isEqualTo("Pending");
+
+    cluster.kubectl("delete -n shop pvc/data-used-0");
+
+    awaitReason("etcdrestore/used", "Restoring");
+    assertThat(field(job, ".spec.suspend")).isEqualTo("false");
+    assertThat(field("pvc/data-used-0", ".status.phase")).isEqualTo("Pending");
+  }
+
+  private static String userOf(String restore) throws Exception {
+    awaitReason("etcdrestore/" + restore, "Restoring");
+    String job = "job/" + restore + "-restore-0";
+    String context = ".spec.template.spec.securityContext";
+    return field(job, context + ".runAsUser") + " " + field(job, context + ".runAsNonRoot");
+  }
+
+  @Test
+  void aMigrationWarnsOfWhatCouldStrandItsClients() throws Exception {
+    cluster.kubectl("create service clusterip charted -n shop --tcp=2379");
+    cluster.kubectl("label service/charted -n shop app.kubernetes.io/managed-by=Helm");
+    declareMembers("next", 1, "Parallel", "");
+    declare(
+        "EtcdMigration",
+        "risky",
+        "source: own, destination: next, dryRun: true, rollbackJob: back,"
+            + " service: {name: charted, selector: {app: mistyped}}");
+
+    awaitReason("etcdmigration/risky", "RiskFound");
+
+    assertThat(field("etcdmigration/risky", ".status.plan"))
+        .containsOnlyOnce("WARNING clients")
+        .contains("managed-by=Helm", "no pod has the labels {app=mistyped}", "the Job back");
+  }
+
+  @Test
+  void ofARestoreOnlyTheDryRunCanBeChanged() throws Exception {
+    String spec = "cluster: none, backup: none, keys: {prefixes: [/a/], dryRun: true}";
+    declare("EtcdRestore", "fixed", spec);
+    for (String changed :
+        List.of(
+            spec.replace("/a/", "/b/"),
+            spec.replace("dryRun", "overwrite"),
+            spec + ", toRevision: 5",
+            "cluster: none, backup: none")) {
+      assertThatThrownBy(() -> declare("EtcdRestore", "fixed", changed))
+          .hasMessageContaining("cannot be changed");
+    }
+
+    declare("EtcdRestore", "fixed", spec.replace("true", "false"));
+
+    assertThatThrownBy(() -> declare("EtcdRestore", "fixed", spec))
+        .hasMessageContaining("cannot be changed");
+  }
+
+  /** Helm 3 creates definitions, so that even the manager "helm" conflicts when it applies them. */
+  @Test
+  void theDocumentedUpgradeTakesOverDefinitionsOfHelm3() throws Exception {
+    String description = "/spec/versions/0/schema/openAPIV3Schema/description";
+    cluster.kubectl(
+        "patch crd/etcdreplicas.lodestone.io --field-manager=helm --type=json -p "
+            + ("[{'op':'add','path':'" + description + "','value':'outdated'}]")
+                .replace('\'', '"'));
+    String documented =
+        Files.readAllLines(Path.of("../docs/operator.md")).stream()
+            .filter(line -> line.startsWith("kubectl apply") && line.contains("helm"))
+            .findFirst()
+            .orElseThrow();
+
+    cluster.kubectl(documented.replace("kubectl ", "").replace("operator/", ""));
+
+    assertThat(cluster.kubectl("get crd/etcdreplicas.lodestone.io -o yaml"))
+        .doesNotContain("outdated");
+  }
+
+  /** Declares a StatefulSet, which gets no pods here, and an EtcdCluster of the same name. */
+  private static void declareMembers(String name, int replicas, String policy, String container)
+      throws Exception {
+    cluster.apply(
+        "shop",
+        """
+        apiVersion: apps/v1
+        kind: StatefulSet
+        metadata: {name: NAME}
+        spec:
+          serviceName: NAME
+          replicas: REPLICAS
+          podManagementPolicy: POLICY
+          selector: {matchLabels: {app: NAME}}
+          template:
+            metadata: {labels: {app: NAME}}
+            spec:
+              containers:
+                - name: etcd
+                  image: etcd
+                  args: [--data-dir=/data/etcd]
+                  volumeMounts: [{name: data, mountPath: /data}]
+                  CONTAINER
+          volumeClaimTemplates:
+            - metadata: {name: data}
+              spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+        """
+            .replace("NAME", name)
+            .replace("REPLICAS", Integer.toString(replicas))
+            .replace("POLICY", policy)
+            .replace("CONTAINER", container));
+    declare("EtcdCluster", name, "statefulSet: {name: " + name + "}");
+  }
+
+  private static String field(String object, String path) throws Exception {
+    return cluster.kubectl("get -n shop " + object + " -o jsonpath={" + path + "}");
   }
 
   private static void declare(String kind, String name, String spec) throws Exception {

@@ -1,5 +1,6 @@
 package io.lodestone.operator.access;
 
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetOrdinals;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -57,6 +58,45 @@ public record MemberPods(StatefulSet set, EtcdClusterSpec.StatefulSetMembers spe
         .replace("{pod}", name(ordinal))
         .replace("{service}", service)
         .replace("{namespace}", set.getMetadata().getNamespace());
+  }
+
+  /** Whether each pod is created only when the one before it is ready. */
+  boolean startInOrder() {
+    return !"Parallel".equals(set.getSpec().getPodManagementPolicy());
+  }
+
+  String parallelHint() {
+    return "the policy cannot be patched: run kubectl delete statefulset "
+        + spec.name()
+        + " --cascade=orphan, which leaves pods and claims alone, and create it again with"
+        + " podManagementPolicy: Parallel";
+  }
+
+  /** The pods that exist now. */
+  public List<Pod> pods(KubernetesClient client) {
+    return client
+        .pods()
+        .inNamespace(set.getMetadata().getNamespace())
+        .withLabelSelector(set.getSpec().getSelector())
+        .list()
+        .getItems();
+  }
+
+  /** Names the members that have no pod among {@code pods}, and a likely cause. */
+  public Optional<String> missingAmong(List<Pod> pods) {
+    List<String> present = pods.stream().map(pod -> pod.getMetadata().getName()).toList();
+    List<String> missing = names().stream().filter(name -> !present.contains(name)).toList();
+    if (missing.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "there is no pod "
+            + String.join(", ", missing)
+            + " yet; if that lasts, "
+            + (startInOrder() && !pods.isEmpty()
+                ? "the podManagementPolicy OrderedReady waits for a pod that needs a quorum; "
+                    + parallelHint()
+                : "kubectl describe statefulset " + spec.name() + " says why"));
   }
 
   /**

@@ -3,14 +3,12 @@ package io.lodestone.operator.control;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
-import io.fabric8.kubernetes.api.model.PodCondition;
-import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.lodestone.operator.access.PodProblems;
 import io.lodestone.operator.crd.ConditionException;
 import io.lodestone.operator.crd.LodestoneResource;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Makes the objects that belong to a resource, and that Kubernetes deletes with it. Never takes
@@ -72,30 +70,7 @@ public record OwnedObjects(KubernetesClient client, LodestoneResource<?, ?> owne
 
   /** Says why one of the pods does not run, as the scheduler or the kubelet has it. */
   public Optional<String> podProblem() {
-    return client
-        .pods()
-        .inNamespace(owner.namespace())
-        .withLabels(labels())
-        .list()
-        .getItems()
-        .stream()
-        .flatMap(
-            pod ->
-                problems(pod.getStatus())
-                    .map(text -> "pod " + pod.getMetadata().getName() + ": " + text))
-        .findFirst();
-  }
-
-  private static Stream<String> problems(PodStatus pod) {
-    Stream<String> unscheduled =
-        pod.getConditions().stream()
-            .filter(one -> one.getType().equals("PodScheduled") && one.getMessage() != null)
-            .map(PodCondition::getMessage);
-    Stream<String> waiting =
-        pod.getContainerStatuses().stream()
-            .flatMap(container -> Stream.ofNullable(container.getState().getWaiting()))
-            .filter(state -> state.getMessage() != null)
-            .map(state -> state.getReason() + ": " + state.getMessage());
-    return Stream.concat(unscheduled, waiting);
+    return PodProblems.first(
+        client.pods().inNamespace(owner.namespace()).withLabels(labels()).list().getItems());
   }
 }

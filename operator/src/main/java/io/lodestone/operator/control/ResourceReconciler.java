@@ -15,8 +15,10 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.operator.crd.Assessment;
 import io.lodestone.operator.crd.ClusterResource;
 import io.lodestone.operator.crd.LodestoneResource;
+import io.lodestone.operator.crd.RenewedStatus;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -114,6 +116,9 @@ public abstract class ResourceReconciler<R extends LodestoneResource<?, ?>>
     try {
       Duration pause = stepOrFail(resource);
       resource.getStatus().observedGeneration = resource.getMetadata().getGeneration();
+      if (resource.getStatus() instanceof RenewedStatus status) {
+        status.renew(Instant.now());
+      }
       if (!json.asJson(resource.getStatus()).equals(json.asJson(before.getStatus()))) {
         operator.client().resource(resource).updateStatus();
         new ConditionEvents(operator).announce(before, resource);

@@ -26,6 +26,10 @@ import io.fabric8.kubernetes.model.annotation.Version;
     name = "Bytes",
     type = AdditionalPrinterColumn.Type.INTEGER,
     jsonPath = ".status.sizeBytes")
+@AdditionalPrinterColumn(
+    name = "Observed",
+    type = AdditionalPrinterColumn.Type.DATE,
+    jsonPath = ".status.observedTime")
 public final class ClusterResource extends LodestoneResource<EtcdClusterSpec, EtcdClusterStatus> {
   @Override
   protected EtcdClusterStatus initStatus() {

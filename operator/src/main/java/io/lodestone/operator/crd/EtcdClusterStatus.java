@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /** What the members of a cluster have last answered. */
 @JsonClassDescription("What the members have last answered.")
-public final class EtcdClusterStatus extends ResourceStatus {
+public final class EtcdClusterStatus extends RenewedStatus {
   @JsonPropertyDescription("The cluster's id, in hexadecimal digits.")
   public Optional<String> clusterId = Optional.empty();
 

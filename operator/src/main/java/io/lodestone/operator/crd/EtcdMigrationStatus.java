@@ -8,8 +8,10 @@ import java.util.Optional;
 
 /** How far a migration is. */
 @JsonClassDescription(
-    "How far the migration is. It is Ready whenever it has done all that the spec asks for.")
-public final class EtcdMigrationStatus extends ResourceStatus {
+    "How far the migration is. It is Ready whenever it has done all that the spec asks for. The"
+        + " condition SwitchIsSafe warns of what could leave the clients without a cluster after the"
+        + " cutover.")
+public final class EtcdMigrationStatus extends RenewedStatus {
   @JsonPropertyDescription("What the migration has last reported.")
   public Optional<MoveProgress> progress = Optional.empty();
 

@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /** How far the copies are behind. */
 @JsonClassDescription("How far the copies are behind.")
-public final class EtcdReplicaStatus extends ResourceStatus {
+public final class EtcdReplicaStatus extends RenewedStatus {
   @JsonPropertyDescription("The address for clients.")
   public Optional<String> endpoint = Optional.empty();
 

@@ -19,8 +19,16 @@ import java.util.Optional;
     "What to restore, and into what. Without volumes and keys, the cluster must run and be empty:"
         + " it gets every revision through its API, but no users and roles.")
 @ValidationRule(
-    value = "self == oldSelf",
-    message = "a restore cannot be changed: delete it, and create another one")
+    value =
+        "self.cluster == oldSelf.cluster"
+            + " && (has(self.backup) ? has(oldSelf.backup) && self.backup == oldSelf.backup : !has(oldSelf.backup))"
+            + " && (has(self.repository) ? has(oldSelf.repository) && self.repository == oldSelf.repository : !has(oldSelf.repository))"
+            + " && (has(self.lineage) ? has(oldSelf.lineage) && self.lineage == oldSelf.lineage : !has(oldSelf.lineage))"
+            + " && (has(self.toRevision) ? has(oldSelf.toRevision) && self.toRevision == oldSelf.toRevision : !has(oldSelf.toRevision))"
+            + " && (has(self.toTime) ? has(oldSelf.toTime) && self.toTime == oldSelf.toTime : !has(oldSelf.toTime))"
+            + " && (has(self.volumes) ? has(oldSelf.volumes) && self.volumes == oldSelf.volumes : !has(oldSelf.volumes))"
+            + " && has(self.keys) == has(oldSelf.keys)",
+    message = EtcdRestoreSpec.UNCHANGEABLE)
 @ValidationRule(
     value = "has(self.backup) != has(self.repository)",
     message = "give one of backup and repository")
@@ -57,6 +65,8 @@ public record EtcdRestoreSpec(
         Optional<IntoVolumes> volumes,
     @JsonPropertyDescription("Put selected keys back into the cluster while it is in use.")
         Optional<IntoKeys> keys) {
+  static final String UNCHANGEABLE =
+      "a restore cannot be changed, except keys.dryRun to false: delete it, and create another one";
 
   /** The program whose data directory is written. */
   public enum DataFormat {
@@ -92,12 +102,27 @@ public record EtcdRestoreSpec(
                   + " compacted. For clients that saw later revisions and live on, such as API"
                   + " servers.")
           @Default("false")
-          boolean bumpRevision) {}
+          boolean bumpRevision,
+      @JsonPropertyDescription(
+              "The user that the files belong to. Default: the members' runAsUser. Needed if only"
+                  + " their image names their user, unless that is root with its capabilities.")
+          @Min(0)
+          Optional<Long> runAsUser) {}
 
   /** The options of {@code restore keys}. */
   @ValidationRule(
       value = "has(self.names) || has(self.prefixes)",
       message = "give names or prefixes")
+  @ValidationRule(
+      value =
+          "(has(self.names) ? has(oldSelf.names) && self.names == oldSelf.names : !has(oldSelf.names))"
+              + " && (has(self.prefixes) ? has(oldSelf.prefixes) && self.prefixes == oldSelf.prefixes : !has(oldSelf.prefixes))"
+              + " && (has(self.rename) ? has(oldSelf.rename) && self.rename == oldSelf.rename : !has(oldSelf.rename))"
+              + " && self.overwrite == oldSelf.overwrite"
+              + " && self.deleteExtra == oldSelf.deleteExtra"
+              + " && self.withLeases == oldSelf.withLeases"
+              + " && (oldSelf.dryRun || !self.dryRun)",
+      message = UNCHANGEABLE)
   public record IntoKeys(
       @JsonPropertyDescription("Single keys; \\xHH is a byte.") @Size(min = 1) List<String> names,
       @JsonPropertyDescription("All keys below these.") @Size(min = 1) List<String> prefixes,
@@ -113,6 +138,9 @@ public record EtcdRestoreSpec(
       @JsonPropertyDescription("Also restore keys that had a lease, on new leases.")
           @Default("false")
           boolean withLeases,
-      @JsonPropertyDescription("Count what would be done, and change nothing.") @Default("false")
+      @JsonPropertyDescription(
+              "Show in the status what would be done, and change nothing. Set it to false to restore the"
+                  + " same point.")
+          @Default("false")
           boolean dryRun) {}
 }

@@ -10,8 +10,9 @@ import java.util.Optional;
 @JsonClassDescription("How far the restore is. It is Ready once it is complete.")
 public final class EtcdRestoreStatus extends ResourceStatus {
   @JsonPropertyDescription(
-      "Pending until the point is found, then Restoring; Starting while members start on restored"
-          + " volumes; Completed.")
+      "Pending until the point is found and the target may be written, then Restoring; Starting"
+          + " while members start on restored volumes; Completed. Failed if the point lacks the"
+          + " selected keys.")
   public RestorePhase phase = RestorePhase.PENDING;
 
   @JsonPropertyDescription(
@@ -35,6 +36,12 @@ public final class EtcdRestoreStatus extends ResourceStatus {
   @JsonPropertyDescription("What was done with the selected keys.")
   public Optional<KeyCounts> keys = Optional.empty();
 
+  @JsonPropertyDescription("Names up to " + KeyNames.MAX + " of these keys for each result.")
+  public Optional<KeyNames> keyNames = Optional.empty();
+
+  @JsonPropertyDescription("Whether keys and keyNames only tell what would be done.")
+  public Optional<Boolean> dryRun = Optional.empty();
+
   /** The steps of a restore, in their order. */
   public enum RestorePhase {
     @JsonProperty("Pending")
@@ -44,7 +51,9 @@ public final class EtcdRestoreStatus extends ResourceStatus {
     @JsonProperty("Starting")
     STARTING,
     @JsonProperty("Completed")
-    COMPLETED
+    COMPLETED,
+    @JsonProperty("Failed")
+    FAILED
   }
 
   /** A point of a repository that stays the same while the backup grows. */
@@ -73,4 +82,16 @@ public final class EtcdRestoreStatus extends ResourceStatus {
           long leftOutForLease,
       @JsonPropertyDescription("Keys that were left alone, since somebody changed them meanwhile.")
           long changedMeanwhile) {}
+
+  /** Some of the keys that differed from the backup, by what was to be done with them. */
+  public record KeyNames(
+      @JsonPropertyDescription("Keys that were missing.") List<String> created,
+      @JsonPropertyDescription("Keys that got their old value.") List<String> overwritten,
+      @JsonPropertyDescription("Keys that the backup has not.") List<String> deleted,
+      @JsonPropertyDescription("Keys that keep another value.") List<String> keptNewer,
+      @JsonPropertyDescription("Keys that were left out, since they had a lease.")
+          List<String> leftOutForLease) {
+    /** The most keys in each list. */
+    public static final int MAX = 20;
+  }
 }

@@ -33,6 +33,10 @@ import io.fabric8.kubernetes.model.annotation.Version;
     name = "Waited-ms",
     type = AdditionalPrinterColumn.Type.INTEGER,
     jsonPath = ".status.progress.writersWaitedMillis")
+@AdditionalPrinterColumn(
+    name = "Observed",
+    type = AdditionalPrinterColumn.Type.DATE,
+    jsonPath = ".status.observedTime")
 public final class MigrationResource
     extends LodestoneResource<EtcdMigrationSpec, EtcdMigrationStatus> {
   @Override

@@ -35,6 +35,10 @@ import io.fabric8.kubernetes.model.annotation.Version;
     name = "Compared",
     type = AdditionalPrinterColumn.Type.DATE,
     jsonPath = ".status.lastComparison.time")
+@AdditionalPrinterColumn(
+    name = "Observed",
+    type = AdditionalPrinterColumn.Type.DATE,
+    jsonPath = ".status.observedTime")
 public final class ReplicaResource extends LodestoneResource<EtcdReplicaSpec, EtcdReplicaStatus> {
   @Override
   protected EtcdReplicaStatus initStatus() {

@@ -20,8 +20,8 @@ import io.fabric8.kubernetes.model.annotation.Version;
     value = LodestoneResource.SHORT_NAME,
     message = LodestoneResource.SHORT_NAME_MESSAGE)
 @JsonClassDescription(
-    "One restore of any revision or time. It is tried until it has succeeded, and never again after"
-        + " that. Deleting the resource stops it; what it has written stays.")
+    "One restore of any revision or time. It is tried until it has succeeded or cannot succeed, and"
+        + " never again after that. Deleting the resource stops it; what it has written stays.")
 @AdditionalPrinterColumn(name = "Cluster", jsonPath = ".spec.cluster")
 @AdditionalPrinterColumn(
     name = "Revision",

@@ -15,9 +15,12 @@ import io.lodestone.operator.control.OperatorContext;
 import io.lodestone.operator.control.OwnedObjects;
 import io.lodestone.operator.crd.Assessment;
 import io.lodestone.operator.crd.LodestoneResource;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The operator's side of one Job, as it was when this was made. The Job's name follows from its
@@ -27,6 +30,8 @@ import java.util.Optional;
 public final class WorkerJob {
   /** A finished pod keeps its claim from being deleted, so it stays only briefly. */
   private static final int KEEP_SECONDS = 60;
+
+  private static final Duration POD_CREATION = Duration.ofSeconds(20);
 
   private final OperatorContext operator;
   private final OwnedObjects owned;
@@ -67,7 +72,44 @@ public final class WorkerJob {
     boolean running = job.map(Job::getStatus).map(JobStatus::getReady).orElse(0) > 0;
     return running
         ? Optional.empty()
-        : owned.podProblem().map(text -> Assessment.no("PodNotRunning", text));
+        : owned.podProblem().or(this::missingPod).map(text -> Assessment.no("PodNotRunning", text));
+  }
+
+  /** A quota or an admission policy refuses the pod, and only the Job's events say so. */
+  private Optional<String> missingPod() {
+    return job.filter(found -> !Boolean.TRUE.equals(found.getSpec().getSuspend()))
+        .map(Job::getStatus)
+        .filter(
+            status ->
+                Stream.of(status.getActive(), status.getSucceeded(), status.getFailed())
+                    .allMatch(pods -> pods == null || pods == 0))
+        .map(JobStatus::getStartTime)
+        .filter(start -> Instant.parse(start).plus(POD_CREATION).isBefore(Instant.now()))
+        .map(start -> "the Job " + name + " gets no pod; kubectl describe job says why");
+  }
+
+  /** Whether the Job, which exists, was created before another object. */
+  public boolean isOlderThan(HasMetadata other) {
+    return Instant.parse(job.orElseThrow().getMetadata().getCreationTimestamp())
+        .isBefore(Instant.parse(other.getMetadata().getCreationTimestamp()));
+  }
+
+  /** Ends the pod of a Job that exists. The Job stays, with its report. */
+  public void suspend() {
+    if (!Boolean.TRUE.equals(job.orElseThrow().getSpec().getSuspend())) {
+      channel.patch(
+          Map.of(
+              "metadata", Map.of("resourceVersion", version()), "spec", Map.of("suspend", true)));
+    }
+  }
+
+  /** Deletes a Job that exists, with its pods. Fails with a conflict if it has changed since. */
+  public void delete() {
+    operator.client().resource(job.orElseThrow()).lockResourceVersion(version()).delete();
+  }
+
+  private String version() {
+    return job.orElseThrow().getMetadata().getResourceVersion();
   }
 
   /** A template for the pod, which runs {@code lodestone operator worker KIND}. */
@@ -106,8 +148,15 @@ public final class WorkerJob {
                   .endSpec()
                   .build())
           .create();
-    } else if (!channel
-        .read(job.get(), JobChannel.TASK, task.getClass())
+    } else {
+      update(task, rules);
+    }
+  }
+
+  /** Brings the task of a Job that exists up to date. */
+  public void update(Object task, List<PolicyRule> rules) {
+    if (!channel
+        .read(job.orElseThrow(), JobChannel.TASK, task.getClass())
         .equals(Optional.of(task))) {
       authorize(rules);
       channel.write(JobChannel.TASK, task);

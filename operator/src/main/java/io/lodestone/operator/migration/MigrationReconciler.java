@@ -11,6 +11,7 @@ import io.lodestone.operator.access.AccessSettings;
 import io.lodestone.operator.access.DataVolume;
 import io.lodestone.operator.access.MemberPods;
 import io.lodestone.operator.access.References;
+import io.lodestone.operator.access.StartOrder;
 import io.lodestone.operator.control.OperatorContext;
 import io.lodestone.operator.control.OwnedObjects;
 import io.lodestone.operator.control.PodTemplates;
@@ -42,6 +43,8 @@ import java.util.stream.Stream;
  */
 public final class MigrationReconciler extends ResourceReconciler<MigrationResource> {
   static final String FINALIZER = LodestoneResource.GROUP + "/fence";
+  private static final String SWITCH = "SwitchIsSafe";
+  private static final String SWITCH_WARNING = "WARNING clients: ";
 
   public MigrationReconciler(OperatorContext operator) {
     super(operator);
@@ -76,7 +79,20 @@ public final class MigrationReconciler extends ResourceReconciler<MigrationResou
     if (!status.ended && !resource.isMarkedForDeletion()) {
       ensure(resource, job);
     }
+    showRisksInPlan(resource);
     return status.ended ? AT_ONCE : SOON;
+  }
+
+  private static void showRisksInPlan(MigrationResource resource) {
+    resource.getStatus().plan =
+        Stream.concat(
+                resource.getStatus().plan.stream().filter(line -> !line.startsWith(SWITCH_WARNING)),
+                resource
+                    .condition(SWITCH)
+                    .filter(safe -> !safe.getStatus().equals("True"))
+                    .map(safe -> SWITCH_WARNING + safe.getMessage())
+                    .stream())
+            .toList();
   }
 
   private void storeFinalizers(MigrationResource resource) {
@@ -142,6 +158,15 @@ public final class MigrationReconciler extends ResourceReconciler<MigrationResou
                 resource,
                 spec.destination(),
                 spec.service().map(EtcdMigrationSpec.ClientService::selector).orElse(Map.of())));
+    Optional<EtcdMigrationStatus.MoveProgress> progress = resource.getStatus().progress;
+    if (progress.flatMap(EtcdMigrationStatus.MoveProgress::finalRevision).isEmpty()) {
+      resource.setCondition(
+          SWITCH, new SwitchRisks(operator, resource).assess(task.destination().selector()));
+    }
+    // A migration that has begun gets its Job back in any case: it may have to lift a fence.
+    if (!job.exists() && progress.isEmpty()) {
+      requireRestartable(resource);
+    }
     if (!job.exists()) {
       OwnedObjects owned = new OwnedObjects(operator.client(), resource);
       owned.create(PodTemplates.claim(owned.metadata(job.name()), spec.storage()));
@@ -150,6 +175,20 @@ public final class MigrationReconciler extends ResourceReconciler<MigrationResou
         job.pod(MigrationWorker.KIND, List.of(task.source().access(), task.destination().access()));
     PodTemplates.mountClaim(pod, job.name());
     job.ensure(task, pod, rules(spec, task));
+  }
+
+  /** The source's pods are all restarted at the cutover, and the destination's at a rollback. */
+  private void requireRestartable(MigrationResource resource) {
+    EtcdMigrationSpec spec = resource.getSpec();
+    if (spec.service().filter(EtcdMigrationSpec.ClientService::disconnectClients).isEmpty()) {
+      return;
+    }
+    References references = operator.references(resource);
+    for (String name : List.of(spec.source(), spec.destination())) {
+      MemberPods pods =
+          references.memberPods(references.require(ClusterResource.class, name)).orElseThrow();
+      new StartOrder(DataVolume.of(pods, Optional.empty())).requireNoDeadlock(pods.replicas());
+    }
   }
 
   private Side side(MigrationResource resource, String name, Map<String, String> selector)

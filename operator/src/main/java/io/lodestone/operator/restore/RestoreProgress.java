@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.lodestone.operator.crd.Assessment;
 import io.lodestone.operator.crd.EtcdRestoreStatus;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * What the worker of a restore reports. Confined to one thread.
@@ -11,6 +12,11 @@ import java.util.Optional;
  * <p>It is also all that a worker remembers of the pods before it.
  */
 final class RestoreProgress {
+  static final String VOLUME_NOT_EMPTY = "VolumeNotEmpty";
+  static final String VOLUME_NOT_ACCESSIBLE = "VolumeNotAccessible";
+  private static final Set<String> VOLUME_REFUSALS =
+      Set.of(VOLUME_NOT_EMPTY, VOLUME_NOT_ACCESSIBLE);
+
   /**
    * Identifies the target once it was found empty. What it holds from then on is this Job's work.
    */
@@ -20,9 +26,18 @@ final class RestoreProgress {
   @JsonProperty Optional<Long> revision = Optional.empty();
   @JsonProperty Optional<EtcdRestoreStatus.ExpectedHash> hash = Optional.empty();
   @JsonProperty Optional<EtcdRestoreStatus.KeyCounts> keys = Optional.empty();
+  @JsonProperty Optional<EtcdRestoreStatus.KeyNames> keyNames = Optional.empty();
 
   /** Why the last attempt has failed, until the next one makes progress. */
   @JsonProperty Optional<Assessment> failure = Optional.empty();
 
+  /** Whether no further attempt can succeed. */
+  @JsonProperty boolean hopeless;
+
   @JsonProperty boolean complete;
+
+  /** Whether the worker waits for another claim. */
+  boolean refusesVolume() {
+    return failure.filter(cause -> VOLUME_REFUSALS.contains(cause.reason())).isPresent();
+  }
 }

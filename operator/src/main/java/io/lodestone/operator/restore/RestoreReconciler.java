@@ -1,9 +1,11 @@
 package io.lodestone.operator.restore;
 
+import io.fabric8.kubernetes.api.model.Pod;
 import io.lodestone.backup.config.RepositorySettings;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.operator.access.AccessSettings;
 import io.lodestone.operator.access.MemberPods;
+import io.lodestone.operator.access.PodProblems;
 import io.lodestone.operator.access.References;
 import io.lodestone.operator.control.BackgroundCalls;
 import io.lodestone.operator.control.OperatorContext;
@@ -28,11 +30,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Leads each {@code EtcdRestore} through its phases. A phase is stored in the status before its
- * first step is taken. So all Jobs restore the same point, and a complete restore is never
- * repeated.
+ * Leads each {@code EtcdRestore} through its phases. The point is stored in the status before a Job
+ * is started, and the result before the Jobs are let go. So all Jobs restore the same point, and a
+ * complete restore is never repeated.
  */
 public final class RestoreReconciler extends ResourceReconciler<RestoreResource> {
+  /** A dry run has a Job of its own, so that its report is never taken for the real run's. */
+  private static final String DRY_RUN = "dry-run";
+
   private final BackgroundCalls<RestorePoint> points = backgroundCalls("PlanningFailed");
   private final BackgroundCalls<HashCheck> checks = backgroundCalls("Starting");
 
@@ -46,10 +51,11 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
       return ENDED;
     }
     return switch (resource.getStatus().phase) {
-      case PENDING -> plan(resource);
+      case PENDING -> resource.getStatus().point.isEmpty() ? plan(resource) : restore(resource);
       case RESTORING -> restore(resource);
       case STARTING -> start(resource);
-      case COMPLETED -> release(resource);
+      case COMPLETED -> isDryRunToBeApplied(resource) ? applyDryRun(resource) : release(resource);
+      case FAILED -> release(resource);
     };
   }
 
@@ -69,7 +75,26 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
       return STEADY.dividedBy(2);
     }
     resource.getStatus().point = reply.value();
-    resource.getStatus().phase = RestorePhase.RESTORING;
+    return AT_ONCE;
+  }
+
+  private static boolean isDryRun(RestoreResource resource) {
+    return resource.getSpec().keys().filter(EtcdRestoreSpec.IntoKeys::dryRun).isPresent();
+  }
+
+  private static boolean isDryRunToBeApplied(RestoreResource resource) {
+    return resource.getStatus().dryRun.orElse(false) && !isDryRun(resource);
+  }
+
+  /** Keeps the point, so that what is restored is what the dry run has shown. */
+  private static Duration applyDryRun(RestoreResource resource) {
+    EtcdRestoreStatus status = resource.getStatus();
+    status.phase = RestorePhase.PENDING;
+    status.percent = 0;
+    status.dryRun = Optional.empty();
+    status.keys = Optional.empty();
+    status.keyNames = Optional.empty();
+    resource.setReady(Assessment.no("Restoring", "puts back the keys of " + describe(resource)));
     return AT_ONCE;
   }
 
@@ -91,11 +116,20 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
       written(resource, slowest);
       return AT_ONCE;
     }
+    if (slowest.hopeless) {
+      status.phase = RestorePhase.FAILED;
+      resource.setReady(withSequel(slowest, "correct that in a new restore"));
+      return AT_ONCE;
+    }
+    status.phase =
+        reports.stream().anyMatch(report -> waitsForTarget(resource, report))
+            ? RestorePhase.PENDING
+            : RestorePhase.RESTORING;
     resource.setReady(
         jobs.stream()
             .flatMap(job -> job.problem().stream())
             .findFirst()
-            .or(() -> reports.stream().flatMap(report -> report.failure.stream()).findFirst())
+            .or(() -> reports.stream().flatMap(report -> failure(report).stream()).findFirst())
             .orElseGet(
                 () ->
                     Assessment.no(
@@ -104,10 +138,31 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
     return SOON;
   }
 
+  private static boolean waitsForTarget(RestoreResource resource, RestoreProgress report) {
+    return report.refusesVolume()
+        || (report.failure.isPresent()
+            && report.claimed.isEmpty()
+            && resource.getSpec().keys().isEmpty());
+  }
+
+  private static Optional<Assessment> failure(RestoreProgress report) {
+    return report.failure.map(
+        cause ->
+            report.refusesVolume()
+                ? cause
+                : withSequel(report, "the Job tries again until you delete this restore"));
+  }
+
+  private static Assessment withSequel(RestoreProgress report, String sequel) {
+    Assessment cause = report.failure.orElseThrow();
+    return Assessment.no(cause.reason(), cause.message() + "; " + sequel);
+  }
+
   private WorkerJob ensureJob(RestoreResource resource) throws IOException {
     AccessSettings repository = repository(resource);
     AccessSettings target = operator.references(resource).cluster(cluster(resource));
-    WorkerJob job = WorkerJob.of(operator, resource, RestoreWorker.KIND);
+    WorkerJob job =
+        WorkerJob.of(operator, resource, isDryRun(resource) ? DRY_RUN : RestoreWorker.KIND);
     job.ensure(
         new RestoreTask(
             repository,
@@ -124,12 +179,14 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
     EtcdRestoreStatus status = resource.getStatus();
     status.hashKv = report.hash;
     status.keys = report.keys;
+    status.keyNames = report.keyNames;
     if (report.hash.isPresent()) {
       status.phase = RestorePhase.STARTING;
     } else if (report.keys.isPresent()) {
+      status.dryRun = Optional.of(isDryRun(resource));
       complete(
           resource,
-          resource.getSpec().keys().orElseThrow().dryRun()
+          isDryRun(resource)
               ? "a dry run has compared the keys with "
               : "has put back the keys of ");
     } else {
@@ -157,9 +214,23 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
     EtcdRestoreStatus.ExpectedHash expected = resource.getStatus().hashKv.orElseThrow();
     var reply =
         checks.latest(resource, options, check -> ENDED, () -> HashCheck.of(options, expected));
-    reply.failure().ifPresent(resource::setReady);
+    reply.failure().ifPresent(failure -> resource.setReady(podProblem(pods).orElse(failure)));
     reply.value().ifPresent(check -> checked(resource, check));
     return SOON;
+  }
+
+  /** Why the members do not answer, if Kubernetes knows it. */
+  private Optional<Assessment> podProblem(MemberPods members) {
+    List<Pod> pods = members.pods(operator.client());
+    return PodProblems.first(pods)
+        .map(
+            problem ->
+                Assessment.no(
+                    "MembersNotRunning",
+                    problem
+                        + "; see kubectl describe and kubectl logs. If the member may not read its"
+                        + " data, restore again with its user in volumes.runAsUser"))
+        .or(() -> members.missingAmong(pods).map(text -> Assessment.no("Starting", text)));
   }
 
   private static void checked(RestoreResource resource, HashCheck check) {
@@ -196,7 +267,7 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
         .getSpec()
         .volumes()
         .map(volumes -> IntStream.range(0, volumes.members()).mapToObj(VolumeJobs::suffix))
-        .orElseGet(() -> Stream.of(RestoreWorker.KIND))
+        .orElseGet(() -> Stream.of(DRY_RUN, RestoreWorker.KIND))
         .forEach(suffix -> WorkerJob.of(operator, resource, suffix).release());
     return ENDED;
   }

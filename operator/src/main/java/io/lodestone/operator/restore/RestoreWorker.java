@@ -1,10 +1,12 @@
 package io.lodestone.operator.restore;
 
+import com.google.common.base.Throwables;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.Backoff;
 import io.lodestone.backup.config.RepositorySettings;
 import io.lodestone.operator.access.SecretEntry;
+import io.lodestone.operator.control.PodTemplates;
 import io.lodestone.operator.crd.Assessment;
 import io.lodestone.operator.job.JobChannel;
 import io.lodestone.repository.Lineage;
@@ -14,9 +16,12 @@ import io.lodestone.repository.objects.ReadCountingStore;
 import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,16 +35,16 @@ public record RestoreWorker(JobChannel job) {
 
   private static final Logger LOG = LoggerFactory.getLogger(RestoreWorker.class);
 
-  /** Returns once the restore is complete, and the operator can know that. */
+  /** Returns once the restore is complete or cannot succeed, and the operator can know that. */
   public void run() throws InterruptedException {
     RestoreProgress progress =
         job.lastReport(RestoreProgress.class).orElseGet(RestoreProgress::new);
     Backoff backoff = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(2));
     while (true) {
-      if (!progress.complete) {
+      if (!progress.complete && !progress.hopeless) {
         attempt(progress);
       }
-      if (job.tryReport(progress) && progress.complete) {
+      if (job.tryReport(progress) && (progress.complete || progress.hopeless)) {
         return;
       }
       TimeUnit.MILLISECONDS.sleep(backoff.next().toMillis());
@@ -69,10 +74,33 @@ public record RestoreWorker(JobChannel job) {
         | LodestoneException
         | UncheckedIOException
         | KubernetesClientException e) {
-      progress.failure = Optional.of(Assessment.failure("RestoreFailed", e));
+      progress.failure = Optional.of(assess(e));
       LOG.atWarn()
           .addKeyValue("reason", progress.failure.get().message())
-          .log("an attempt has failed; trying again");
+          .log(
+              progress.hopeless ? "the restore has failed" : "an attempt has failed; trying again");
     }
+  }
+
+  private static Assessment assess(Exception failure) {
+    return Throwables.getCausalChain(failure).stream()
+        .flatMap(
+            cause ->
+                cause instanceof AccessDeniedException denied
+                    ? Stream.of(denied.getFile())
+                    : Stream.empty())
+        .map(Path::of)
+        .filter(file -> file.startsWith(PodTemplates.DATA))
+        .findFirst()
+        .map(
+            file ->
+                Assessment.no(
+                    RestoreProgress.VOLUME_NOT_ACCESSIBLE,
+                    "the Job's user has no access to /"
+                        + PodTemplates.DATA.relativize(file)
+                        + " in its volume; if that is another user's data and may go, delete the"
+                        + " claims, and the restore goes on. New volumes that only root may write"
+                        + " need an fsGroup in the members' pods"))
+        .orElseGet(() -> Assessment.failure("RestoreFailed", failure));
   }
 }

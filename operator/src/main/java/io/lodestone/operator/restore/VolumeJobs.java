@@ -6,16 +6,15 @@ import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PodAffinityTermBuilder;
 import io.fabric8.kubernetes.api.model.PodAntiAffinity;
-import io.fabric8.kubernetes.api.model.PodSecurityContext;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
-import io.fabric8.kubernetes.api.model.SecurityContext;
 import io.fabric8.kubernetes.api.model.WeightedPodAffinityTerm;
 import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.operator.access.AccessSettings;
 import io.lodestone.operator.access.DataVolume;
 import io.lodestone.operator.access.MemberPods;
+import io.lodestone.operator.access.StartOrder;
 import io.lodestone.operator.control.OperatorContext;
 import io.lodestone.operator.control.PodTemplates;
 import io.lodestone.operator.crd.ClusterResource;
@@ -26,7 +25,6 @@ import io.lodestone.operator.crd.EtcdRestoreStatus;
 import io.lodestone.operator.crd.RestoreResource;
 import io.lodestone.operator.job.WorkerJob;
 import io.lodestone.settings.InvalidConfigException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -77,19 +75,52 @@ record VolumeJobs(
     return growsByItself() ? 1 : spec.members();
   }
 
-  /** Returns the Jobs as they were before. Fails while members run on the volumes. */
+  private DataFormat format() {
+    return growsByItself() ? DataFormat.STORE : spec.format();
+  }
+
+  /**
+   * Returns the Jobs as they were before. Starts none while members run on the volumes, or if the
+   * members could not start on what it writes.
+   */
   List<WorkerJob> ensure(AccessSettings repository) {
-    List<WorkerJob> jobs = new ArrayList<>();
+    List<WorkerJob> jobs = IntStream.range(0, members()).mapToObj(this::jobOfPresentClaim).toList();
     for (int ordinal = 0; ordinal < members(); ordinal++) {
-      WorkerJob job = WorkerJob.of(operator, resource, suffix(ordinal));
-      if (!job.exists()) {
-        requireStopped();
-        ensureClaim(ordinal);
+      WorkerJob job = jobs.get(ordinal);
+      if (job.exists()) {
+        job.update(task(repository, ordinal), List.of());
+        continue;
       }
-      job.ensure(task(repository, ordinal), pod(job, repository, ordinal), List.of());
-      jobs.add(job);
+      // First what the user has to know before stopping the members and deleting their claims.
+      new StartOrder(volume).requireNoDeadlock(members());
+      PodTemplateSpec pod = pod(job, repository, ordinal);
+      requireStopped();
+      ensureClaim(ordinal);
+      job.ensure(task(repository, ordinal), pod, List.of());
     }
     return jobs;
+  }
+
+  /**
+   * Looks up a member's Job, and makes it let go of a claim that it cannot use: a pod keeps its
+   * claim from being deleted. A Job that has refused the volume is suspended, and keeps its report.
+   * Once the claim is deleted, so is the Job, and another one writes the next claim.
+   */
+  private WorkerJob jobOfPresentClaim(int ordinal) {
+    WorkerJob job = WorkerJob.of(operator, resource, suffix(ordinal));
+    if (!job.exists()) {
+      return job;
+    }
+    if (claim(ordinal)
+        .filter(claim -> !claim.isMarkedForDeletion() && !job.isOlderThan(claim))
+        .isEmpty()) {
+      job.delete();
+      return WorkerJob.of(operator, resource, suffix(ordinal));
+    }
+    if (job.report(RestoreProgress.class).filter(RestoreProgress::refusesVolume).isPresent()) {
+      job.suspend();
+    }
+    return job;
   }
 
   private void requireStopped() {
@@ -98,9 +129,10 @@ record VolumeJobs(
       throw new ConditionException(
           "MembersRunning",
           "the StatefulSet " + pods.spec().name() + " has pods",
-          growsByItself()
-              ? "set its members to 0"
-              : "kubectl scale statefulset " + pods.spec().name() + " --replicas 0");
+          (growsByItself()
+                  ? "set its members to 0"
+                  : "kubectl scale statefulset " + pods.spec().name() + " --replicas 0")
+              + ", and delete its claims if their data may go");
     }
     // Old members that start beside restored ones would outvote them, or serve other data.
     for (int ordinal = members(); ordinal < MemberPods.MAX_MEMBERS; ordinal++) {
@@ -146,7 +178,7 @@ record VolumeJobs(
     RestoreTask.MemberVolume target =
         new RestoreTask.MemberVolume(
             PodTemplates.DATA.resolve(volume.relativeDataDir(ordinal)).toString(),
-            growsByItself() ? DataFormat.STORE : spec.format(),
+            format(),
             pods.name(ordinal),
             cluster,
             spec.bumpRevision() ? point.leftOutRevisions() + BUMP_MARGIN : 0);
@@ -158,23 +190,9 @@ record VolumeJobs(
     PodTemplateSpec pod = job.pod(RestoreWorker.KIND, List.of(repository));
     PodTemplates.mountClaim(pod, volume.claimName(ordinal)).setSubPath(volume.mount().getSubPath());
     PodSpec members = volume.pods().set().getSpec().getTemplate().getSpec();
-    runAs(members, pod.getSpec());
+    VolumeOwner.of(volume, format(), spec.runAsUser()).applyTo(pod);
     placeLike(members, pod);
     return pod;
-  }
-
-  /** The files are their owner's alone, so the members' user writes them. Root reads anybody's. */
-  private void runAs(PodSpec members, PodSpec worker) {
-    Optional<PodSecurityContext> theirs = Optional.ofNullable(members.getSecurityContext());
-    PodSecurityContext ours =
-        Optional.ofNullable(worker.getSecurityContext()).orElseGet(PodSecurityContext::new);
-    Optional.ofNullable(volume.container().getSecurityContext())
-        .map(SecurityContext::getRunAsUser)
-        .or(() -> theirs.map(PodSecurityContext::getRunAsUser))
-        .filter(user -> user != 0)
-        .ifPresent(ours::setRunAsUser);
-    theirs.map(PodSecurityContext::getFsGroup).ifPresent(ours::setFsGroup);
-    worker.setSecurityContext(ours);
   }
 
   /**

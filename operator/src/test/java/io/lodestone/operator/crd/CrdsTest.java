@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fabric8.crd.generator.annotation.AdditionalPrinterColumn;
 import io.fabric8.crdv2.generator.CRDGenerator;
 import io.fabric8.crdv2.generator.CRDPostProcessor;
+import io.fabric8.generator.annotation.ValidationRule;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceColumnDefinition;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
@@ -21,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,6 +66,19 @@ final class CrdsTest {
     }
 
     assertThat(shipped).hasContent(generated);
+  }
+
+  /** The rules list the fields one by one, so a new field could be changed unless it is added. */
+  @ParameterizedTest
+  @ValueSource(classes = {EtcdRestoreSpec.class, EtcdRestoreSpec.IntoKeys.class})
+  void aRuleComparesEveryFieldOfARestoreWithItsOldValue(Class<?> part) {
+    String rules =
+        Stream.of(part.getAnnotationsByType(ValidationRule.class))
+            .map(ValidationRule::value)
+            .collect(Collectors.joining());
+
+    assertThat(part.getRecordComponents())
+        .allSatisfy(field -> assertThat(rules).contains("oldSelf." + field.getName()));
   }
 
   /**

@@ -2,11 +2,13 @@ package io.lodestone.operator.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.operator.crd.BackupResource;
 import io.lodestone.operator.crd.ClusterResource;
 import io.lodestone.operator.crd.EtcdBackupStatus;
 import io.lodestone.operator.crd.EtcdRestoreStatus;
+import io.lodestone.operator.crd.EtcdRestoreStatus.RestorePhase;
 import io.lodestone.operator.crd.RestoreResource;
 import java.time.Instant;
 import java.util.Map;
@@ -46,7 +48,12 @@ final class LostClusterTest {
           "keys",
           "cluster: etcd, backup: etcd, toRevision: "
               + (deletion - 1)
-              + ", keys: {prefixes: [/steady/], rename: {/steady/: /saved/}}");
+              + ", keys: {prefixes: [/steady/], rename: {/steady/: /saved/}, dryRun: true}");
+      assertThat(completed(here, "keys").keyNames.orElseThrow().created())
+          .isNotEmpty()
+          .allMatch(key -> key.startsWith("/saved/"));
+      assertThat(SteadyWriter.revisions(etcd, "/saved/")).isEmpty();
+      here.change(RestoreResource.class, "keys", "keys: {dryRun: false}");
       assertThat(completed(here, "keys").keys.orElseThrow().created()).isEqualTo(deletion - 2);
       assertThat(SteadyWriter.revisions(etcd, "/saved/")).hasSize((int) deletion - 2);
 
@@ -115,10 +122,17 @@ final class LostClusterTest {
         SteadyWriter writer = SteadyWriter.start(etcd)) {
       here.awaitDurable("etcd", etcd.revision());
       here.declare("EtcdRestore", "running", "cluster: etcd, backup: etcd");
-      assertThat(
-              TestNamespace.message(
-                  here.awaitReason(RestoreResource.class, "running", "RestoreFailed")))
-          .containsPattern("it has \\d+ keys");
+      here.declare(
+          "EtcdRestore", "mistyped", "cluster: etcd, backup: etcd, keys: {prefixes: [/stedy/]}");
+      RestoreResource waiting = here.awaitReason(RestoreResource.class, "running", "RestoreFailed");
+      assertThat(TestNamespace.message(waiting))
+          .containsPattern("it has \\d+ keys")
+          .contains("tries again");
+      assertThat(waiting.getStatus().phase).isEqualTo(RestorePhase.PENDING);
+      RestoreResource failed = here.awaitReason(RestoreResource.class, "mistyped", "RestoreFailed");
+      assertThat(TestNamespace.message(failed)).contains("no key begins with /stedy/");
+      assertThat(failed.getStatus().phase).isEqualTo(RestorePhase.FAILED);
+      here.kubectl("wait", "job/mistyped-restore", "--for=condition=Complete", "--timeout=1m");
       writer.stop();
       here.kubectl("scale", "statefulset/etcd", "--replicas=0");
       here.declare("EtcdRestore", "volumes", "cluster: etcd, backup: etcd, volumes: {members: 1}");
@@ -132,5 +146,47 @@ final class LostClusterTest {
         writer.assertNothingLostIn(again);
       }
     }
+  }
+
+  @Test
+  @LongForm
+  void rootWithoutCapabilitiesStartsOnVolumesThatAreRestoredOnceTheOldOnesAreDeleted(
+      TestNamespace here) {
+    here.kubectl("label", "namespace/" + here.name(), "pod-security.kubernetes.io/enforce-");
+    here.declareEtcd("etcd", 1);
+    here.putCredentials();
+    here.declareBackup("etcd", "etcd");
+    long revision;
+    int hash;
+    try (EtcdConnection etcd = here.connect("etcd");
+        SteadyWriter writer = SteadyWriter.start(etcd)) {
+      writer.stop();
+      revision = etcd.revision();
+      hash = SteadyWriter.hash(etcd, revision);
+      here.awaitDurable("etcd", revision);
+    }
+    here.kubectl("delete", "etcdbackup/etcd");
+    String restore =
+        "cluster: etcd, repository: {credentialsSecret: backups, address: '"
+            + here.repository("etcd")
+            + "'}, volumes: {members: 1";
+    here.change(
+        StatefulSet.class,
+        "etcd",
+        "replicas: 0, template: {spec: {securityContext: {runAsNonRoot: false, runAsUser: 0}}}");
+
+    here.declare("EtcdRestore", "wrong-user", restore + ", runAsUser: 1001}");
+    here.awaitReason(RestoreResource.class, "wrong-user", "VolumeNotAccessible");
+    here.kubectl("delete", "pvc/data-etcd-0", "--timeout=1m");
+    assertThat(
+            TestNamespace.message(
+                here.awaitReason(RestoreResource.class, "wrong-user", "MembersNotRunning")))
+        .contains("pod etcd-0", "volumes.runAsUser");
+
+    here.kubectl("delete", "etcdrestore/wrong-user");
+    here.kubectl("scale", "statefulset/etcd", "--replicas=0");
+    here.kubectl("delete", "pvc/data-etcd-0", "--timeout=1m");
+    here.declare("EtcdRestore", "as-root", restore + "}");
+    assertRestored(here, "as-root", "etcd", revision, hash);
   }
 }

@@ -1,0 +1,100 @@
+package io.lodestone.operator.migration;
+
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.lodestone.operator.control.OperatorContext;
+import io.lodestone.operator.crd.Assessment;
+import io.lodestone.operator.crd.MigrationResource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Finds what would not stop a cutover, but could leave the clients without a cluster afterwards.
+ * Confined to one reconciliation.
+ */
+record SwitchRisks(OperatorContext operator, MigrationResource resource) {
+  /** The labels and annotations by which deployment tools mark their objects. */
+  private static final List<String> MANAGER_MARKS =
+      List.of(
+          "meta.helm.sh/release-name",
+          "argocd.argoproj.io/tracking-id",
+          "kustomize.toolkit.fluxcd.io/name",
+          "app.kubernetes.io/managed-by");
+
+  /**
+   * @param destination the selector that the Service gets; empty if there is no Service
+   */
+  Assessment assess(Map<String, String> destination) {
+    List<String> risks =
+        Stream.of(managedService(), selectorWithoutPods(destination), unusableRollbackJob())
+            .flatMap(Optional::stream)
+            .toList();
+    return risks.isEmpty()
+        ? Assessment.yes("NoRiskFound", "nothing is known that would leave the clients behind")
+        : Assessment.no("RiskFound", String.join("; ", risks));
+  }
+
+  private Optional<String> managedService() {
+    return resource
+        .getSpec()
+        .service()
+        .flatMap(service -> operator.references(resource).find(Service.class, service.name()))
+        .map(Service::getMetadata)
+        .flatMap(
+            service ->
+                manager(service)
+                    .map(
+                        manager ->
+                            "the Service "
+                                + service.getName()
+                                + " is managed by something else ("
+                                + manager
+                                + "), whose next upgrade can put the old selector back, and whose"
+                                + " removal deletes it: change the selector there too, or give the"
+                                + " clients a Service of their own"));
+  }
+
+  private static Optional<String> manager(ObjectMeta service) {
+    Stream<String> owners =
+        service.getOwnerReferences().stream().map(owner -> owner.getKind() + " " + owner.getName());
+    Stream<String> marks =
+        Stream.of(service.getAnnotations(), service.getLabels())
+            .flatMap(entries -> entries.entrySet().stream())
+            .filter(entry -> MANAGER_MARKS.contains(entry.getKey()))
+            .map(entry -> entry.getKey() + "=" + entry.getValue());
+    return Stream.concat(owners, marks).findFirst();
+  }
+
+  private Optional<String> selectorWithoutPods(Map<String, String> selector) {
+    boolean none =
+        !selector.isEmpty()
+            && operator
+                .client()
+                .pods()
+                .inNamespace(resource.namespace())
+                .withLabels(selector)
+                .list()
+                .getItems()
+                .isEmpty();
+    return none
+        ? Optional.of("no pod has the labels " + selector + ", to which the clients would be sent")
+        : Optional.empty();
+  }
+
+  private Optional<String> unusableRollbackJob() {
+    return resource
+        .getSpec()
+        .rollbackJob()
+        .filter(
+            name ->
+                operator
+                    .references(resource)
+                    .find(Job.class, name)
+                    .filter(job -> Boolean.TRUE.equals(job.getSpec().getSuspend()))
+                    .isEmpty())
+        .map(name -> "a rollback needs the Job " + name + ": create it with suspend: true");
+  }
+}

@@ -1,0 +1,40 @@
+package io.lodestone.operator.restore;
+
+import com.google.common.base.Ascii;
+import io.lodestone.api.KeyText;
+import io.lodestone.operator.crd.EtcdRestoreSpec;
+import io.lodestone.operator.crd.EtcdRestoreStatus.KeyNames;
+import io.lodestone.restore.keys.KeyDifference;
+import io.lodestone.restore.keys.KeyDifference.Kind;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+
+/** Keeps as many names of the keys that differ as a status has room for. Confined to one thread. */
+final class KeyNameSample {
+  private static final int MAX_NAME_CHARS = 200;
+
+  private final Map<Kind, List<String>> names = new EnumMap<>(Kind.class);
+
+  void add(KeyDifference difference) {
+    List<String> ofKind = names.computeIfAbsent(difference.kind(), kind -> new ArrayList<>());
+    if (ofKind.size() < KeyNames.MAX) {
+      ofKind.add(Ascii.truncate(KeyText.of(difference.key()), MAX_NAME_CHARS, "..."));
+    }
+  }
+
+  /** The names, by what a restore with these options does with their keys. */
+  KeyNames byResult(EtcdRestoreSpec.IntoKeys options) {
+    return new KeyNames(
+        of(Kind.MISSING),
+        options.overwrite() ? of(Kind.CHANGED) : List.of(),
+        options.deleteExtra() ? of(Kind.EXTRA) : List.of(),
+        options.overwrite() ? List.of() : of(Kind.CHANGED),
+        of(Kind.LEASED));
+  }
+
+  private List<String> of(Kind kind) {
+    return List.copyOf(names.getOrDefault(kind, List.of()));
+  }
+}

@@ -1,0 +1,103 @@
+package io.lodestone.operator.restore;
+
+import io.fabric8.kubernetes.api.model.Capabilities;
+import io.fabric8.kubernetes.api.model.PodSecurityContext;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.SecurityContext;
+import io.lodestone.operator.access.DataVolume;
+import io.lodestone.operator.control.PodTemplates;
+import io.lodestone.operator.crd.ConditionException;
+import io.lodestone.operator.crd.EtcdRestoreSpec.DataFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The user and group that write a volume. The files are their owner's alone, so that is the
+ * members' user. Root reads anybody's files, but only with the capability {@code DAC_OVERRIDE}.
+ *
+ * @param user empty for the user of the workers' template
+ */
+record VolumeOwner(Optional<Long> user, Optional<Long> fsGroup) {
+  private static final long ROOT = 0;
+  private static final Set<String> READ_ANY_FILE =
+      Set.of("ALL", "DAC_OVERRIDE", "CAP_DAC_OVERRIDE");
+
+  /**
+   * Fails with a hint if the members could read only their own files, and their user is not known.
+   *
+   * @param given the user that the spec names
+   */
+  static VolumeOwner of(DataVolume volume, DataFormat format, Optional<Long> given) {
+    PodSecurityContext pod =
+        Optional.ofNullable(
+                volume.pods().set().getSpec().getTemplate().getSpec().getSecurityContext())
+            .orElseGet(PodSecurityContext::new);
+    SecurityContext container =
+        Optional.ofNullable(volume.container().getSecurityContext())
+            .orElseGet(SecurityContext::new);
+    Optional<Long> fsGroup = Optional.ofNullable(pod.getFsGroup());
+    if (given.isPresent()) {
+      return new VolumeOwner(given, fsGroup);
+    }
+    Optional<Long> stated =
+        Optional.ofNullable(container.getRunAsUser())
+            .or(() -> Optional.ofNullable(pod.getRunAsUser()));
+    boolean rootReadsAll = hasDacOverride(container);
+    if (stated.isPresent()) {
+      return new VolumeOwner(stated.filter(user -> user != ROOT || !rootReadsAll), fsGroup);
+    }
+    boolean nonRoot =
+        Optional.ofNullable(container.getRunAsNonRoot())
+            .or(() -> Optional.ofNullable(pod.getRunAsNonRoot()))
+            .orElse(false);
+    // The kubelet opens the files to the group. With OnRootMismatch it finds nothing to do.
+    boolean opened = fsGroup.isPresent() && !"OnRootMismatch".equals(pod.getFsGroupChangePolicy());
+    // The store's image has the workers' user.
+    if ((nonRoot || !rootReadsAll) && !opened && format == DataFormat.ETCD) {
+      throw new ConditionException(
+          "UserUnknown",
+          "the pods of the StatefulSet "
+              + volume.pods().spec().name()
+              + " name no runAsUser, and could not read the files of another user, since they "
+              + (nonRoot ? "do not run as root" : "drop the capability DAC_OVERRIDE"),
+          "give them the runAsUser of their image, or create this restore again with"
+              + " volumes.runAsUser; etcd's own image has 0");
+    }
+    return new VolumeOwner(Optional.empty(), fsGroup);
+  }
+
+  private static boolean hasDacOverride(SecurityContext container) {
+    Capabilities capabilities =
+        Optional.ofNullable(container.getCapabilities()).orElseGet(Capabilities::new);
+    return Boolean.TRUE.equals(container.getPrivileged())
+        || namesDacOverride(capabilities.getAdd())
+        || !namesDacOverride(capabilities.getDrop());
+  }
+
+  private static boolean namesDacOverride(List<String> capabilities) {
+    return capabilities.stream()
+        .anyMatch(name -> READ_ANY_FILE.contains(name.toUpperCase(Locale.ROOT)));
+  }
+
+  /** Makes a worker run as this owner. */
+  void applyTo(PodTemplateSpec worker) {
+    PodSecurityContext pod =
+        Optional.ofNullable(worker.getSpec().getSecurityContext())
+            .orElseGet(PodSecurityContext::new);
+    worker.getSpec().setSecurityContext(pod);
+    fsGroup.ifPresent(pod::setFsGroup);
+    if (user.isPresent()) {
+      pod.setRunAsUser(user.get());
+      pod.setRunAsNonRoot(user.get() != ROOT);
+      // The container's settings would override the pod's.
+      Optional.ofNullable(PodTemplates.container(worker).getSecurityContext())
+          .ifPresent(
+              container -> {
+                container.setRunAsUser(null);
+                container.setRunAsNonRoot(null);
+              });
+    }
+  }
+}
