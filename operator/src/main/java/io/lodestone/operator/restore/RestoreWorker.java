@@ -87,7 +87,7 @@ public record RestoreWorker(JobChannel job) {
         .flatMap(
             cause ->
                 cause instanceof AccessDeniedException denied
-                    ? Stream.of(denied.getFile())
+                    ? Stream.ofNullable(denied.getFile())
                     : Stream.empty())
         .map(Path::of)
         .filter(file -> file.startsWith(PodTemplates.DATA))
