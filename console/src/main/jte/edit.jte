@@ -14,17 +14,19 @@
     @template.part.failure(failure = page.failure().get())
   @endif
   <form class="card padded stack" method="post" action="${frame.to("edit").path()}">
-    @template.part.hidden(values = Map.of("csrf", frame.csrfToken(), "revision", Long.toString(page.revision())))
+    @template.part.hidden(values = Map.of("csrf", frame.csrfToken(), "revision", Long.toString(page.revision()), "encoding", Formats.token(page.encoding())))
     <label class="field">Key <input class="data" name="key" value="${page.key()}" readonly="${page.revision() > 0}" required autocomplete="off" autocapitalize="off" spellcheck="false"></label>
     <%-- Browsers drop a line break at the beginning of a text area. --%>
     <div class="field"><label for="value">Value</label><textarea id="value" class="data" name="value" rows="16" autocapitalize="off" spellcheck="false">${"\n" + page.value()}</textarea></div>
+    <%-- The hidden encoding says how the text is written. These buttons only ask for a conversion. --%>
     <fieldset class="row">
       <legend class="unseen">How the value is typed</legend>
-      <label><input type="radio" name="encoding" value="text" checked="${page.encoding() == ValueEncoding.TEXT}"> Text</label>
-      <label><input type="radio" name="encoding" value="escaped" checked="${page.encoding() == ValueEncoding.ESCAPED}"> Escaped, with <code>\n</code> and <code>\xHH</code></label>
+      <label><input id="view-text" type="radio" name="view" value="text" checked="${page.encoding() != ValueEncoding.ESCAPED}" data-presses="convert"> Text${page.encoding() == ValueEncoding.CRLF ? ", with CR LF as line ends" : ""}</label>
+      <label><input id="view-escaped" type="radio" name="view" value="escaped" checked="${page.encoding() == ValueEncoding.ESCAPED}" data-presses="convert"> Escaped, with <code>\n</code> and <code>\xHH</code></label>
     </fieldset>
     <p class="row">
-      <button class="primary">Save</button>
+      <button class="primary" name="step" value="review">Save…</button>
+      <button id="convert" name="step" value="convert" formnovalidate data-without-script>Convert</button>
       <a class="button" href="${(page.revision() == 0 ? frame.to("keys").with("prefix", frame.parameter("prefix")) : frame.to("key").with("key", page.key())).href()}">Cancel</a>
       <span class="muted">${page.revision() == 0 ? "It is saved only if the key does not exist." : "It is saved only if the key is still as of revision " + Formats.number(page.revision()) + "."}</span>
     </p>

@@ -27,16 +27,16 @@
     <h2 id="step-3"><span class="step">3</span> ${page.target() == Target.KEYS ? "Which keys?" : "Run this where the data shall be"}</h2>
     <div class="padded stack">
       @if(page.target() != Target.KEYS)
-        <form class="stack" action="${frame.to("restore").path()}">
+        <form id="command-form" class="stack" action="${frame.to("restore").path()}">
           @template.part.hidden(values = frame.to("restore").with("at", page.revision()).with("target", Formats.token(page.target())).parameters())
           @if(page.target() == Target.ETCD)
             <label class="field">Members and their peer URLs <input class="data" name="initialCluster" value="${page.initialCluster()}" required spellcheck="false"></label>
           @endif
           <label class="field">${page.target() == Target.SNAPSHOT ? "File" : "Empty directory"} <input class="data" name="path" value="${page.path()}" required spellcheck="false"></label>
-          <p class="row"><label><input type="checkbox" name="bumpRevision" value="true" checked="${page.bumpRevision()}"> Clients of the old cluster live on, so revisions must not go back</label> <button>Update the command</button></p>
+          <p class="row"><label><input type="checkbox" name="bumpRevision" value="true" checked="${page.bumpRevision()}"> Bump the revision (needed if clients keep running)</label> <button data-without-script>Update the command</button></p>
         </form>
         @template.part.command(text = page.command().get())
-        <p class="muted">${page.target() == Target.ETCD ? "Then stop the old members, give each new one the directory with its name, and start them." : page.target() == Target.STORE ? "Then serve it with lodestone store --data-dir." : "etcdutl snapshot restore reads that file."} An object store's keys come from the environment.</p>
+        <p class="muted">${page.target() == Target.ETCD ? "Then stop the old members, give each new one the directory with its name, and start them." : page.target() == Target.STORE ? "Then serve it with lodestone store --data-dir." : "etcdutl snapshot restore reads that file."}${page.command().get().matches("(?s).*--repository '?(s3|minio)://.*") ? " Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY for the bucket first." : ""}</p>
       @elseif(frame.mayChange())
         @template.part.prefixForm(target = frame.action("restore-prefix").with("at", page.revision()), prefix = ByteString.EMPTY, button = "Show what would change…")
         <p class="muted">Without a prefix, all keys. Only missing keys are created, unless you ask for more in the next step.</p>

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.console.audit.AuditEntry;
@@ -110,10 +112,11 @@ final class KeysInBrowserTest {
           .type("Key", "/edit/a")
           .type("Value", "\none\ntwo\n")
           .inspect("edit")
+          .press("Save…")
           .press("Save")
           .sees("two");
       assertThat(etcd.get("/edit/a")).contains("\none\ntwo\n");
-      visitor.follow("Edit").press("Save").sees("Version");
+      visitor.follow("Edit").press("Save…").press("Save").sees("Version");
       KeyValue unchanged = etcd.row("/edit/a").orElseThrow();
       assertThat(unchanged.getValue().toStringUtf8()).isEqualTo("\none\ntwo\n");
 
@@ -150,19 +153,63 @@ final class KeysInBrowserTest {
   }
 
   @Test
+  void theSwitchBetweenTextAndEscapedKeepsEveryByte() throws Exception {
+    etcd.put("/switch", "C:\\new\r\nsecond\r\n");
+    try (Visitor visitor = visit("/edit?key=/switch")) {
+      Locator value = visitor.sees("CR LF").page().locator("#value");
+      visitor.page().locator("#view-escaped").click();
+      PlaywrightAssertions.assertThat(value).hasValue("C:\\\\new\\r\\n\nsecond\\r\\n\n");
+      visitor.picture("edit-escaped").page().waitForLoadState();
+      visitor.page().locator("#view-text").click();
+      PlaywrightAssertions.assertThat(value).hasValue("C:\\new\nsecond\n");
+      visitor.press("Save…").sees("The values are equal").press("Save").sees("Download");
+      assertThat(etcd.get("/switch")).contains("C:\\new\r\nsecond\r\n");
+
+      etcd.put("/switch", "a\0b");
+      visitor.follow("Edit").page().locator("#view-text").click();
+      visitor.sees("The value stays escaped").press("Save…").sees("The values are equal");
+    }
+  }
+
+  @Test
+  void savingShowsTheDifferenceFirstAndWarnsOfBrokenJson() throws Exception {
+    etcd.put("/json", "{\"limit\": 1}");
+    try (Visitor visitor = visit("/edit?key=/json")) {
+      visitor
+          .type("Value", "{\"limit\": 2,}")
+          .press("Save…")
+          .sees("the new one is not", "line 1, column 14")
+          .inspect("save");
+      assertThat(visitor.page().locator("del, ins").allInnerTexts())
+          .containsExactly("{\"limit\": 1}", "{\"limit\": 2,}");
+      assertThat(etcd.get("/json")).contains("{\"limit\": 1}");
+
+      visitor.press("Edit again");
+      assertThat(visitor.page().locator("#value").inputValue()).isEqualTo("{\"limit\": 2,}");
+      visitor
+          .type("Value", "{\"limit\": 2}")
+          .press("Save…")
+          .seesNo("is not")
+          .press("Save")
+          .sees("Download");
+      assertThat(etcd.get("/json")).contains("{\"limit\": 2}");
+    }
+  }
+
+  @Test
   void ofTwoPeopleWhoEditOneKeyTheSecondSeesTheConflictAndKeepsTheText() throws Exception {
     long lease = etcd.putWithLease("/shared", "before");
     try (Visitor first = visit("/edit?key=/shared");
         Visitor second = visit("/edit?key=/shared")) {
-      first.type("Value", "of the first").press("Save").sees("of the first");
+      first.type("Value", "of the first").press("Save…").press("Save").sees("of the first");
       second
           .type("Value", "of the second")
-          .press("Save")
+          .press("Save…")
           .sees("Somebody else has written", "of the first")
           .inspect("conflict");
       assertThat(etcd.get("/shared")).contains("of the first");
 
-      second.press("Save").sees("Version");
+      second.press("Save…").press("Save").sees("Version");
 
       assertThat(etcd.get("/shared")).contains("of the second");
       assertThat(etcd.row("/shared").orElseThrow().getLease()).isEqualTo(lease);
@@ -274,6 +321,7 @@ final class KeysInBrowserTest {
         visitor
             .open(Link.to("/clusters/prod/key").with("key", key).href())
             .follow("Edit")
+            .press("Save…")
             .press("Save")
             .sees("Download");
         assertThat(etcd.row(key).orElseThrow())
@@ -310,7 +358,7 @@ final class KeysInBrowserTest {
           .open("/clusters/prod/edit")
           .type("Key", "bad\\key")
           .type("Value", "typed with care")
-          .press("Save")
+          .press("Save…")
           .sees("has a backslash");
       assertThat(visitor.page().locator("#value").inputValue()).isEqualTo("typed with care");
       visitor.open("/clusters/none/keys").sees("There is no cluster 'none'");
@@ -369,6 +417,12 @@ final class KeysInBrowserTest {
           .choose("A new etcd cluster")
           .sees("--initial-cluster m1=http://127.0.0.1:", "--bump-revision auto")
           .inspect("restore");
+      visitor
+          .type("Members and their peer URLs", "a=http://10.0.0.7:2380")
+          .type("Empty directory", "/data/new one")
+          .sees("--initial-cluster a=http://10.0.0.7:2380", "--data-dir '/data/new one'");
+      visitor.page().getByLabel("Bump the revision").uncheck();
+      visitor.seesNo("--bump-revision").picture("restore-typed");
     }
   }
 }

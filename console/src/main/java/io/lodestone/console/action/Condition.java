@@ -1,6 +1,8 @@
 package io.lodestone.console.action;
 
 import io.lodestone.console.monitor.Cluster;
+import io.lodestone.console.request.RequestException;
+import java.util.List;
 import java.util.stream.Stream;
 
 /**
@@ -9,6 +11,16 @@ import java.util.stream.Stream;
  * @param hint what to do if it does not
  */
 public record Condition(boolean met, String text, String hint) {
+  /** Fails with the first condition that does not hold. */
+  public static void requireAll(List<Condition> conditions) {
+    for (Condition condition : conditions) {
+      if (!condition.met()) {
+        throw RequestException.conflict(
+            "nothing was done, since this does not hold: " + condition.text(), condition.hint());
+      }
+    }
+  }
+
   static Condition hasLeader(Cluster cluster) {
     return new Condition(
         cluster.health().hasLeader(),

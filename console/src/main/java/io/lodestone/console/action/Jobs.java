@@ -57,12 +57,7 @@ public final class Jobs implements AutoCloseable {
    */
   public Job start(String name, Action action, Cluster cluster, Caller caller, Duration wait)
       throws IOException, InterruptedException {
-    Optional<Condition> unmet =
-        action.conditions().stream().filter(condition -> !condition.met()).findFirst();
-    if (unmet.isPresent()) {
-      throw RequestException.conflict(
-          "nothing was done, since this does not hold: " + unmet.get().text(), unmet.get().hint());
-    }
+    Condition.requireAll(action.conditions());
     Job job =
         new Job(
             UUID.randomUUID().toString(),

@@ -64,6 +64,43 @@ public record EditPage(
         Optional.empty());
   }
 
+  /** The form as it was sent. */
+  public static EditPage typed(ConsoleRequest request) {
+    request.requireOperator();
+    Parameters typed = request.parameters();
+    return new EditPage(
+        typed.raw("key"),
+        typed.requiredNumber("revision"),
+        encoding(typed),
+        typed.raw("value"),
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  /** The form with the same bytes, in the encoding that the parameter {@code view} names. */
+  public static EditPage converted(ConsoleRequest request) {
+    EditPage form = typed(request);
+    ByteString value = typedValue(request.parameters());
+    boolean escape =
+        request
+            .parameters()
+            .choice("view", ValueEncoding.class)
+            .equals(Optional.of(ValueEncoding.ESCAPED));
+    ValueEncoding encoding = escape ? ValueEncoding.ESCAPED : ValueEncoding.of(value);
+    if (!escape && encoding == ValueEncoding.ESCAPED) {
+      throw RequestException.invalid(
+          "the value stays escaped, since a text field would change its bytes",
+          "it has control characters, mixed line ends, or bytes that are not UTF-8");
+    }
+    return new EditPage(
+        form.key,
+        form.revision,
+        encoding,
+        encoding.encode(value),
+        Optional.empty(),
+        Optional.empty());
+  }
+
   /** Writes the value if the key is as the user saw it. Fails if nothing was written. */
   public static Job save(ConsoleRequest request) throws IOException, InterruptedException {
     request.requireOperator();
@@ -115,7 +152,7 @@ public record EditPage(
         conflict);
   }
 
-  private static ByteString typedValue(Parameters parameters) {
+  static ByteString typedValue(Parameters parameters) {
     if (!parameters.values().containsKey("value")) {
       throw RequestException.invalid("value is missing", "send it even if it is empty");
     }

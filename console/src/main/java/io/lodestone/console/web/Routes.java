@@ -30,6 +30,7 @@ import io.lodestone.console.page.LeasesPage;
 import io.lodestone.console.page.MigrationPage;
 import io.lodestone.console.page.ReplicasPage;
 import io.lodestone.console.page.RestorePage;
+import io.lodestone.console.page.SavePage;
 import io.lodestone.console.page.UsagePage;
 import io.lodestone.console.page.UsersPage;
 import io.lodestone.console.page.WatchPage;
@@ -52,6 +53,13 @@ public final class Routes {
   private final Responder responder;
   private final Assets assets = new Assets();
   private final ServerSentWatch watches = new ServerSentWatch();
+
+  private enum EditorStep {
+    EDIT,
+    CONVERT,
+    REVIEW,
+    SAVE
+  }
 
   /** Makes a page's content. */
   private interface Loader {
@@ -127,7 +135,7 @@ public final class Routes {
 
   private void addChanges(RoutesConfig routes) {
     routes.get(CLUSTER + "/edit", withPermit(show("edit", EditPage::load)));
-    routes.post(CLUSTER + "/edit", withPermit(this::saveForm));
+    routes.post(CLUSTER + "/edit", withPermit(this::submitEditor));
     routes.post(
         API + CLUSTER + "/key",
         withPermit((http, request) -> responder.json(http, EditPage.save(request))));
@@ -160,17 +168,26 @@ public final class Routes {
     return ActionPage.start(request, http.pathParam("action"));
   }
 
-  private void saveForm(Context http, ConsoleRequest request)
+  /** The editor's form names its next step. Without one, the value is saved. */
+  private void submitEditor(Context http, ConsoleRequest request)
       throws IOException, InterruptedException {
     try {
-      Job job = EditPage.save(request);
-      Link saved = Link.to("/clusters/" + job.cluster() + "/key").with("key", job.subject());
-      http.redirect(
-          job.state() == Job.State.DONE ? saved.href() : "/jobs/" + job.id(), HttpStatus.SEE_OTHER);
+      switch (request.parameters().choice("step", EditorStep.class).orElse(EditorStep.SAVE)) {
+        case EDIT -> responder.show(http, "edit", EditPage.typed(request));
+        case CONVERT -> responder.show(http, "edit", EditPage.converted(request));
+        case REVIEW -> responder.show(http, "save", SavePage.load(request));
+        case SAVE -> showSaved(http, EditPage.save(request));
+      }
     } catch (LodestoneException e) {
       Failure failure = Failure.of(e);
       responder.show(http.status(failure.status()), "edit", EditPage.after(failure, request));
     }
+  }
+
+  private static void showSaved(Context http, Job job) {
+    Link saved = Link.to("/clusters/" + job.cluster() + "/key").with("key", job.subject());
+    http.redirect(
+        job.state() == Job.State.DONE ? saved.href() : "/jobs/" + job.id(), HttpStatus.SEE_OTHER);
   }
 
   private void download(Context http, ConsoleRequest request) throws IOException {

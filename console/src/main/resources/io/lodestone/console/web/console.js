@@ -58,7 +58,29 @@ async function keepLive() {
 // Submits a form, and gives the focus back to the control on the next page.
 function submitFrom(control) {
   sessionStorage.setItem('focus', control.id);
-  control.form.requestSubmit();
+  control.form.requestSubmit(document.getElementById(control.dataset.presses));
+}
+
+// Has the server write the command anew while its form is typed in. An outdated one cannot be copied.
+function setUpCommandForm(form) {
+  const command = $('.command');
+  let newest = 0;
+  form.addEventListener('input', async () => {
+    const turn = ++newest;
+    command.ariaBusy = command.querySelector('.copy').disabled = true;
+    await new Promise((wake) => setTimeout(wake, 150));
+    if (turn !== newest || !form.checkValidity()) return;
+    const url = `${form.action}?${new URLSearchParams(new FormData(form))}`;
+    const page = await fetch(url).then((response) => response.text(), () => '');
+    if (turn !== newest) return;
+    const fresh = new DOMParser().parseFromString(page, 'text/html').querySelector('.command pre');
+    form.querySelector('[data-without-script]').hidden = Boolean(fresh); // the button leads to the reason
+    if (!fresh) return;
+    command.querySelector('pre').textContent = fresh.textContent;
+    command.querySelector('.copy').textContent = 'Copy';
+    command.ariaBusy = command.querySelector('.copy').disabled = false;
+    history.replaceState(null, '', url);
+  });
 }
 
 function setUpSlider(slider) {
@@ -158,7 +180,7 @@ document.addEventListener('click', async (event) => {
     control.textContent = 'Copied';
   }
 });
-document.addEventListener('change', (event) => event.target.form?.matches('[data-submits]') && submitFrom(event.target));
+document.addEventListener('change', (event) => event.target.matches('[data-submits] *, [data-presses]') && submitFrom(event.target));
 document.addEventListener('pointermove', showReadout);
 document.addEventListener('pointerout', showReadout);
 document.addEventListener('keydown', (event) => {
@@ -182,6 +204,8 @@ if ($('#theme')) {
   sessionStorage.removeItem('focus');
   showCopyButtons();
   if ($('#moment-slider')) setUpSlider($('#moment-slider'));
+  for (const button of $$('[data-without-script]')) button.hidden = true;
+  if ($('#command-form')) setUpCommandForm($('#command-form'));
   if ($('#watch')) setUpWatch($('#watch'));
   keepLive();
 }

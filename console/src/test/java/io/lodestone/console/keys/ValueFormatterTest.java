@@ -81,6 +81,8 @@ final class ValueFormatterTest {
       }
       ValueEncoding encoding = ValueEncoding.of(value);
       assertThat(encoding.decode(encoding.encode(value).replace("\n", "\r\n"))).isEqualTo(value);
+      assertThat(ValueEncoding.ESCAPED.decode(ValueEncoding.ESCAPED.encode(value)))
+          .isEqualTo(value);
     }
   }
 
