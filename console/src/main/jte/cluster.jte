@@ -23,7 +23,12 @@
             <span>${Formats.sentence(page.backupFailure().get().message())} ${Formats.sentence(page.backupFailure().get().hint())}</span>
           @elseif(concern.kind() == Concern.Kind.ALARM && frame.mayChange())
             @for(String alarm : summary.alarms())
-              <a href="${frame.action("disarm").with("alarm", alarm).href()}">Disarm ${alarm}…</a>
+              @if(alarm.equals("NOSPACE"))
+                <a href="${frame.action("free-space").href()}">Free space…</a>
+              @endif
+              @if(!summary.isFence(alarm))
+                <a href="${frame.action("disarm").with("alarm", alarm).href()}">Disarm ${alarm}…</a>
+              @endif
             @endfor
           @elseif(concern.kind() == Concern.Kind.DOWN && frame.hasRepository())
             <span>${frame.timeline().map(backup -> "The backup reaches to " + Formats.time(backup.to()) + ".").orElse("")}</span>
@@ -82,12 +87,14 @@
         @template.part.chart(chart = chart, reading = page.reading(chart))
       @endfor
     </div>
+    <%-- A refresh changes the default of the field, so a typed revision stays. --%>
+    @if(frame.mayChange() && summary.answering() > 0)
+      <form class="card padded row" action="${frame.action("compact").path()}">
+        <label for="compact-at">Forget the history before revision</label>
+        <input id="compact-at" class="short" name="revision" inputmode="numeric" value="${page.suggestedCompaction()}" required>
+        <button>Compact…</button>
+        <button formaction="${frame.action("free-space").path()}">Compact and defragment…</button>
+      </form>
+    @endif
   </div>
-  @if(frame.mayChange() && summary.answering() > 0)
-    <form class="card padded row" action="${frame.action("compact").path()}">
-      <label for="compact-at">Forget the history before revision</label>
-      <input id="compact-at" class="short" name="revision" inputmode="numeric" value="${page.suggestedCompaction()}" required>
-      <button>Compact…</button>
-    </form>
-  @endif
 `)

@@ -11,6 +11,23 @@
     <button name="measure" value="size">Measure sizes</button>
     <button name="measure" value="writes">Count writes</button>
   </form>
+  @if(page.database().isPresent())
+    !{var database = page.database().get();}
+    <section class="card" aria-labelledby="database-title">
+      <h2 id="database-title">The database of the fullest member</h2>
+      <dl class="facts">
+        <div><dt>File</dt><dd>@template.part.space(size = database.sizeBytes(), quota = database.quotaBytes())</dd></div>
+        @if(page.currentBytes().isPresent())
+          <div><dt>Current keys and values</dt><dd>${Formats.bytes((double) page.currentBytes().get())}</dd></div>
+          <div><dt>History and overhead</dt><dd>${Formats.bytes((double) Math.max(0, database.inUseBytes() - page.currentBytes().get()))}</dd></div>
+        @else
+          <div><dt>Keys, values and their history</dt><dd>${Formats.bytes((double) database.inUseBytes())}</dd></div>
+        @endif
+        <div><dt>Free pages</dt><dd>${Formats.bytes((double) Math.max(0, database.sizeBytes() - database.inUseBytes()))}</dd></div>
+      </dl>
+      <p class="foot muted">History is the old versions of keys, deleted ones too. A compaction turns it into free pages, and a defragmentation takes those out of the file.@if(frame.mayChange()) <a href="${frame.action("free-space").href()}">Free space…</a>@endif</p>
+    </section>
+  @endif
   @if(page.size().isPresent())
     !{var size = page.size().get();}
     <p class="notice ${size.complete() ? "" : "warning"}">${Formats.count(size.keys(), "key")} with ${Formats.bytes((double) size.bytes())} at revision ${Formats.number(size.revision())}.${size.complete() ? "" : " The time ran out, so these are only the first keys: measure a longer prefix."}</p>

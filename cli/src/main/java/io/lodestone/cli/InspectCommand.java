@@ -103,7 +103,8 @@ final class InspectCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "2147483648",
       converter = Converters.Bytes.class,
-      description = "the members' --quota-backend-bytes; default: etcd's, 2 GiB")
+      description =
+          "the members' --quota-backend-bytes; default: what each member reports, else etcd's 2 GiB")
   private long quotaBytes = 2L << 30;
 
   @Option(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import io.lodestone.api.StoreException;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.migrate.FenceKind;
@@ -153,9 +154,7 @@ final class ClustersInBrowserTest {
       try (Visitor visitor = chromium.visit(stage.link())) {
         visitor.follow("prod").sees("leader", "follower", "of 4 MiB");
         moveLeader(visitor, client);
-        assertThatThrownBy(
-                () -> IntStream.range(0, 1000).forEach(i -> client.put("key", "x".repeat(100_000))))
-            .hasMessageContaining("space exceeded");
+        fillUp(client);
         visitor.sees("Alarm NOSPACE").seesNo("No measurements yet").inspect("cluster");
 
         visitor
@@ -164,11 +163,7 @@ final class ClustersInBrowserTest {
             .follow("Cancel")
             .sees("Members");
         String revision = Long.toString(client.connection().revision());
-        visitor
-            .type("Forget the history before revision", revision)
-            .press("Compact…")
-            .sees("for good")
-            .confirm("Compact at revision " + revision);
+        visitor.press("Compact…").sees("for good").confirm("Compact at revision " + revision);
         for (int member = 0; member < 3; member++) {
           visitor.follow("Continue").page().getByText("Defragment…").nth(member).click();
           visitor.sees("answers no requests meanwhile").confirm("Defragment m" + (member + 1));
@@ -179,6 +174,23 @@ final class ClustersInBrowserTest {
             .follow("Disarm NOSPACE…")
             .inspect("action")
             .confirm("Disarm NOSPACE");
+
+        fillUp(client);
+        visitor
+            .follow("Continue")
+            .sees("Alarm NOSPACE")
+            .follow("Usage")
+            .press("Measure sizes")
+            .sees("History and overhead")
+            .picture("usage-full");
+        visitor
+            .follow("Overview")
+            .follow("Free space…")
+            .sees("for good", "Then defragment")
+            .picture("free-space");
+        visitor.confirm("Free space").sees("Shrank m", "Cleared").picture("free-space-done");
+        assertThat(client.connection().endpoints())
+            .allMatch(member -> client.connection().status(member).getDbSize() < 1 << 20);
 
         client.put("key", "accepted again");
         visitor
@@ -191,6 +203,12 @@ final class ClustersInBrowserTest {
         visitor.follow("Continue").sees("consistency", "answers linearizable reads");
       }
     }
+  }
+
+  private static void fillUp(Client client) {
+    assertThatThrownBy(
+            () -> IntStream.range(0, 1000).forEach(i -> client.put("key", "x".repeat(100_000))))
+        .hasMessageContaining("space exceeded");
   }
 
   private static void moveLeader(Visitor visitor, Client client) {
@@ -219,7 +237,16 @@ final class ClustersInBrowserTest {
       stage.console();
       try (Visitor visitor = chromium.visit(stage.link())) {
         moveLeader(visitor.follow("ours"), client);
-        visitor.follow("Defragment…").confirm("Defragment m1").follow("Continue").follow("Keys");
+        visitor.follow("Defragment…").confirm("Defragment m1").follow("Continue");
+        String newest = Long.toString(client.put("/app/key", "value"));
+        PlaywrightAssertions.assertThat(
+                visitor.sees("revision " + newest).page().locator("#compact-at"))
+            .hasValue(newest);
+        visitor
+            .press("Compact and defragment…")
+            .confirm("Free space")
+            .follow("Continue")
+            .follow("Keys");
 
         visitor.page().keyboard().press("/");
         visitor.page().keyboard().type("/app/\n");
@@ -229,7 +256,7 @@ final class ClustersInBrowserTest {
           visitor.page().keyboard().press("Tab");
         }
         visitor.page().keyboard().press("Enter");
-        visitor.sees("value").follow("History").sees("created");
+        visitor.sees("value").follow("History").sees("version 2");
 
         for (String page :
             List.of(

@@ -7,11 +7,15 @@ import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
 import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.MetricsScraper;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.inspect.InspectionFinding.Kind;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * Reports the alarms that are raised, and how close each member's database is to its quota.
@@ -19,13 +23,14 @@ import java.util.Locale;
  */
 public final class AlarmInspection implements Inspection {
   private static final double NEAR = 0.8;
+  private static final long DEFAULT_QUOTA_BYTES = 2L << 30;
 
   private final EtcdConnection cluster;
   private final long quotaBytes;
 
   /**
-   * @param quotaBytes the members' {@code --quota-backend-bytes}, which etcd 3.4 and 3.5 do not
-   *     report
+   * @param quotaBytes the members' {@code --quota-backend-bytes}, as the user has named it; etcd's
+   *     default if not
    */
   public AlarmInspection(EtcdConnection cluster, long quotaBytes) {
     this.cluster = cluster;
@@ -99,15 +104,39 @@ public final class AlarmInspection implements Inspection {
     };
   }
 
+  /**
+   * The member's own quota. etcd has it in its status from 3.6 on, and before that only among its
+   * metrics. There, a smaller quota that the user has named wins. Empty if the member reports none.
+   */
+  private Optional<Long> reportedQuota(Endpoint endpoint, StatusResponse status) {
+    if (status.getDbSizeQuota() > 0) {
+      return Optional.of(status.getDbSizeQuota());
+    }
+    try {
+      return Optional.ofNullable(
+              cluster
+                  .metrics()
+                  .sums(endpoint, Set.of(MetricsScraper.QUOTA))
+                  .get(MetricsScraper.QUOTA))
+          .map(Double::longValue)
+          .filter(quota -> quota > 0)
+          .map(quota -> quotaBytes == DEFAULT_QUOTA_BYTES ? quota : Math.min(quota, quotaBytes));
+    } catch (IOException e) {
+      return Optional.empty(); // the finding says that the quota is assumed
+    }
+  }
+
   private InspectionFinding size(Endpoint endpoint, StatusResponse status) {
-    long quota = status.getDbSizeQuota() > 0 ? status.getDbSizeQuota() : quotaBytes;
+    Optional<Long> reported = reportedQuota(endpoint, status);
+    long quota = reported.orElse(quotaBytes);
     double full = (double) status.getDbSize() / quota;
     String seen =
         String.format(
             Locale.ROOT,
-            "%.1f MiB, %.0f %% of the quota of %.0f MiB; %.0f %% of it are free pages",
+            "%.1f MiB, %.0f %% of the %s of %.0f MiB; %.0f %% of it are free pages",
             status.getDbSize() / 1048576.0,
             100 * full,
+            reported.isPresent() ? "quota" : "assumed quota",
             quota / 1048576.0,
             100.0
                 * (status.getDbSize() - status.getDbSizeInUse())

@@ -153,16 +153,15 @@ final class InspectionsTest {
             line -> assertThat(line.seen()).startsWith("member " + shown + " alarm:NOSPACE"));
   }
 
-  /** etcd 3.6 tells its quota; before that it has to be named. */
   @Test
-  void aQuotaThatIsNearIsTold() throws Exception {
+  void aQuotaThatIsNearIsToldThoughNobodyNamedIt() throws Exception {
     int quotaBytes = 25_000;
     EtcdCluster.Plan plan =
         EtcdCluster.of(RELEASE, folder.resolve("small"))
             .flags("--quota-backend-bytes=" + quotaBytes);
     try (EtcdCluster small = plan.start();
         EtcdConnection toIt = EtcdConnection.open(options(small.endpoints()))) {
-      assertThat(new AlarmInspection(toIt, quotaBytes).inspect())
+      assertThat(new AlarmInspection(toIt, 2L << 30).inspect())
           .anySatisfy(line -> assertThat(line.verdict()).isEqualTo(Verdict.WARNING));
     }
   }

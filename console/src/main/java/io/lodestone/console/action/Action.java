@@ -2,6 +2,7 @@ package io.lodestone.console.action;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -25,6 +26,13 @@ public interface Action {
    * @param progress takes a few words now and then
    */
   String run(Consumer<String> progress) throws IOException, InterruptedException;
+
+  /**
+   * The parameters that the action has chosen itself, so that its start does what its plan says.
+   */
+  default Map<String, String> chosenParameters() {
+    return Map.of();
+  }
 
   /** The revision of the one key that the action replaces; empty if it is not about one key. */
   default Optional<Long> replacedRevision() {

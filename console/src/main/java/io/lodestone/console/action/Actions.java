@@ -3,6 +3,7 @@ package io.lodestone.console.action;
 import io.lodestone.console.keys.KeyReader;
 import io.lodestone.console.keys.Moment;
 import io.lodestone.console.monitor.Cluster;
+import io.lodestone.console.monitor.CompactionAdvice;
 import io.lodestone.console.monitor.MemberHealth;
 import io.lodestone.console.request.Parameters;
 import io.lodestone.console.request.RequestException;
@@ -22,6 +23,12 @@ public final class Actions {
       case "defragment" -> new DefragmentAction(cluster, member(cluster, parameters));
       case "move-leader" -> new MoveLeaderAction(cluster, member(cluster, parameters));
       case "compact" -> new CompactAction(cluster, parameters.requiredNumber("revision"));
+      case "free-space" ->
+          new FreeSpaceAction(
+              cluster,
+              parameters
+                  .number("revision")
+                  .orElseGet(() -> CompactionAdvice.newestCopied(cluster)));
       case "disarm" -> new DisarmAction(cluster, parameters.required("alarm"));
       case "inspect" -> new InspectAction(cluster);
       case "verify" -> new VerifyAction(cluster, cluster.lineage(parameters));

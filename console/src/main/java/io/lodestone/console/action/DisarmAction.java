@@ -36,7 +36,7 @@ record DisarmAction(Cluster cluster, String alarm) implements Action {
                 health.answering().stream()
                     .allMatch(member -> member.sizeBytes() < member.quotaBytes()),
                 "Every member is below its quota",
-                "compact, then defragment each member; or raise --quota-backend-bytes")
+                "choose Free space on the overview, which also disarms; or raise --quota-backend-bytes")
             : new Condition(
                 !health.isFenced(),
                 "The alarm is not the fence of this cluster's migration",

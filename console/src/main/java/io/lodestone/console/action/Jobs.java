@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -32,6 +33,7 @@ public final class Jobs implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Jobs.class);
   private static final int MOST_RUNNING_A_CLUSTER = 4;
   private static final int MOST_KEPT = 200;
+  private static final Set<String> PAUSE_A_MEMBER = Set.of("defragment", "free-space");
 
   private final AuditLog audit;
   private final Clock clock;
@@ -105,7 +107,7 @@ public final class Jobs implements AutoCloseable {
         running().stream().filter(other -> other.cluster().equals(job.cluster())).toList();
     boolean twice =
         action.replacedRevision().isEmpty()
-            && running.stream().anyMatch(other -> other.action().equals(job.action()));
+            && running.stream().anyMatch(other -> isSameWork(other.action(), job.action()));
     if (twice || running.size() >= MOST_RUNNING_A_CLUSTER) {
       throw RequestException.conflict(
           twice
@@ -120,6 +122,11 @@ public final class Jobs implements AutoCloseable {
           .findFirst()
           .ifPresent(old -> jobs.remove(old.id()));
     }
+  }
+
+  /** Two actions that each pause a member could take the quorum away together. */
+  private static boolean isSameWork(String one, String other) {
+    return one.equals(other) || PAUSE_A_MEMBER.containsAll(List.of(one, other));
   }
 
   private Job run(Job job, Action action, AuditEntry entry) {

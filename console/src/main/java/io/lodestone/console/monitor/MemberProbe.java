@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 final class MemberProbe {
   private static final Logger LOG = LoggerFactory.getLogger(MemberProbe.class);
   private static final String REQUESTS = "grpc_server_started_total";
-  private static final String QUOTA = "etcd_server_quota_backend_bytes";
+  private static final String QUOTA = MetricsScraper.QUOTA;
 
   private final Endpoint endpoint;
   private final ByteString readableKey;

@@ -29,6 +29,7 @@ public record ActionPage(
       throws IOException, InterruptedException {
     Action action = action(request, name);
     Map<String, String> pinned = new LinkedHashMap<>(request.parameters().values());
+    pinned.putAll(action.chosenParameters());
     request
         .moment()
         .ifPresent(
@@ -62,7 +63,7 @@ public record ActionPage(
 
   /** Whether the action's purpose is to take data away. */
   public boolean destroys() {
-    return action.equals("delete-key") || action.equals("compact");
+    return action.equals("delete-key") || action.equals("compact") || action.equals("free-space");
   }
 
   /** The switches that the action has, by parameter. */

@@ -3,6 +3,7 @@ package io.lodestone.console.page;
 import io.lodestone.console.monitor.BackupHealth;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.monitor.ClusterSummary;
+import io.lodestone.console.monitor.CompactionAdvice;
 import io.lodestone.console.monitor.MemberHealth;
 import io.lodestone.console.monitor.MetricHistory.Metric;
 import io.lodestone.console.request.Failure;
@@ -18,13 +19,15 @@ import java.util.stream.Stream;
  * One cluster's members and charts, from the last polls.
  *
  * @param id the cluster id in hex; empty if no member has ever answered
+ * @param suggestedCompaction the revision to offer for a compaction
  */
 public record ClusterPage(
     Optional<String> id,
     ClusterSummary summary,
     List<MemberHealth> members,
     Optional<Failure> backupFailure,
-    List<Chart> charts) {
+    List<Chart> charts,
+    long suggestedCompaction) {
   /** The lengths of the charts that the page offers. */
   public static final List<String> WINDOWS = List.of("15m", "1h", "6h");
 
@@ -43,7 +46,8 @@ public record ClusterPage(
         cluster.summary(),
         cluster.health().members(),
         cluster.backupHealth().flatMap(BackupHealth::failure),
-        charts);
+        charts,
+        CompactionAdvice.suggested(cluster));
   }
 
   /** The present value of a chart. What the members report is unknown while none answers. */
@@ -51,10 +55,5 @@ public record ClusterPage(
     return summary.answering() == 0 && chart.metric() != Metric.BACKUP_LAG
         ? Formats.UNKNOWN
         : chart.latest();
-  }
-
-  /** A revision to offer for a compaction, which leaves watchers a thousand revisions. */
-  public long suggestedCompaction() {
-    return Math.max(1, summary.revision() - 1000);
   }
 }

@@ -11,8 +11,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Where a running cluster's bytes and writes are. Measures only what is asked for. */
-public record UsagePage(ByteString prefix, Optional<KeyspaceUsage> size, Optional<Writes> writes) {
+/**
+ * Where a running cluster's bytes and writes are. Measures only what is asked for.
+ *
+ * @param database that of the member that is nearest to its quota; empty if none reports it
+ */
+public record UsagePage(
+    ByteString prefix,
+    Optional<Database> database,
+    Optional<KeyspaceUsage> size,
+    Optional<Writes> writes) {
   public static final Duration SCAN_BUDGET = Duration.ofSeconds(10);
   public static final Duration WATCH_LENGTH = Duration.ofSeconds(3);
 
@@ -28,16 +36,28 @@ public record UsagePage(ByteString prefix, Optional<KeyspaceUsage> size, Optiona
       List<WriteSample.Count> keys,
       List<WriteSample.Count> prefixes) {}
 
+  /** A member's database file, and the part of it that is not free pages. */
+  public record Database(long sizeBytes, long inUseBytes, long quotaBytes) {}
+
   public static UsagePage load(ConsoleRequest request) throws InterruptedException {
     ByteString prefix = request.prefix();
+    Optional<Database> database =
+        request
+            .cluster()
+            .health()
+            .fullest()
+            .map(
+                member ->
+                    new Database(member.sizeBytes(), member.inUseBytes(), member.quotaBytes()));
     Optional<Measure> measure = request.parameters().choice("measure", Measure.class);
     if (measure.isEmpty()) {
-      return new UsagePage(prefix, Optional.empty(), Optional.empty());
+      return new UsagePage(prefix, database, Optional.empty(), Optional.empty());
     }
     EtcdConnection cluster = request.cluster().connection();
     if (measure.get() == Measure.SIZE) {
       return new UsagePage(
           prefix,
+          database,
           Optional.of(KeyspaceScan.run(cluster, KeyRange.prefix(prefix), SCAN_BUDGET)),
           Optional.empty());
     }
@@ -45,6 +65,11 @@ public record UsagePage(ByteString prefix, Optional<KeyspaceUsage> size, Optiona
     Writes writes =
         new Writes(
             sample.length().toMillis() / 1000.0, sample.writes(), sample.keys(), sample.prefixes());
-    return new UsagePage(prefix, Optional.empty(), Optional.of(writes));
+    return new UsagePage(prefix, database, Optional.empty(), Optional.of(writes));
+  }
+
+  /** The bytes of all current keys and values; empty unless all of them were measured. */
+  public Optional<Long> currentBytes() {
+    return size.filter(usage -> prefix.isEmpty() && usage.complete()).map(KeyspaceUsage::bytes);
   }
 }

@@ -115,6 +115,11 @@ public final class EtcdConnection implements AutoCloseable {
     return options.endpoints();
   }
 
+  /** Reads the members' metrics, with the TLS settings of this connection. */
+  public MetricsScraper metrics() {
+    return new MetricsScraper(options);
+  }
+
   /** A channel to one member, with our login on every call, for generated stubs. */
   public Channel channel(Endpoint endpoint) {
     channels.get(endpoint).revive();

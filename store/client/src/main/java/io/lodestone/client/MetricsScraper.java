@@ -33,6 +33,9 @@ import javax.net.ssl.TrustManager;
  * them. Uses the TLS settings of other calls to that member. Thread-safe.
  */
 public final class MetricsScraper {
+  /** The gauge with a member's {@code --quota-backend-bytes}. */
+  public static final String QUOTA = "etcd_server_quota_backend_bytes";
+
   private static final int LARGEST_PAGE_BYTES = 8 << 20;
 
   private final ClientOptions options;
