@@ -47,6 +47,7 @@ final class AccessControlTest {
     stage.settings(
         """
         console:
+          trusted-proxies: [127.0.0.0/8]
           users:
             ada: {password-hash: %s, role: operator}
             bob: {password-hash: %s}
@@ -229,6 +230,20 @@ final class AccessControlTest {
     }
 
     assertThat(statuses).containsExactly(401, 401, 401, 401, 401, 429);
+  }
+
+  @Test
+  void behindATrustedProxyEachClientHasItsOwnAddress() throws Exception {
+    Script guesser = new Script(console).with("X-Forwarded-For", "192.0.2.1").as("ada", "wrong");
+    for (int attempt = 0; attempt < 5; attempt++) {
+      assertThat(guesser.get("/api/v1/session").statusCode()).isEqualTo(401);
+    }
+    Script ada = new Script(console).with("X-Forwarded-For", "192.0.2.2").as("ada", "of ada");
+
+    assertThat(guesser.get("/api/v1/session").statusCode()).isEqualTo(429);
+    assertThat(ada.post(KEY, Map.of("key", "proxied", "value", "x", "revision", "0")).statusCode())
+        .isEqualTo(200);
+    assertThat(stage.audit().get(0).address()).isEqualTo("192.0.2.2");
   }
 
   @Test

@@ -104,13 +104,13 @@ final class LoginInBrowserTest {
     try (Stage stage = new Stage(folder)) {
       List<Integer> ports = FreePorts.take(2);
       String issuer = "http://127.0.0.1:" + ports.get(0);
-      Files.writeString(stage.path("secret"), "s3cret\n");
+      Files.writeString(stage.path("secret"), "outdated\n");
       stage.settings(
           """
           console:
             listen: 127.0.0.1:%s
             url: http://127.0.0.1:%s
-            oidc: {issuer: '%s', client-id: console, client-secret-file: FOLDER/secret, scopes: [email, groups], operators: sre, viewers: [dev]}
+            oidc: {issuer: '%s', client-id: console, client-secret-file: FOLDER/secret, scopes: [profile, email, groups], operators: sre, viewers: [dev]}
           """,
           ports.get(1), ports.get(1), issuer);
       URI console = stage.console().url();
@@ -118,14 +118,29 @@ final class LoginInBrowserTest {
         early.follow("Log in with single sign-on").sees("The login at " + issuer + " has failed");
       }
       startProvider(stage, issuer, console);
+      try (Visitor early = logIn(console, "sre")) {
+        early.sees("refused the client id or the client secret");
+      }
+      Files.writeString(stage.path("secret"), "s3cret\n");
 
       for (Map.Entry<String, String> user :
-          Map.of("sre", "sre@example.com · operator", "dev", "dev@example.com · viewer")
+          Map.of(
+                  "sre",
+                  "sre@example.com · operator",
+                  "dev",
+                  "dev@example.com · viewer",
+                  "entra",
+                  "ada@example.com (entra) · viewer")
               .entrySet()) {
         try (Visitor visitor = logIn(console, user.getKey())) {
           assertThat(visitor.sees("Nothing was changed").page().locator(".user").innerText())
               .isEqualTo(user.getValue());
         }
+      }
+      try (Visitor refused = logIn(console, "unscoped")) {
+        refused
+            .sees("invalid_scope (Invalid scopes: groups)", "take it out of 'scopes'")
+            .picture("login-scope");
       }
       try (Visitor stranger = logIn(console, "sales")) {
         stranger.sees("sales@example.com is neither an operator nor a viewer");

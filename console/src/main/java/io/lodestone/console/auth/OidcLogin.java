@@ -12,15 +12,18 @@ import com.nimbusds.oauth2.sdk.pkce.CodeChallengeMethod;
 import com.nimbusds.oauth2.sdk.pkce.CodeVerifier;
 import com.nimbusds.openid.connect.sdk.AuthenticationRequest;
 import com.nimbusds.openid.connect.sdk.Nonce;
+import io.lodestone.api.KeyText;
 import io.lodestone.console.config.OidcConfig;
 import io.lodestone.console.config.Role;
 import io.lodestone.console.request.Parameters;
 import io.lodestone.console.request.RequestException;
+import io.lodestone.console.text.Formats;
 import java.net.URI;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -30,6 +33,8 @@ import java.util.stream.Stream;
 public final class OidcLogin {
   /** The path to which the provider sends users back. */
   public static final String CALLBACK_PATH = "/login/oidc/callback";
+
+  private static final int LONGEST_REASON = 400;
 
   private final OidcConfig config;
   private final URI callback;
@@ -89,15 +94,27 @@ public final class OidcLogin {
           401, "this login was not begun in this browser, or is too old", "log in again");
     }
     if (answer.text("error").isPresent()) {
-      throw new RequestException(
-          401,
-          "the provider has refused the login: " + answer.raw("error"),
-          "log in again, or ask who runs the provider");
+      throw refusal(answer);
     }
     AuthorizationCodeGrant grant =
         new AuthorizationCodeGrant(
             new AuthorizationCode(answer.required("code")), callback, attempt.verifier());
     return new Arrival(identity(provider.claims(grant, attempt.nonce())), attempt.nextPage());
+  }
+
+  private RequestException refusal(Parameters answer) {
+    String reason =
+        answer.raw("error")
+            + answer.text("error_description").map(text -> " (" + text + ")").orElse("");
+    return new RequestException(
+        401,
+        "the provider has refused the login: "
+            + Formats.shortened(KeyText.visible(reason), LONGEST_REASON),
+        answer.raw("error").equals("invalid_scope")
+            ? "it does not know one of the scopes "
+                + String.join(", ", config.scopes())
+                + ": create it there, or take it out of 'scopes'"
+            : "log in again, or ask who runs the provider");
   }
 
   /** An address counts only if the provider has verified it, since users may type any. */
@@ -106,7 +123,7 @@ public final class OidcLogin {
     if (!String.valueOf(claims.get("email_verified")).equals("true")) {
       trusted.remove("email");
     }
-    String name = String.valueOf(trusted.getOrDefault("email", trusted.get("sub")));
+    String name = name(trusted);
     Object claim = trusted.getOrDefault(config.rolesClaim(), List.of());
     Stream<?> values = claim instanceof List<?> list ? list.stream() : Stream.of(claim);
     Role role =
@@ -116,9 +133,32 @@ public final class OidcLogin {
                 () ->
                     RequestException.forbidden(
                         name + " is neither an operator nor a viewer of this console",
-                        "the claim '"
-                            + config.rolesClaim()
-                            + "' needs a value that the settings list"));
+                        roleHint(claims, trusted)));
     return new ConsoleUser(name, role);
+  }
+
+  /**
+   * The verified address, or else the preferred name with the subject. The subject stays, since
+   * users may choose their preferred name, and two may have the same.
+   */
+  private static String name(Map<String, Object> trusted) {
+    String subject = String.valueOf(trusted.get("sub"));
+    return Optional.ofNullable(trusted.get("email"))
+        .map(String::valueOf)
+        .or(
+            () ->
+                Optional.ofNullable(trusted.get("preferred_username"))
+                    .map(name -> name + " (" + subject + ")"))
+        .orElse(subject);
+  }
+
+  private String roleHint(Map<String, Object> sent, Map<String, Object> trusted) {
+    String claim = config.rolesClaim();
+    if (trusted.containsKey(claim)) {
+      return "the claim '" + claim + "' needs a value that the settings list";
+    }
+    return sent.containsKey(claim)
+        ? "the provider does not say that it has verified the address: set roles-claim to groups or roles"
+        : "the provider has sent no claim '" + claim + "': have it add one, or correct roles-claim";
   }
 }

@@ -9,6 +9,7 @@ import com.nimbusds.jose.jwk.source.ImmutableJWKSet;
 import com.nimbusds.jose.proc.BadJOSEException;
 import com.nimbusds.jose.proc.JWSVerificationKeySelector;
 import com.nimbusds.oauth2.sdk.AuthorizationGrant;
+import com.nimbusds.oauth2.sdk.ErrorObject;
 import com.nimbusds.oauth2.sdk.GeneralException;
 import com.nimbusds.oauth2.sdk.TokenRequest;
 import com.nimbusds.oauth2.sdk.TokenResponse;
@@ -116,13 +117,22 @@ final class OidcProvider {
             .orElseGet(() -> new TokenRequest(endpoint, client, grant, null));
     TokenResponse answer = OIDCTokenResponseParser.parse(send(request.toHTTPRequest()));
     if (!(answer instanceof OIDCTokenResponse success)) {
-      throw new GeneralException(
-          "it has refused the code: " + answer.toErrorResponse().getErrorObject().getCode());
+      throw new GeneralException(refusal(answer.toErrorResponse().getErrorObject()));
     }
     if (success.getOIDCTokens().getIDToken() == null) {
       throw new GeneralException("it has sent no ID token");
     }
     return success.getOIDCTokens();
+  }
+
+  /** A 401 may arrive without an error code, so its status alone decides. */
+  private static String refusal(ErrorObject error) {
+    if (error.getHTTPStatusCode() == HTTPResponse.SC_UNAUTHORIZED) {
+      return "it has refused the client id or the client secret";
+    }
+    return "it has refused the code: "
+        + Optional.ofNullable(error.getCode()).orElse("status " + error.getHTTPStatusCode())
+        + Optional.ofNullable(error.getDescription()).map(text -> " (" + text + ")").orElse("");
   }
 
   private IDTokenValidator validator(OIDCProviderMetadata provider)

@@ -18,6 +18,7 @@ public record ConsoleConfig(
     InetSocketAddress listen,
     Optional<URI> url,
     Optional<ServerCertificate> tls,
+    TrustedProxies proxies,
     LoginConfig login,
     Path auditLog,
     Path spoolDirectory,
@@ -37,6 +38,7 @@ public record ConsoleConfig(
         DEFAULT_LISTEN,
         Optional.empty(),
         Optional.empty(),
+        TrustedProxies.NONE,
         LoginConfig.BY_LINK,
         defaultAuditLog(environment),
         Path.of(System.getProperty("java.io.tmpdir")),
@@ -53,11 +55,11 @@ public record ConsoleConfig(
   }
 
   public ConsoleConfig withListen(InetSocketAddress address) {
-    return new ConsoleConfig(address, url, tls, login, auditLog, spoolDirectory, clusters);
+    return new ConsoleConfig(address, url, tls, proxies, login, auditLog, spoolDirectory, clusters);
   }
 
   public ConsoleConfig withAuditLog(Path file) {
-    return new ConsoleConfig(listen, url, tls, login, file, spoolDirectory, clusters);
+    return new ConsoleConfig(listen, url, tls, proxies, login, file, spoolDirectory, clusters);
   }
 
   /** Whether browsers reach the console by HTTPS, its own or that of a proxy. */

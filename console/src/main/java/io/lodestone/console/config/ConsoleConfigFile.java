@@ -62,6 +62,7 @@ public final class ConsoleConfigFile {
             console.value("listen", ListenAddress::parse).orElse(ConsoleConfig.DEFAULT_LISTEN),
             url,
             certificate(console),
+            new TrustedProxies(console.list("trusted-proxies", TrustedProxies.Network::parse)),
             new LoginConfigReader(agentFile).read(console),
             console
                 .value("audit-log", FilePaths::parse)

@@ -14,14 +14,15 @@ import io.lodestone.console.config.ConsoleConfig;
 import io.lodestone.console.request.RequestException;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Stands before every request: sets the security headers, finds the user, and refuses changes that
- * another site has made a browser send. Thread-safe.
+ * Stands before every request: sets the security headers, finds the user and the client's address,
+ * and refuses changes that another site has made a browser send. Thread-safe.
  */
 final class AccessControl {
   private static final Map<String, String> HEADERS =
@@ -63,6 +64,11 @@ final class AccessControl {
 
   void check(Context http) {
     HEADERS.forEach(http::header);
+    Exchanges.setAddress(
+        http,
+        config
+            .proxies()
+            .client(http.ip(), Collections.list(http.req().getHeaders("X-Forwarded-For"))));
     Optional.ofNullable(http.cookie(cookieName(http, "session")))
         .flatMap(sessions::find)
         .ifPresent(session -> Exchanges.setSession(http, session));
@@ -128,7 +134,8 @@ final class AccessControl {
               Base64.getDecoder().decode(header.get().substring(BASIC.length()).strip()), UTF_8);
       List<String> parts = Splitter.on(':').limit(2).splitToList(pair);
       return Optional.of(
-          passwords.authenticate(parts.get(0), Iterables.get(parts, 1, ""), http.ip()));
+          passwords.authenticate(
+              parts.get(0), Iterables.get(parts, 1, ""), Exchanges.address(http)));
     } catch (IllegalArgumentException e) {
       throw RequestException.invalid(
           "the header Authorization is not Base64", "send it as curl --user does");

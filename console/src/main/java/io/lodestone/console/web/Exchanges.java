@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 final class Exchanges {
   static final String CSRF_FIELD = "csrf";
 
+  private static final String ADDRESS = "address";
   private static final String USER = "user";
   private static final String SESSION = "session";
   private static final String CLUSTER_REQUEST = "request";
@@ -40,6 +41,15 @@ final class Exchanges {
         .forEach(entry -> entry.getValue().forEach(value -> values.put(entry.getKey(), value)));
     values.remove(CSRF_FIELD);
     return new Parameters(values);
+  }
+
+  /** Where the request comes from; behind a trusted proxy, the address of that proxy's client. */
+  static String address(Context http) {
+    return http.attribute(ADDRESS);
+  }
+
+  static void setAddress(Context http, String address) {
+    http.attribute(ADDRESS, address);
   }
 
   static Optional<ConsoleUser> user(Context http) {

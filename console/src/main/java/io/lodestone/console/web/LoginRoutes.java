@@ -118,7 +118,8 @@ final class LoginRoutes {
     Parameters form = Exchanges.parameters(http);
     enter(
         http,
-        passwords.authenticate(form.raw("name").strip(), form.raw("password"), http.ip()),
+        passwords.authenticate(
+            form.raw("name").strip(), form.raw("password"), Exchanges.address(http)),
         nextPage(http));
   }
 

@@ -231,7 +231,7 @@ public final class Routes {
             cluster,
             Exchanges.parameters(http),
             Exchanges.user(http).orElseThrow(),
-            http.ip());
+            Exchanges.address(http));
     cluster.ifPresent(known -> Exchanges.setClusterRequest(http, request));
     return request;
   }

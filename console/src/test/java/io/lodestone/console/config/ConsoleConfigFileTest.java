@@ -8,6 +8,7 @@ import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,6 +54,8 @@ final class ConsoleConfigFileTest {
       textBlock =
           """
           {lisen: ':80'}                                        | unknown setting 'lisen'
+          {trusted-proxies: [proxy.example.com]}                | no IP address
+          {trusted-proxies: [10.0.0.0/33]}                      | no IP address
           {cert: a.pem}                                         | only work together
           {url: 'https://example.com/console'}                  | below a path
           {url: 'https://me:hunter2@example.com'}               | is no URL
@@ -75,5 +78,27 @@ final class ConsoleConfigFileTest {
                 assertThat(refusal.hint())
                     .contains("agent.yaml:1:", message)
                     .doesNotContain("hunter2"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          []                     | 10.0.0.7          | 192.0.2.1                        | 10.0.0.7
+          [10.0.0.7]             | 10.0.0.8          | 192.0.2.1                        | 10.0.0.8
+          [10.0.0.7]             | 10.0.0.7          | ''                               | 10.0.0.7
+          [10.0.0.7]             | 10.0.0.7          | 192.0.2.9, 192.0.2.1             | 192.0.2.1
+          [10.0.0.7]             | 10.0.0.7          | 192.0.2.9, unknown               | 10.0.0.7
+          [10.0.0.0/23]          | 10.0.0.7          | 10.0.0.9, 10.0.2.1, 10.0.1.1     | 10.0.2.1
+          [10.0.0.0/8]           | 10.0.0.7          | 192.0.2.1:4711                   | 192.0.2.1
+          [0.0.0.0/0]            | [0:0:0:0:0:0:0:1] | 192.0.2.1                        | [0:0:0:0:0:0:0:1]
+          ["::1", "fd00::/8"]    | [0:0:0:0:0:0:0:1] | [2001:db8::1]:4711, fd00::2      | 2001:db8::1
+          """)
+  void onlyTrustedProxiesNameTheClient(String trusted, String peer, String header, String client)
+      throws IOException {
+    TrustedProxies proxies = read("console: {trusted-proxies: " + trusted + "}").proxies();
+
+    assertThat(proxies.client(peer, List.of(header))).isEqualTo(client);
   }
 }
