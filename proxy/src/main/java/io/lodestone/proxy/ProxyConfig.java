@@ -14,6 +14,7 @@ import io.lodestone.server.config.RequestLimits;
 import io.lodestone.server.config.TlsConfig;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.settings.ListenAddress;
+import io.lodestone.tls.ReloadingSecret;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
@@ -48,7 +49,7 @@ public record ProxyConfig(
     ClientLimit requestsInFlight,
     long maxRangeKeys,
     int prefixDepth,
-    Optional<String> adminToken) {
+    Optional<ReloadingSecret> adminToken) {
 
   /** The hosts that stand for all addresses of the machine. */
   static final Set<String> ANY_ADDRESS = Set.of("0.0.0.0", "[::]", "[0:0:0:0:0:0:0:0]");
@@ -110,7 +111,7 @@ public record ProxyConfig(
     private ClientLimit requestsInFlight = ClientLimit.NONE;
     private long maxRangeKeys;
     private int prefixDepth = 2;
-    private Optional<String> adminToken = Optional.empty();
+    private Optional<ReloadingSecret> adminToken = Optional.empty();
 
     private Builder(ClientOptions cluster, Path dataDir) {
       this.cluster = cluster;
@@ -194,6 +195,11 @@ public record ProxyConfig(
     }
 
     public Builder adminToken(String token) {
+      return adminToken(ReloadingSecret.fixed(token));
+    }
+
+    /** The same for a token that may be rotated while the proxy runs. */
+    public Builder adminToken(ReloadingSecret token) {
       adminToken = Optional.of(token);
       return this;
     }

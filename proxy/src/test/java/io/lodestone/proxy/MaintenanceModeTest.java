@@ -8,6 +8,7 @@ import io.lodestone.client.Endpoint;
 import io.lodestone.client.ProxyAdminClient;
 import io.lodestone.peers.EtcdCluster;
 import io.lodestone.peers.FlakyTcpProxy;
+import io.lodestone.tls.ReloadingSecret;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -75,6 +76,18 @@ final class MaintenanceModeTest extends SharedEtcdTestBase {
       assertFails(ofEtcd::status, "is no lodestone proxy");
       assertFails(() -> guarded.admin.holdWrites(Duration.ofHours(1)), "1 ms to 1 m");
       assertThat(none.traffic()).isPresent();
+    }
+  }
+
+  @Test
+  void aRotatedAdminTokenReplacesTheOldOne() throws Exception {
+    Path file = Files.writeString(folder.resolve("token"), TestProxy.TOKEN);
+    try (TestProxy proxy = new TestProxy(config().adminToken(ReloadingSecret.inFile(file)));
+        ProxyAdminClient next = admin(proxy.endpoint(), Optional.of("the next token"))) {
+      Files.writeString(file, "the next token\n");
+
+      assertThat(next.status().getHeldWrites()).isZero();
+      assertFails(proxy.admin::status, "the admin token is wrong");
     }
   }
 

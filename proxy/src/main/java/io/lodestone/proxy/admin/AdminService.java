@@ -28,6 +28,7 @@ import io.lodestone.proxy.traffic.TrafficLedger;
 import io.lodestone.proxy.upstream.Upstream;
 import io.lodestone.server.call.CallStatus;
 import io.lodestone.settings.Durations;
+import io.lodestone.tls.ReloadingSecret;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Optional;
@@ -39,7 +40,7 @@ import java.util.function.Supplier;
  * other methods need the admin token, and are off without one. Thread-safe.
  */
 public final class AdminService implements BindableService {
-  private final Optional<String> token;
+  private final Optional<ReloadingSecret> token;
   private final ProxyThread thread;
   private final Upstream upstream;
   private final TrafficLedger ledger;
@@ -47,7 +48,7 @@ public final class AdminService implements BindableService {
   private final ClusterSwitch clusterSwitch;
 
   public AdminService(
-      Optional<String> token,
+      Optional<ReloadingSecret> token,
       ProxyThread thread,
       Upstream upstream,
       TrafficLedger ledger,
@@ -85,7 +86,9 @@ public final class AdminService implements BindableService {
     private boolean isAdmin(Metadata headers) {
       byte[] shown = headers.get(ProxyAdminClient.TOKEN);
       return shown != null
-          && token.filter(own -> MessageDigest.isEqual(shown, own.getBytes(UTF_8))).isPresent();
+          && token
+              .filter(own -> MessageDigest.isEqual(shown, own.value().getBytes(UTF_8)))
+              .isPresent();
     }
   }
 
