@@ -44,6 +44,10 @@ final class MigrateColdCommand implements Callable<Integer> {
   @Mixin private final KeysetOption keyset = new KeysetOption();
   @Mixin private final OutputOption output = new OutputOption();
 
+  @Mixin
+  @SuppressWarnings("UnusedVariable") // it sets the other options
+  private final SettingsFileOption config = new SettingsFileOption();
+
   @Option(
       names = {"--timeout", "--patience"},
       paramLabel = "TIME",

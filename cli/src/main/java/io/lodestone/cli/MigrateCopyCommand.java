@@ -40,6 +40,10 @@ final class MigrateCopyCommand implements Callable<Integer> {
   @Mixin private final DestinationOptions destination = new DestinationOptions();
   @Mixin private final OutputOption output = new OutputOption();
 
+  @Mixin
+  @SuppressWarnings("UnusedVariable") // it sets the other options
+  private final SettingsFileOption config = new SettingsFileOption();
+
   @Option(
       names = "--prefix",
       paramLabel = "P",

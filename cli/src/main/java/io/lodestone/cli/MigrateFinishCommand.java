@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
     mixinStandardHelpOptions = true,
     description = {
       "Says that the way back is not needed any more: the process that keeps it open ends, and the migration is done.",
-      "The source stays fenced, and can be switched off."
+      "The source stays fenced, and can be switched off. Point the backup agent at the destination, if that is not done."
     },
     footerHeading = "%nExample:%n",
     footer = "  lodestone migrate finish --config migration.yaml")

@@ -1,5 +1,6 @@
 package io.lodestone.cli;
 
+import io.lodestone.migrate.Migration;
 import io.lodestone.migrate.MigrationDirectory;
 import io.lodestone.migrate.MigrationReport;
 import io.lodestone.migrate.MigrationReport.PhaseTime;
@@ -23,10 +24,14 @@ import picocli.CommandLine.Mixin;
       "Shows the phases with their times, and at what rate the destination follows. Asks neither cluster."
     },
     footerHeading = "%nExample:%n",
-    footer = "  lodestone migrate status --dir default.migration --output json")
+    footer = "  lodestone migrate status --config migration.yaml --output json")
 final class MigrateStatusCommand implements Callable<Integer> {
   @Mixin private final MigrationDirOption directory = new MigrationDirOption();
   @Mixin private final OutputOption output = new OutputOption();
+
+  @Mixin
+  @SuppressWarnings("UnusedVariable") // it sets the other options
+  private final MigrationFileOption config = new MigrationFileOption();
 
   @Override
   public Integer call() throws IOException {
@@ -53,6 +58,10 @@ final class MigrateStatusCommand implements Callable<Integer> {
     told.proof().ifPresent(proof -> report.fact("proof", proof));
     told.writersWaitedMillis().ifPresent(millis -> report.fact("writersWaitedMillis", millis));
     told.lastFailure().ifPresent(message -> report.fact("lastFailure", message));
+    report.fact("clientsMayMove", told.clientsMayMove());
+    if (told.clientsMayMove()) {
+      report.fact("reminder", Migration.BACKUP_REMINDER);
+    }
     report.list("phases");
     for (PhaseTime phase : told.phases()) {
       report.row(

@@ -67,6 +67,10 @@ final class MigrateV2Command implements Callable<Integer> {
   @Mixin private final ClusterOptions destination = new ClusterOptions();
   @Mixin private final OutputOption output = new OutputOption();
 
+  @Mixin
+  @SuppressWarnings("UnusedVariable") // it sets the other options
+  private final SettingsFileOption config = new SettingsFileOption();
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     V2Report report;

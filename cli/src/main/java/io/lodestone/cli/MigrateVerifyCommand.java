@@ -42,6 +42,10 @@ final class MigrateVerifyCommand implements Callable<Integer> {
   @Mixin private final DestinationOptions destination = new DestinationOptions();
   @Mixin private final OutputOption output = new OutputOption();
 
+  @Mixin
+  @SuppressWarnings("UnusedVariable") // it sets the other options
+  private final MigrationFileOption config = new MigrationFileOption();
+
   @Option(
       names = "--revision",
       paramLabel = "R",

@@ -38,13 +38,9 @@ final class MigrationSettings {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec command;
 
-  @Option(
-      names = "--config",
-      paramLabel = "FILE",
-      preprocessor = SettingsFile.class,
-      description = "YAML with these options as keys, without their dashes; options after it win")
-  @SuppressWarnings("UnusedVariable") // its preprocessor puts what the file says in its place
-  private Optional<Path> config = Optional.empty();
+  @Mixin
+  @SuppressWarnings("UnusedVariable") // it sets the other options
+  private final SettingsFileOption config = new SettingsFileOption();
 
   @Mixin private final MigrationDirOption directory = new MigrationDirOption();
   @Mixin private final ClusterOptions source = new ClusterOptions();

@@ -156,16 +156,18 @@ final class MigrateCommandTest {
           assertThat(done.path("phases").findValuesAsText("phase"))
               .containsSubsequence("PREFLIGHT", "SEED", "STEADY", "FENCE", "CUTOVER", "DONE");
           assertThat(run.waitFor(30)).isZero();
+          assertThat(run.output()).contains("clients may move");
+          JsonNode status = Cli.report("migrate", "status", "--config", config);
+          assertThat(status.path("clientsMayMove").asBoolean()).isTrue();
+          assertThat(status.path("reminder").asText()).contains("backup agent");
           assertThat(moved).exists();
           assertThat(destination.etcdctl("get", "greeting")).contains("hello");
           Cli.Outcome proof =
               Cli.run(
                   "migrate",
                   "verify",
-                  "--endpoints",
-                  source.endpoints().get(0),
-                  "--to-endpoints",
-                  destination.endpoints().get(0),
+                  "--config",
+                  config,
                   "--revision",
                   done.path("finalRevision").asText(),
                   "--output",
@@ -342,9 +344,13 @@ final class MigrateCommandTest {
   void aMistakeInTheConfigurationIsNamedWithItsPlace() throws Exception {
     Path file =
         Files.writeString(folder.resolve("bad.yaml"), "endpoints: [a:1]\nto-endpoint: [b:2]\n");
-    Cli.Outcome outcome = Cli.run("migrate", "plan", "--config", file.toString());
-    assertThat(outcome.exitCode()).isNotZero();
-    assertThat(outcome.err()).contains("bad.yaml:2:1").contains("did you mean 'to-endpoints'?");
+    for (String command : List.of("plan", "status", "verify", "copy", "cold", "v2")) {
+      Cli.Outcome outcome = Cli.run("migrate", command, "--config", file.toString());
+      assertThat(outcome.exitCode()).as(command).isNotZero();
+      assertThat(outcome.err()).as(command).contains("bad.yaml:2:1");
+    }
+    assertThat(Cli.run("migrate", "plan", "--config", file.toString()).err())
+        .contains("did you mean 'to-endpoints'?");
   }
 
   @Test

@@ -20,12 +20,15 @@ final class Cutover {
   private final ClientSwitch clients;
   private final MigrationOptions options;
   private final MigrationStateTracker tracker;
+  private final StatusAfterCutover status;
 
   Cutover(
       RevisionReplaySink sink,
       ClientSwitch clients,
       MigrationOptions options,
-      MigrationStateTracker tracker) {
+      MigrationStateTracker tracker,
+      StatusAfterCutover status) {
+    this.status = status;
     this.sink = sink;
     this.clients = clients;
     this.options = options;
@@ -43,13 +46,15 @@ final class Cutover {
       clients.toDestination();
       tracker.journal().record(Event.OPENED, Map.of());
     }
+    tracker.opened(options.leaseGrace());
     await(System.nanoTime() + options.leaseGrace().toNanos());
     sink.releaseLeases();
   }
 
-  private void await(long end) throws InterruptedException {
+  private void await(long end) throws IOException, InterruptedException {
     while (System.nanoTime() - end < 0) {
       tracker.checkStopRequest();
+      status.refreshIfDue();
       long leftMillis = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
       TimeUnit.MILLISECONDS.sleep(Math.max(1, Math.min(TICK_MILLIS, leftMillis)));
     }

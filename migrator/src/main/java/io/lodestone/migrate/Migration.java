@@ -7,6 +7,7 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.migrate.MigrationDirectory.Lock;
 import io.lodestone.migrate.journal.Journal;
+import io.lodestone.migrate.journal.JournalEntry;
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.journal.MigrationOutcome;
 import io.lodestone.migrate.journal.MigrationState;
@@ -32,6 +33,10 @@ import org.slf4j.LoggerFactory;
 public final class Migration {
   private static final Logger log = LoggerFactory.getLogger(Migration.class);
   private static final long POLL_MILLIS = 100;
+
+  /** What is left to do after a cutover, which no migration does by itself. */
+  public static final String BACKUP_REMINDER =
+      "point the backup agent at the destination: one that follows the source backs up no new write";
 
   static final String MERGE_HINT =
       "stay with the destination; or bring its changes to the source key by key, with what both"
@@ -257,24 +262,34 @@ public final class Migration {
       return false;
     }
     directory.ask(request);
+    boolean announced = request != MigrationRequest.CUTOVER;
     while (free.isEmpty() && !isDone(request)) {
+      if (!announced && MigrationReport.of(directory.entriesIfBegun()).clientsMayMove()) {
+        listener.opened(options.leaseGrace());
+        announced = true;
+      }
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
       free = directory.tryLock();
     }
     if (free.isPresent()) {
       free.get().close();
     }
-    MigrationReport.of(directory.entries())
-        .lastFailure()
-        .ifPresent(
-            message -> {
-              throw new LodestoneException(
-                  message,
-                  request == MigrationRequest.ROLLBACK
-                      ? MERGE_HINT
-                      : "the process that ran the migration says more; mend it and run again");
-            });
+    requireNoFailure(request);
     return true;
+  }
+
+  /** Fails with the message and the hint with which the other process has failed. */
+  private void requireNoFailure(MigrationRequest request) throws IOException {
+    List<JournalEntry> entries = directory.entries();
+    Optional<String> message = MigrationReport.of(entries).lastFailure();
+    if (message.isPresent()) {
+      String otherwise =
+          request == MigrationRequest.ROLLBACK
+              ? MERGE_HINT
+              : "the process that ran the migration says more; mend it and run again";
+      throw new LodestoneException(
+          message.get(), entries.get(entries.size() - 1).facts().getOrDefault("hint", otherwise));
+    }
   }
 
   /**
@@ -346,12 +361,18 @@ public final class Migration {
       throws IOException, InterruptedException {
     try {
       reopen(journal, fence);
-      journal.record(Event.FAILED, Map.of("message", String.valueOf(failure.getMessage())));
+      journal.record(Event.FAILED, facts(failure));
     } catch (LodestoneException e) {
-      journal.record(Event.FAILED, Map.of("message", e.getMessage()));
+      journal.record(Event.FAILED, facts(e));
       e.addSuppressed(failure);
       throw e;
     }
+  }
+
+  private static Map<String, String> facts(Exception failure) {
+    return failure instanceof LodestoneException known
+        ? Map.of("message", known.getMessage(), "hint", known.hint())
+        : Map.of("message", String.valueOf(failure.getMessage()));
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.lodestone.migrate;
 
 import io.lodestone.migrate.journal.Phase;
+import java.time.Duration;
 
 /**
  * Receives the phases and the progress of a migration. The methods are called on the migration's
@@ -22,4 +23,10 @@ public interface MigrationListener {
 
   /** Reports the progress now and then, while the destination follows the source. */
   void progress(MigrationStatus status);
+
+  /**
+   * Reports that the destination takes writes, so that clients may move. The cutover goes on for
+   * {@code leaseGrace}, to keep the leases of those that are on their way.
+   */
+  default void opened(Duration leaseGrace) {}
 }

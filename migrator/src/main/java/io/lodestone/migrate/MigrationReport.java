@@ -2,6 +2,7 @@ package io.lodestone.migrate;
 
 import io.lodestone.migrate.journal.JournalEntry;
 import io.lodestone.migrate.journal.JournalEntry.Event;
+import io.lodestone.migrate.journal.MigrationOutcome;
 import io.lodestone.migrate.journal.MigrationState;
 import io.lodestone.migrate.journal.Phase;
 import java.time.Duration;
@@ -48,6 +49,15 @@ public record MigrationReport(
         rehearsed(entries),
         last(entries, Event.PROVED).map(entry -> entry.facts().get("proof")),
         lastFailure(entries));
+  }
+
+  /**
+   * Whether the destination takes the clients' writes: the cutover command has run, and no
+   * rollback.
+   */
+  public boolean clientsMayMove() {
+    return writersWaitedMillis.isPresent()
+        && !state.outcome().equals(Optional.of(MigrationOutcome.ROLLED_BACK));
   }
 
   private static List<PhaseTime> phases(List<JournalEntry> entries) {

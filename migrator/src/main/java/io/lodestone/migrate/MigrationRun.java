@@ -311,7 +311,8 @@ final class MigrationRun {
   }
 
   private void cutOver(RevisionReplaySink sink) throws IOException, InterruptedException {
-    Cutover cutover = new Cutover(sink, clients, options, tracker);
+    StatusAfterCutover status = new StatusAfterCutover(destination, tracker, sink.leases());
+    Cutover cutover = new Cutover(sink, clients, options, tracker, status);
     if (!options.keepWayBack()) {
       cutover.run();
       return;
@@ -319,26 +320,29 @@ final class MigrationRun {
     try (ReverseReplication reverse = wayBack()) {
       cutover.run();
       sink.close(); // from here on, leases at the destination are their clients' business
-      keep(reverse);
+      keep(reverse, status);
     }
   }
 
-  private void keep(ReverseReplication reverse) throws IOException, InterruptedException {
+  private void keep(ReverseReplication reverse, StatusAfterCutover status)
+      throws IOException, InterruptedException {
     tracker.enter(Phase.REVERSE_SYNC);
     while (!tracker.isAsked(MigrationRequest.FINISH)) {
       tracker.checkStopRequest();
       if (tracker.isAsked(MigrationRequest.ROLLBACK)) {
-        reverse.take();
+        status.refresh(Phase.REVERSE_SYNC, reverse.take());
         return;
       }
+      status.refreshIfDue();
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
+    status.refresh(Phase.DONE, tracker.journal().state().finalRevision().orElseThrow());
   }
 
   private ReverseReplication wayBack() throws IOException, InterruptedException {
     long last = tracker.journal().state().finalRevision().orElseThrow();
     RevisionReplaySink sink =
-        RevisionReplaySink.open(source, destination::grantedTtlSeconds, options.timeout());
+        RevisionReplaySink.rollingBack(source, destination::grantedTtlSeconds, options.timeout());
     try {
       return new ReverseReplication(
           source,

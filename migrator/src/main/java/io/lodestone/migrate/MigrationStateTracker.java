@@ -4,6 +4,7 @@ import io.lodestone.migrate.journal.Journal;
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.journal.Phase;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +52,15 @@ final class MigrationStateTracker {
   void publish(MigrationStatus status) throws IOException {
     directory.write(status);
     listener.progress(status);
+  }
+
+  /** Only writes the numbers, since the listener expects none after the cutover. */
+  void store(MigrationStatus status) throws IOException {
+    directory.write(status);
+  }
+
+  void opened(Duration leaseGrace) {
+    listener.opened(leaseGrace);
   }
 
   /**

@@ -25,8 +25,10 @@ public record MigrationStatus(
     int leases,
     boolean fallingBehind) {
 
+  /** The revisions to be replayed: on the destination, or on the source if a rollback came now. */
   public long lagRevisions() {
-    return Math.max(0, sourceRevision - destinationRevision);
+    long ahead = sourceRevision - destinationRevision;
+    return Math.max(0, phase == Phase.REVERSE_SYNC ? -ahead : ahead);
   }
 
   /** How many seconds the destination needs to catch up at these rates; empty if it never does. */

@@ -44,6 +44,10 @@ final class Preflight {
 
   /** Runs the checks. Fails if the source cannot be reached at all. */
   List<PreflightCheck> run() throws IOException, InterruptedException {
+    List<PreflightCheck> learners = learners("source", source);
+    if (!learners.isEmpty()) {
+      return learners; // they would refuse the other checks
+    }
     long bytes = members();
     alarms();
     access();
@@ -71,6 +75,21 @@ final class Preflight {
     }
   }
 
+  /**
+   * A problem for each endpoint that is a learner, since it neither takes writes nor gives a hash.
+   */
+  static List<PreflightCheck> learners(String side, EtcdConnection cluster) {
+    return cluster.endpoints().stream()
+        .filter(endpoint -> cluster.status(endpoint).getIsLearner())
+        .map(
+            endpoint ->
+                PreflightCheck.problem(
+                    side,
+                    endpoint + " is a learner, which can be neither written to nor compared",
+                    "name only the voting members as endpoints, or promote it first"))
+        .toList();
+  }
+
   /** Returns the size of the source's database, in bytes. */
   private long members() {
     long bytes = 0;
@@ -84,13 +103,13 @@ final class Preflight {
               : PreflightCheck.problem(
                   "source", what, "upgrade it to 3.3 or later before it is moved"));
     }
-    int members = source.memberList().size();
+    long members = source.memberList().stream().filter(member -> !member.getIsLearner()).count();
     if (members != source.endpoints().size()) {
       checks.add(
           PreflightCheck.warning(
               "source",
-              members + " members, but " + source.endpoints().size() + " endpoints",
-              "name every member, so that each is compared"));
+              members + " voting members, but " + source.endpoints().size() + " endpoints",
+              "name every voting member, so that each is compared"));
     }
     return bytes;
   }

@@ -68,8 +68,10 @@ final class ReverseReplication implements AutoCloseable {
    * Undoes the cutover. When this returns, the source has the destination's data and accepts
    * writes, and the destination does not. If this fails, the destination accepts writes as before,
    * and the source does not.
+   *
+   * @return the revision at which both were equal
    */
-  void take() throws IOException, InterruptedException {
+  long take() throws IOException, InterruptedException {
     awaitMembers();
     Fence ofDestination = new AlarmFence(destination);
     ofDestination.raise();
@@ -99,6 +101,7 @@ final class ReverseReplication implements AutoCloseable {
       }
     }
     tracker.journal().record(Event.ENDED, Map.of("outcome", MigrationOutcome.ROLLED_BACK.name()));
+    return sink.revision();
   }
 
   /** The proof needs every member, so writers are not stopped while one is away. */

@@ -45,6 +45,10 @@ final class RunningDestinationCheck {
     if (!everyMemberAnswers()) {
       return checks;
     }
+    List<PreflightCheck> learners = Preflight.learners("destination", destination);
+    if (!learners.isEmpty()) {
+      return learners; // they would refuse the other checks
+    }
     if (source.filter(from -> from.clusterId() == destination.clusterId()).isPresent()) {
       return List.of(
           PreflightCheck.problem(

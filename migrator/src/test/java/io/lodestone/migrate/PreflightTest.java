@@ -2,6 +2,7 @@ package io.lodestone.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.EtcdConnection;
@@ -10,6 +11,7 @@ import io.lodestone.migrate.compare.ClusterComparison;
 import io.lodestone.migrate.compare.ComparisonResult;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.peers.EtcdCluster;
+import io.lodestone.peers.EtcdMember;
 import io.lodestone.peers.EtcdRelease;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -117,6 +119,39 @@ final class PreflightTest {
               LodestoneException.class,
               failure -> assertThat(failure.hint()).contains("upgrade it to 3.3"));
       move.assertSourceTakesWrites();
+      assertThat(move.fresh().revision()).as("untouched").isEqualTo(1);
+    }
+  }
+
+  @Test
+  void aLearnerAmongTheEndpointsIsAProblemOnEitherSide() throws Exception {
+    try (Move move = move().intoRunning();
+        EtcdMember learner = move.source.addLearner();
+        EtcdConnection connection = Move.connect(List.of(learner.endpoint()))) {
+      await()
+          .atMost(Move.TIMEOUT)
+          .ignoreExceptions()
+          .until(() -> connection.status(connection.endpoints().get(0)).getIsLearner());
+      List<String> with = List.of(learner.endpoint(), move.source.endpoints().get(0));
+      List<String> other = move.plan().endpoints();
+      for (boolean isSource : List.of(true, false)) {
+        MigrationOptions options =
+            Move.options(
+                isSource ? with : other,
+                isSource ? other : with,
+                folder.resolve("from-learner-" + isSource),
+                Optional.empty(),
+                true);
+        Migration migration = new Migration(options, MigrationListener.SILENT);
+        String problem = learner.endpoint() + " is a learner";
+        assertThat(problems(migration.plan())).singleElement().asString().contains(problem);
+        assertThatThrownBy(migration::run)
+            .hasMessageStartingWith(isSource ? "source" : "destination")
+            .hasMessageContaining(problem);
+      }
+      assertThat(move.migration(false).plan())
+          .as("a learner is not missed among the endpoints")
+          .noneMatch(check -> check.detail().contains("members, but"));
       assertThat(move.fresh().revision()).as("untouched").isEqualTo(1);
     }
   }

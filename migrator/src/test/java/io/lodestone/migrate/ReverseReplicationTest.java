@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
 import io.lodestone.migrate.journal.MigrationOutcome;
 import io.lodestone.migrate.journal.Phase;
@@ -172,6 +173,37 @@ final class ReverseReplicationTest {
   }
 
   @Test
+  void aSourceThatIsFullStopsTheRollbackAndIsNamed() throws Exception {
+    EtcdRelease release = EtcdRelease.of("3.5");
+    EtcdCluster.Plan small =
+        EtcdCluster.of(release, folder.resolve("source")).flags("--quota-backend-bytes=1000000");
+    try (Move move = new Move(small.start(), release, 1, folder).keepingTheWayBack()) {
+      CompletableFuture<Void> run = move.start(move.migration(true));
+      move.startDestination();
+      move.awaitPhase(run, Phase.REVERSE_SYNC);
+      String large = "x".repeat(1 << 20);
+      Move.put(move.fresh(), "a", large);
+
+      assertThatThrownBy(() -> move.migration(false).rollback())
+          .hasMessageContaining("the source's quota is reached")
+          .isInstanceOfSatisfying(
+              LodestoneException.class,
+              e -> assertThat(e.hint()).contains("--quota-backend-bytes"));
+
+      move.source.close();
+      try (EtcdCluster larger = small.flags("--quota-backend-bytes=100000000").start()) {
+        larger.etcdctl("alarm", "disarm");
+        Move.awaitAnswer(move.old);
+        CompletableFuture<Void> next = move.start(move.migration(false));
+        await().atMost(Move.TIMEOUT).until(() -> move.report().lastFailure().isEmpty());
+        move.migration(false).rollback();
+        next.join();
+        assertThat(Move.get(move.old, "a")).isEqualTo(large);
+      }
+    }
+  }
+
+  @Test
   void aWayBackThatIsNotNeededIsGivenUp() throws Exception {
     try (Move move = move("3.5", "3.5")) {
       Move.put(move.old, "a", "1");
@@ -181,6 +213,11 @@ final class ReverseReplicationTest {
       move.migration(false).cutOver();
       assertThat(run).isNotDone();
       Move.put(move.fresh(), "a", "2");
+      MigrationDirectory directory = new MigrationDirectory(move.directory);
+      await()
+          .atMost(Move.TIMEOUT)
+          .until(() -> directory.status().orElseThrow().destinationRevision() == 3);
+      assertThat(directory.status().orElseThrow().lagRevisions()).isEqualTo(1);
       move.migration(false).finish();
       run.join();
       assertThatThrownBy(() -> Move.put(move.old, "a", "4")).isInstanceOf(StoreException.class);

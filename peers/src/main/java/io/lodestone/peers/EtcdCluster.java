@@ -152,6 +152,27 @@ public final class EtcdCluster implements AutoCloseable {
     }
   }
 
+  /** Adds a learner and starts it, without waiting for it. The caller closes it. */
+  public EtcdMember addLearner() throws IOException, InterruptedException {
+    List<Integer> ports = FreePorts.take(2);
+    String peerUrl = "http://127.0.0.1:" + ports.get(1);
+    etcdctl("member", "add", "learner", "--learner", "--peer-urls", peerUrl);
+    String all =
+        members.stream()
+            .map(member -> member.name() + "=" + member.peerUrl())
+            .collect(Collectors.joining(",", "", ",learner=" + peerUrl));
+    List<String> flags =
+        List.of(
+            "--initial-cluster=" + all,
+            "--initial-cluster-state=existing",
+            "--initial-advertise-peer-urls=" + peerUrl);
+    Path dataDir = member(0).dataDir().resolveSibling("learner");
+    EtcdMember learner =
+        new EtcdMember(release, "learner", ports.get(0), ports.get(1), dataDir, flags);
+    learner.start();
+    return learner;
+  }
+
   public EtcdRelease release() {
     return release;
   }

@@ -10,8 +10,10 @@ import io.lodestone.console.text.ShellCommand;
 import io.lodestone.migrate.Migration;
 import io.lodestone.migrate.MigrationListener;
 import io.lodestone.migrate.MigrationOptions;
+import io.lodestone.migrate.MigrationStatus;
 import io.lodestone.migrate.journal.Phase;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -74,7 +76,8 @@ public record CutoverAction(Cluster cluster) implements Action {
                 : "There is no cutover command: you have to send the clients to the destination.",
             options.keepWayBack()
                 ? "Later writes are copied back, so a rollback loses nothing."
-                : "keep-rollback is not set: after the destination's first write, the only way back is a merge.")
+                : "keep-rollback is not set: after the destination's first write, the only way back is a merge.",
+            "Afterwards, " + Migration.BACKUP_REMINDER + ".")
         .withCommand(
             new ShellCommand("lodestone migrate cutover")
                 .words("--config", migration(cluster).file().toString()));
@@ -82,7 +85,7 @@ public record CutoverAction(Cluster cluster) implements Action {
 
   @Override
   public String run(Consumer<String> progress) throws IOException, InterruptedException {
-    new Migration(migration(cluster).options(), MigrationListener.SILENT).requestCutover();
+    new Migration(migration(cluster).options(), new OpeningNotice(progress)).requestCutover();
     MigrationOverview after = progress(cluster);
     if (!after.cutOver()) {
       throw new LodestoneException(
@@ -91,6 +94,25 @@ public record CutoverAction(Cluster cluster) implements Action {
     }
     return "The destination is in use. Writers waited "
         + Formats.number(after.writersWaitedMillis().orElse(0))
-        + " ms.";
+        + " ms. Now "
+        + Migration.BACKUP_REMINDER
+        + ".";
+  }
+
+  /** Says that clients may move, which they can long before the cutover ends. */
+  private record OpeningNotice(Consumer<String> job) implements MigrationListener {
+    @Override
+    public void entered(Phase phase) {}
+
+    @Override
+    public void progress(MigrationStatus status) {}
+
+    @Override
+    public void opened(Duration leaseGrace) {
+      job.accept(
+          "The destination takes writes, and clients may move. Their leases are kept for "
+              + Formats.seconds((double) leaseGrace.toSeconds())
+              + ".");
+    }
   }
 }

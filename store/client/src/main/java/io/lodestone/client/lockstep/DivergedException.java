@@ -10,10 +10,13 @@ import io.lodestone.api.LodestoneException;
 public final class DivergedException extends LodestoneException {
   private static final long serialVersionUID = 1L;
 
-  DivergedException(String message) {
+  DivergedException(ReplayDirection direction, String message) {
     super(
         message,
-        "keep every other client away from the destination, then seed it anew: a revision that"
-            + " others used up cannot be taken back");
+        "keep every other client away from "
+            + direction.target()
+            + ", then "
+            + direction.lastResort()
+            + "; a revision that others used up cannot be taken back");
   }
 }

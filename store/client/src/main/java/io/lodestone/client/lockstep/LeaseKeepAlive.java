@@ -82,7 +82,7 @@ public final class LeaseKeepAlive implements AutoCloseable {
     requests.onCompleted();
     if (!inTime || answers.failed) {
       throw new LodestoneException(
-          "the destination did not renew its " + leases.size() + " leases",
+          "the cluster did not renew its " + leases.size() + " leases",
           "check the member at " + endpoint + ", then go on: lodestone migrate run");
     }
   }
@@ -192,7 +192,7 @@ public final class LeaseKeepAlive implements AutoCloseable {
       if (answer.getTTL() <= 0 && renewals.remove(lease) != null) {
         log.atWarn()
             .addKeyValue("lease", lease)
-            .log("the lease no longer exists on the destination");
+            .log("the lease no longer exists on the cluster where it was kept alive");
       }
     }
 
@@ -203,7 +203,7 @@ public final class LeaseKeepAlive implements AutoCloseable {
         renewals.replaceAll((lease, old) -> new Renewal(old.ttlSeconds(), System.nanoTime()));
         log.atWarn()
             .addKeyValue("reason", failure.getMessage())
-            .log("renewing leases at the destination broke off; trying another member");
+            .log("renewing leases broke off; trying another member");
       }
     }
 

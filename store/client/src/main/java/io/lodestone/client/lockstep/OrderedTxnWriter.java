@@ -23,9 +23,11 @@ final class OrderedTxnWriter {
 
   private final EtcdConnection destination;
   private final RetryingCalls calls;
+  private final ReplayDirection direction;
   private Optional<Endpoint> leader = Optional.empty();
 
-  OrderedTxnWriter(EtcdConnection destination, RetryingCalls calls) {
+  OrderedTxnWriter(EtcdConnection destination, RetryingCalls calls, ReplayDirection direction) {
+    this.direction = direction;
     this.destination = destination;
     this.calls = calls;
   }
@@ -124,9 +126,11 @@ final class OrderedTxnWriter {
     return destination.endpoints().get(0);
   }
 
-  static DivergedException diverged(long awaited, long found) {
+  DivergedException diverged(long awaited, long found) {
     return new DivergedException(
-        "the destination is at revision "
+        direction,
+        direction.target()
+            + " is at revision "
             + found
             + " where the replay of revision "
             + awaited
@@ -134,25 +138,27 @@ final class OrderedTxnWriter {
   }
 
   /** The failure of a refused request, with a hint about what to do. */
-  private static LodestoneException explained(long revision, LodestoneException failure) {
+  private LodestoneException explained(long revision, LodestoneException failure) {
     if (failure instanceof DivergedException) {
       return failure;
     }
     String what = "revision " + revision + " cannot be repeated: ";
     if (failure instanceof StoreException refused && refused.code() == ErrorCode.NO_SPACE) {
       return new LodestoneException(
-          what + "the destination's quota is reached",
-          "start its members with a larger --quota-backend-bytes, disarm the NOSPACE alarm, then"
-              + " go on",
+          what + direction.target() + "'s quota is reached",
+          "start its members with a larger --quota-backend-bytes, " + direction.afterQuota(),
           failure);
     }
     if (failure instanceof StoreException refused && refused.code() == ErrorCode.LEASE_NOT_FOUND) {
-      return new DivergedException(what + "a lease that it names has expired on the destination");
+      return new DivergedException(
+          direction, what + "a lease that it names has expired on " + direction.target());
     }
     if (isTooLarge(failure)) {
       return new LodestoneException(
-          what + "it is larger than the destination takes",
-          "start its members with the source's --max-request-bytes and --max-txn-ops, then go on",
+          what + "it is larger than " + direction.target() + " takes",
+          "start its members with "
+              + direction.origin()
+              + "'s --max-request-bytes and --max-txn-ops, then go on",
           failure);
     }
     return failure;

@@ -159,7 +159,7 @@ final class PaddingWriter {
     long reached = answer.getHeader().getRevision();
     long puts = answer.getKvsCount() == 0 ? 0 : answer.getKvs(0).getVersion() - version;
     if (reached > to || puts != reached - before) {
-      throw OrderedTxnWriter.diverged(to, reached);
+      throw writes.diverged(to, reached);
     }
     return reached;
   }

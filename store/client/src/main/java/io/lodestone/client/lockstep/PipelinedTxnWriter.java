@@ -99,7 +99,7 @@ final class PipelinedTxnWriter {
     /** Sends a request for each revision that has none in progress, as far as possible. */
     void fill() throws InterruptedException {
       if (underWay == 0 && inVain >= MOST_UNDER_WAY) {
-        throw OrderedTxnWriter.diverged(newest + 1, calls.insist(destination::revision));
+        throw writes.diverged(newest + 1, calls.insist(destination::revision));
       }
       boolean room = inVain < MOST_UNDER_WAY;
       while (room && underWay < MOST_UNDER_WAY && made + underWay < run.size()) {
@@ -159,7 +159,7 @@ final class PipelinedTxnWriter {
       }
       long found = answer.getHeader().getRevision();
       if (found != asked.getAsLong()) {
-        throw OrderedTxnWriter.diverged(asked.getAsLong(), found);
+        throw writes.diverged(asked.getAsLong(), found);
       }
       made++;
       inVain = 0;
@@ -186,7 +186,7 @@ final class PipelinedTxnWriter {
     long last = pipeline.farthest;
     long known = calls.insist(destination::revision);
     if (known < pipeline.newest || known > last) {
-      throw OrderedTxnWriter.diverged(last, known);
+      throw writes.diverged(last, known);
     }
     pipeline.reach(known);
     for (long revision = known + 1; revision <= last; revision++) {

@@ -38,6 +38,7 @@ final class ReplayedLeases implements AutoCloseable {
   private final EtcdConnection destination;
   private final GrantedTtls source;
   private final RetryingCalls calls;
+  private final ReplayDirection direction;
   private final LeaseKeepAlive keeper;
   private final Set<LeaseId> known = new HashSet<>();
   private final Set<LeaseId> keptAlive = new HashSet<>();
@@ -47,7 +48,12 @@ final class ReplayedLeases implements AutoCloseable {
 
   private long settledNanos = System.nanoTime();
 
-  ReplayedLeases(EtcdConnection destination, GrantedTtls source, RetryingCalls calls) {
+  ReplayedLeases(
+      EtcdConnection destination,
+      GrantedTtls source,
+      RetryingCalls calls,
+      ReplayDirection direction) {
+    this.direction = direction;
     this.destination = destination;
     this.source = source;
     this.calls = calls;
@@ -84,7 +90,9 @@ final class ReplayedLeases implements AutoCloseable {
               "hint",
               "restart its members with --experimental-enable-lease-checkpoint, from 3.7 on"
                   + " --feature-gates=LeaseCheckpoint=true; that helps after the cutover too")
-          .log("the destination checkpoints no leases: those of clients that vanish would not end");
+          .log(
+              direction.target()
+                  + " checkpoints no leases: those of clients that vanish would not end");
       return;
     }
     keptAlive.remove(lease);
@@ -178,7 +186,12 @@ final class ReplayedLeases implements AutoCloseable {
     for (LeaseId lease : surplus) {
       if (!revokeIfEmpty(lease)) {
         throw new LodestoneException(
-            "lease " + lease + " has keys on the destination, but is gone from the source",
+            "lease "
+                + lease
+                + " has keys on "
+                + direction.target()
+                + ", but is gone from "
+                + direction.origin(),
             "verify both sides: lodestone migrate verify names the keys that differ");
       }
     }

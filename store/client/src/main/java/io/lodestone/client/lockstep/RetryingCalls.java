@@ -43,7 +43,7 @@ public final class RetryingCalls {
         }
         log.atWarn()
             .addKeyValue("reason", e.getMessage())
-            .log("the destination does not answer; trying again");
+            .log("the cluster does not answer; trying again");
         TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
       }
     }

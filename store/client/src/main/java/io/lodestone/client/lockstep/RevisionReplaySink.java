@@ -46,6 +46,7 @@ import java.util.Set;
 public final class RevisionReplaySink implements RevisionSink {
   private final EtcdConnection destination;
   private final RetryingCalls calls;
+  private final ReplayDirection direction;
   private final OrderedTxnWriter writes;
   private final PipelinedTxnWriter pipeline;
   private final ReplayedLeases leases;
@@ -89,12 +90,14 @@ public final class RevisionReplaySink implements RevisionSink {
       RetryingCalls calls,
       ReplayedLeases leases,
       long revision,
-      Optional<HistorySynthesisOptions> synthesis) {
+      Optional<HistorySynthesisOptions> synthesis,
+      ReplayDirection direction) {
+    this.direction = direction;
     this.destination = destination;
     this.synthesis = synthesis;
     this.calls = calls;
     this.leases = leases;
-    this.writes = new OrderedTxnWriter(destination, calls);
+    this.writes = new OrderedTxnWriter(destination, calls, direction);
     this.pipeline = new PipelinedTxnWriter(destination, calls, writes);
     this.order = StreamOrder.after(revision);
     this.revision = revision;
@@ -110,7 +113,14 @@ public final class RevisionReplaySink implements RevisionSink {
   public static RevisionReplaySink open(
       EtcdConnection destination, GrantedTtls source, Duration timeout)
       throws InterruptedException {
-    return open(destination, source, timeout, Optional.empty());
+    return open(destination, source, timeout, Optional.empty(), ReplayDirection.FORWARD);
+  }
+
+  /** The same for a rollback, which replays a destination's revisions on {@code source}. */
+  public static RevisionReplaySink rollingBack(
+      EtcdConnection source, GrantedTtls destination, Duration timeout)
+      throws InterruptedException {
+    return open(source, destination, timeout, Optional.empty(), ReplayDirection.ROLLBACK);
   }
 
   /** The same for a destination on which the history of bases is synthesized. */
@@ -120,20 +130,21 @@ public final class RevisionReplaySink implements RevisionSink {
       Duration timeout,
       HistorySynthesisOptions synthesis)
       throws InterruptedException {
-    return open(destination, source, timeout, Optional.of(synthesis));
+    return open(destination, source, timeout, Optional.of(synthesis), ReplayDirection.FORWARD);
   }
 
   private static RevisionReplaySink open(
       EtcdConnection destination,
       GrantedTtls source,
       Duration timeout,
-      Optional<HistorySynthesisOptions> synthesis)
+      Optional<HistorySynthesisOptions> synthesis,
+      ReplayDirection direction)
       throws InterruptedException {
     RetryingCalls calls = new RetryingCalls(timeout);
-    ReplayedLeases leases = new ReplayedLeases(destination, source, calls);
+    ReplayedLeases leases = new ReplayedLeases(destination, source, calls, direction);
     long revision = calls.insist(destination::revision);
     leases.load();
-    return new RevisionReplaySink(destination, calls, leases, revision, synthesis);
+    return new RevisionReplaySink(destination, calls, leases, revision, synthesis, direction);
   }
 
   /** The revision that the destination has. */
@@ -177,13 +188,17 @@ public final class RevisionReplaySink implements RevisionSink {
             .orElseThrow(
                 () ->
                     new LodestoneException(
-                        "the source cannot be followed after revision "
+                        direction.origin()
+                            + " cannot be followed after revision "
                             + order.completeRevision()
                             + " any more ("
                             + start.reason()
                             + "): a new base is needed",
-                        "if the source has deleted very many keys at once, run it again with"
-                            + " LODESTONE_JAVA_OPTS=-Xmx2g; otherwise seed the destination again"));
+                        "if "
+                            + direction.origin()
+                            + " has deleted very many keys at once, run it again with"
+                            + " LODESTONE_JAVA_OPTS=-Xmx2g; otherwise "
+                            + direction.lastResort()));
     closeBase();
     open = new RevisionChanges();
     base = Optional.of(options.snapshotBuffer().put());

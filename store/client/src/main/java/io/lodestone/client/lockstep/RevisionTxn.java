@@ -116,7 +116,7 @@ final class RevisionTxn {
   static LodestoneException tooLarge(long revision) {
     return new LodestoneException(
         "revision " + revision + " has more changes than one transaction can replay",
-        "seed the destination again after this revision");
+        "seed the destination again after this revision; in a rollback, use --merge");
   }
 
   private static List<RequestOp> nest(List<List<RequestOp>> segments, int size) {

@@ -1,0 +1,51 @@
+package io.lodestone.migrate;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.migrate.journal.Phase;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the destination's revision in the status up to date after the cutover, when clients write
+ * there and nothing is replayed. Confined to the migration's thread.
+ */
+final class StatusAfterCutover {
+  private static final Logger log = LoggerFactory.getLogger(StatusAfterCutover.class);
+  private static final Duration INTERVAL = Duration.ofMillis(500);
+
+  private final EtcdConnection destination;
+  private final MigrationStateTracker tracker;
+  private final int leases;
+  private long dueNanos = System.nanoTime() + INTERVAL.toNanos();
+
+  /**
+   * @param leases how many the destination had at the cutover
+   */
+  StatusAfterCutover(EtcdConnection destination, MigrationStateTracker tracker, int leases) {
+    this.destination = destination;
+    this.tracker = tracker;
+    this.leases = leases;
+  }
+
+  void refreshIfDue() throws IOException {
+    if (System.nanoTime() - dueNanos >= 0) {
+      refresh(tracker.phase(), tracker.journal().state().finalRevision().orElseThrow());
+    }
+  }
+
+  /** Leaves the status as it is, with its time, if the destination does not answer. */
+  void refresh(Phase phase, long sourceRevision) throws IOException {
+    try {
+      long reached = destination.revision();
+      tracker.store(
+          new MigrationStatus(Instant.now(), phase, sourceRevision, reached, 0, 0, leases, false));
+    } catch (LodestoneException e) {
+      log.atDebug().addKeyValue("reason", e.getMessage()).log("cannot renew the status");
+    }
+    dueNanos = System.nanoTime() + INTERVAL.toNanos();
+  }
+}
