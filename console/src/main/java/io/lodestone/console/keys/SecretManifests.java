@@ -20,6 +20,8 @@ import java.util.regex.Pattern;
 final class SecretManifests {
   private static final JsonFactory JSON = new JsonFactory();
   private static final Set<String> DATA_FIELDS = Set.of("data", "stringData");
+  private static final Pattern JSON_KIND = Pattern.compile("\"kind\"\\s*:\\s*\"Secret\"");
+  private static final Pattern JSON_DATA = Pattern.compile("\"(data|stringData)\"");
   private static final Pattern YAML_KIND = Pattern.compile("(?m)^kind: +[\"']?Secret(List)?\\b");
 
   /** The strings "kind" and "Secret" in CBOR, each as a byte string or a text string. */
@@ -31,13 +33,13 @@ final class SecretManifests {
   static boolean areIn(ByteString value) {
     String text = value.toString(ISO_8859_1);
     return text.contains("Secret")
-        && (areInJson(value)
+        && (areInJson(value, text)
             || YAML_KIND.matcher(text).find()
             || CBOR_KIND.matcher(text).lookingAt());
   }
 
-  /** Reads as far as the JSON is well-formed, so that a truncated Secret counts too. */
-  private static boolean areInJson(ByteString value) {
+  /** If the JSON is malformed, the two fields count wherever they stand. */
+  private static boolean areInJson(ByteString value, String text) {
     Deque<OpenObject> open = new ArrayDeque<>();
     try (JsonParser in = JSON.createParser(value.newInput())) {
       for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
@@ -51,7 +53,7 @@ final class SecretManifests {
       }
       return false;
     } catch (IOException e) {
-      return false; // the value is not JSON from here on, and had no Secret before
+      return JSON_KIND.matcher(text).find() && JSON_DATA.matcher(text).find();
     }
   }
 

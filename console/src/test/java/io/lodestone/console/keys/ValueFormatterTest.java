@@ -136,6 +136,7 @@ final class ValueFormatterTest {
         "{'kind':'Secret','apiVersion':'v1','data':{'p':'c3dv'}}",
         " \n{'apiVersion':'v1','data':{'p':'c3dv'},'kind':'Secret'}",
         "{'kind':'Secret','stringData':{'p':'c3dv'}}",
+        "{'apiVersion':'v1',,'data':{'p':'c3dv'},'kind':'Secret'}",
         "{'kind':'Secret','apiVersion':'v1','data':{'p':'c3dv",
         "{'apiVersion':'v1','kind':'SecretList','items':[{'data':{'p':'c3dv'}}]}",
         "{'apiVersion':'a.b/v1','kind':'Wrapper','spec':[{'kind':'Secret','data':{'p':'c3dv'}}]}",
