@@ -1,5 +1,8 @@
 package io.lodestone.conformance.cluster;
 
+import com.google.common.util.concurrent.Futures;
+import com.google.common.util.concurrent.ListenableFuture;
+import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
@@ -105,9 +108,33 @@ final class Client extends Thread {
     long atLeast = observed.newest();
     RangeResponse found =
         member.range(RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build());
+    record(key, atLeast, found);
+    return found;
+  }
+
+  /**
+   * Sends a read to one member, and records the response whenever it comes. From any thread.
+   *
+   * @param atLeast a revision that was acknowledged before
+   */
+  void readWithoutWaiting(int member, long atLeast) {
+    ListenableFuture<RangeResponse> response =
+        KVGrpc.newFutureStub(channels.get(member))
+            .range(RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(own)).build());
+    // A read that fails has told nothing.
+    var unused =
+        Futures.transform(
+            response,
+            found -> {
+              record(own, atLeast, found);
+              return found;
+            },
+            MoreExecutors.directExecutor());
+  }
+
+  private void record(String key, long atLeast, RangeResponse found) {
     String value = found.getCount() == 0 ? "" : found.getKvs(0).getValue().toStringUtf8();
     observed.read(key, value, atLeast, found.getHeader().getRevision());
-    return found;
   }
 
   /** Compare and swap, of two keys at once: the counter, and who was last. */

@@ -63,6 +63,8 @@ final class ClusterHistoryTest {
   private final Random random = new Random(seed);
   private final Observed observed = new Observed();
   private final ConcurrentLinkedQueue<Throwable> surprises = new ConcurrentLinkedQueue<>();
+  private final List<Client> clients = new ArrayList<>();
+  private int strikes;
 
   /** The clients here need not be served while a fault lasts, only told the truth. */
   private final class Users implements Faults.Users {
@@ -73,11 +75,17 @@ final class ClusterHistoryTest {
 
     @Override
     public void awaitService() {}
+
+    @Override
+    public void readAtAbsent(int index, long acknowledged) {
+      clients.forEach(client -> client.readWithoutWaiting(index, acknowledged));
+    }
   }
 
   @Test
   void whatClientsAreToldIsOneHistory() throws Exception {
-    try (Surroundings surroundings = Surroundings.asAskedFor(folder, MEMBERS)) {
+    try (Surroundings surroundings =
+        Surroundings.asAskedFor(folder, MEMBERS).withNetworksIfPossible(MEMBERS)) {
       int kept = live(MEMBERS, surroundings, 25, this::strike);
       assertThat(kept).as("leases kept alive, seed %d", seed).isPositive();
     }
@@ -115,7 +123,6 @@ final class ClusterHistoryTest {
 
   private int run(Members members, Faults faults, long seconds, Fate fate)
       throws IOException, InterruptedException {
-    List<Client> clients = new ArrayList<>();
     for (int i = 0; i < CLIENTS; i++) {
       clients.add(new Client(i, members.endpoints(), observed, surprises, seed));
     }
@@ -139,8 +146,13 @@ final class ClusterHistoryTest {
 
   /** Each time the cluster has served again before the next. */
   private void strike(Faults faults) throws IOException, InterruptedException {
-    List<Faults.Fault> all = faults.all();
+    List<Faults.Fault> all =
+        Boolean.getBoolean("lodestone.cluster.network") ? faults.all() : faults.ofMachines();
     int index = random.nextInt(MEMBERS);
+    // Only a deposed leader can serve a stale read, so a short run must not leave it to chance.
+    if (strikes++ % 4 == 0) {
+      faults.depose(MemberProcesses.PATIENT);
+    }
     all.get(random.nextInt(all.size())).strike(index);
     long unused = faults.awaitWrite(index, "with");
   }

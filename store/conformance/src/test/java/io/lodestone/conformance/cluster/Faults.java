@@ -3,6 +3,8 @@ package io.lodestone.conformance.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.util.concurrent.Futures;
+import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
@@ -22,7 +24,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
  * What can happen to a member, or to as many as may be lost at a time. While it lasts the others
@@ -46,6 +50,13 @@ final class Faults {
 
     /** Returns once each has been served again, by the members that are left. */
     void awaitService();
+
+    /**
+     * Sends reads to a member that is paused or cut off, and does not wait for their responses.
+     *
+     * @param acknowledged a revision that the others have made without it
+     */
+    default void readAtAbsent(int index, long acknowledged) {}
   }
 
   private final Members members;
@@ -65,10 +76,16 @@ final class Faults {
 
   /** Whatever the surroundings allow. */
   List<Fault> all() {
-    List<Fault> all = new ArrayList<>(List.of(this::kill, this::pause, this::lead, this::replace));
+    List<Fault> all = ofMachines();
     if (surroundings.network().isPresent()) {
       all.addAll(List.of(this::cut, this::flap, this::mute, this::choke));
     }
+    return all;
+  }
+
+  /** The same without the faults of networks. */
+  List<Fault> ofMachines() {
+    List<Fault> all = new ArrayList<>(List.of(this::kill, this::pause, this::lead, this::replace));
     if (surroundings.disk().isPresent()) {
       all.add(index -> fill());
     }
@@ -96,9 +113,66 @@ final class Faults {
   void pause(int index) throws IOException, InterruptedException {
     signal("-STOP", members.pid(index));
     try {
-      awaitOthers(index + 1);
+      long acknowledged = awaitWrite((index + 1) % size, "without");
+      users.awaitService();
+      users.readAtAbsent(index, acknowledged);
     } finally {
       signal("-CONT", members.pid(index));
+    }
+  }
+
+  /**
+   * It leads, and misses that the others elect another one and write. A paused member soon notices
+   * when it wakes up, so it is cut off from the others where it has a network of its own.
+   */
+  void depose(int index) throws IOException, InterruptedException {
+    lead(index);
+    long unused = awaitWrite(index, "leading");
+    if (surroundings.network().isPresent()) {
+      isolate(index);
+    } else {
+      pause(index);
+    }
+  }
+
+  /** It neither hears the others nor reaches them; clients reach it. */
+  private void isolate(int index) throws IOException, InterruptedException {
+    MemberNetworks cables = surroundings.network().orElseThrow();
+    int[] others = IntStream.range(0, size).filter(other -> other != index).toArray();
+    for (int other : others) {
+      cables.mute(1 + index, 1 + other);
+      cables.mute(1 + other, 1 + index);
+    }
+    users.readAtAbsent(index, firstWrite(others[0]));
+    awaitOthers(index + 1);
+    for (int other : others) {
+      cables.unmute(1 + index, 1 + other);
+      cables.unmute(1 + other, 1 + index);
+    }
+  }
+
+  /** Like {@link #awaitWrite}, but does not wait for writes that went to a leader that is gone. */
+  private long firstWrite(int index) {
+    PutRequest put =
+        PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(PREFIX + "first")).build();
+    AtomicLong revision = new AtomicLong();
+    ManagedChannel channel = channel(index);
+    try {
+      await()
+          .atMost(TIMEOUT)
+          .pollInterval(Duration.ofMillis(20))
+          .until(
+              () -> {
+                var unused =
+                    Futures.transform(
+                        KVGrpc.newFutureStub(channel).put(put),
+                        response -> revision.getAndSet(response.getHeader().getRevision()),
+                        MoreExecutors.directExecutor());
+                return revision.get() > 0;
+              });
+      return revision.get();
+    } finally {
+      channel.shutdownNow();
     }
   }
 

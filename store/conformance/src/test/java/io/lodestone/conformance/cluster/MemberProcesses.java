@@ -23,6 +23,12 @@ import java.util.stream.Stream;
 
 /** Processes that are one cluster: of our store, or of stock etcd to see that the test is right. */
 final class MemberProcesses implements Members {
+  /**
+   * The member that waits longer for the others, where members can be cut off. So it takes itself
+   * for the leader for seconds after they have elected another one, as with a slow clock.
+   */
+  static final int PATIENT = 0;
+
   private static final boolean ENCRYPTED = Boolean.getBoolean("lodestone.cluster.tls");
 
   private final List<String> program;
@@ -147,6 +153,9 @@ final class MemberProcesses implements Members {
     command.add("--peer-auto-tls=" + ENCRYPTED);
     command.addAll(
         List.of("--initial-cluster-state", newcomers.contains(index) ? "existing" : "new"));
+    if (index == PATIENT && surroundings.network().isPresent()) {
+      command.add("--election-timeout=4000");
+    }
     command.addAll(flags);
     Map<String, String> environment =
         surroundings.clocks().isPresent()

@@ -79,6 +79,13 @@ record Surroundings(
     return new Surroundings(network, disk, clocks, power);
   }
 
+  /** The same with a network for each member, if they have none and this process may make them. */
+  Surroundings withNetworksIfPossible(int size) throws IOException, InterruptedException {
+    return network.isEmpty() && MemberNetworks.isPossible()
+        ? new Surroundings(Optional.of(new MemberNetworks(size)), disk, clocks, power)
+        : this;
+  }
+
   @Override
   public void close() throws IOException {
     if (disk.isPresent()) {

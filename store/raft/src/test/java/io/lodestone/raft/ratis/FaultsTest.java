@@ -24,6 +24,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
@@ -39,6 +40,9 @@ class FaultsTest {
   private static final Logger LOG = LoggerFactory.getLogger(FaultsTest.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final int CLIENTS_EACH = 2;
+
+  /** A leader that wakes up may notice that it was replaced before it gets to any read. */
+  private static final int STOPS = 4;
 
   /** Few commands, so that members that come back are far behind. */
   private static final long SNAPSHOT_COUNT = 200;
@@ -100,7 +104,9 @@ class FaultsTest {
     awaitProgress();
     if (seconds == 0) {
       killLeader();
-      stopLeader();
+      for (int i = 0; i < STOPS; i++) {
+        stopLeader();
+      }
     } else {
       long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
       while (System.nanoTime() < end) {
@@ -210,8 +216,21 @@ class FaultsTest {
     members(id).signal("STOP");
     await().atMost(TIMEOUT).until(() -> otherLeads(id));
     awaitProgress();
+    // Its own clients wait for responses from before the stop, which may be old.
+    List<CompletableFuture<?>> reads =
+        Stream.<CompletableFuture<?>>generate(() -> read(id)).limit(5).toList();
     members(id).signal("CONT");
+    reads.forEach(CompletableFuture::join);
     awaitProgress();
+  }
+
+  /** Sends a read, and records its response. A read that fails has told nothing. */
+  private CompletableFuture<Void> read(int id) {
+    long began = System.nanoTime();
+    return members(id)
+        .tell("read", "r")
+        .thenAccept(value -> history.read(value, began, System.nanoTime()))
+        .exceptionally(failure -> null);
   }
 
   private boolean otherLeads(int id) {
