@@ -1,6 +1,7 @@
 package io.lodestone.operator.restore;
 
 import io.lodestone.api.KeyText;
+import io.lodestone.api.LodestoneException;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.etcdfile.db.EtcdDatabase;
@@ -122,9 +123,9 @@ final class RestoreAttempt {
     boolean free = isFree(volume, dataDir);
     if (!free && progress.claimed.isEmpty()) {
       throw new ConditionException(
-          "VolumeNotEmpty",
+          RestoreProgress.VOLUME_NOT_EMPTY,
           "the volume of " + volume.member() + " has data",
-          "if they may go, delete this restore and the claims, and create the restore again");
+          "if they may go, delete the claims, and the restore goes on; else delete this restore");
     }
     claim(volume.member());
     Path file = work.resolve("state.db");
@@ -198,11 +199,11 @@ final class RestoreAttempt {
     try (RevisionStream stream = open();
         SelectedKeys selected =
             SelectedKeys.read(stream, selection(keys), work.resolve("selected"), rows -> show(0))) {
-      selected.requireAll(keys.deleteExtra());
+      requireAll(selected, keys);
+      KeyNameSample names = new KeyNameSample();
       KeyRestoreRules rules =
           new KeyRestoreRules(keys.overwrite(), keys.deleteExtra(), keys.withLeases());
-      KeyRestore restore =
-          new KeyRestore(selected, cluster, rules, difference -> {}, done -> show(0));
+      KeyRestore restore = new KeyRestore(selected, cluster, rules, names::add, done -> show(0));
       KeyRestoreReport done = keys.dryRun() ? restore.plan() : restore.execute();
       progress.keys =
           Optional.of(
@@ -214,6 +215,17 @@ final class RestoreAttempt {
                   done.kept(),
                   done.leased(),
                   done.raced()));
+      progress.keyNames = Optional.of(names.byResult(keys));
+    }
+  }
+
+  /** Neither the point nor the selection can change, so no later attempt would find the keys. */
+  private void requireAll(SelectedKeys selected, EtcdRestoreSpec.IntoKeys keys) {
+    try {
+      selected.requireAll(keys.deleteExtra());
+    } catch (LodestoneException e) {
+      progress.hopeless = true;
+      throw e;
     }
   }
 
