@@ -6,7 +6,7 @@ import io.lodestone.proxy.ProxyServer;
 import io.lodestone.proxy.kv.CacheSettings;
 import io.lodestone.proxy.members.ResolverSettings;
 import io.lodestone.proxy.traffic.ClientLimit;
-import io.lodestone.settings.TextFile;
+import io.lodestone.tls.ReloadingSecret;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -189,9 +189,7 @@ final class ProxyCommand implements Callable<Integer> {
             .prefixDepth(prefixDepth);
     listening.addTo(config);
     advertised.ifPresent(config::advertise);
-    adminTokenFile
-        .map(file -> TextFile.secret(file, file.toString()))
-        .ifPresent(config::adminToken);
+    adminTokenFile.map(ReloadingSecret::inFile).ifPresent(config::adminToken);
     if (!resolverPrefix.isEmpty()) {
       config.resolver(new ResolverSettings(resolverPrefix, resolverTtl));
     }
