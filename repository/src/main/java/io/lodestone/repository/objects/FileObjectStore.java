@@ -193,11 +193,13 @@ public final class FileObjectStore implements ObjectStore {
    * finds.
    */
   private void makeDirectory(Path directory) throws IOException {
+    // Read first: another thread may make the directory after it was found missing.
+    boolean wasThere = known.contains(directory);
     if (Files.isDirectory(directory)) {
       known.add(directory);
       return;
     }
-    if (known.contains(directory) && !directory.endsWith(TEMPORARY)) {
+    if (wasThere && !directory.endsWith(TEMPORARY)) {
       throw new LodestoneException(
           directory + " is gone: the repository was deleted, moved or unmounted",
           "put it back, or let a new backup begin there");
