@@ -18,17 +18,20 @@ import java.util.function.UnaryOperator;
  * does not grow with the data that are read, except for one bit a row. Thread-safe.
  *
  * <p>Each object is checked against its own hash. The hash chain that links the entries is checked
- * only by {@code backup verify}.
+ * only by {@code backup verify}. A state whose objects are damaged is read by another way, if there
+ * is one, as a restore does.
  */
 public final class BackupContents {
   /** The memory for keys that are sorted. */
   static final long SORTED_BYTES = 8 << 20;
 
+  private final LineageReader reader;
   private final EntryLog log;
   private final Path spoolDirectory;
 
-  BackupContents(EntryLog log, Path spoolDirectory) {
-    this.log = log;
+  BackupContents(LineageReader reader, Path spoolDirectory) {
+    this.reader = reader;
+    this.log = reader.log();
     this.spoolDirectory = spoolDirectory;
   }
 
@@ -64,7 +67,7 @@ public final class BackupContents {
 
   /** The newest complete revision. */
   public long newestRevision() throws IOException {
-    return RecoveryPointIndex.read(log).newestRevision();
+    return reader.newestRevision(RecoveryPointIndex.read(log, newest -> true));
   }
 
   /** The state at a revision. Fails with a hint if the backup does not have it. */
@@ -72,13 +75,15 @@ public final class BackupContents {
     RecoveryPointIndex recoveryPoints =
         RecoveryPointIndex.read(
             log, range -> range.covers(revision) && range.base().state().revision() <= revision);
-    return new BackupState(log, spoolDirectory, recoveryPoints, revision);
+    return new BackupState(
+        reader, spoolDirectory, reader.covering(recoveryPoints, revision), revision);
   }
 
   /** The state at the newest complete revision. */
   public BackupState newest() throws IOException {
     RecoveryPointIndex recoveryPoints = RecoveryPointIndex.read(log, newest -> true);
-    return new BackupState(log, spoolDirectory, recoveryPoints, recoveryPoints.newestRevision());
+    return new BackupState(
+        reader, spoolDirectory, recoveryPoints, reader.newestRevision(recoveryPoints));
   }
 
   /** The key as it was at a revision; empty if it did not exist. */
@@ -128,7 +133,7 @@ public final class BackupContents {
       throws IOException {
     RecoveryPointIndex recoveryPoints = RecoveryPointIndex.read(log);
     recoveryPoints.newest().ifPresent(range -> range.requireKept(KeyRange.single(key)));
-    new KeyHistory(log, KeyRange.single(key), last).visit(recoveryPoints, after, visitor);
+    new KeyHistory(reader, log, KeyRange.single(key), last).visit(recoveryPoints, after, visitor);
   }
 
   /**

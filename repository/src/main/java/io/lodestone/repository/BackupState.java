@@ -2,19 +2,21 @@ package io.lodestone.repository;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Revision;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.repository.BackupContents.RowVisitor;
 import io.lodestone.repository.LiveRows.Cursor;
 import io.lodestone.repository.LiveRows.TombstoneAtCompact;
 import io.lodestone.repository.RecoveryPointIndex.RecoverableRange;
 import io.lodestone.repository.SelectedRows.Query;
-import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.spill.SpillingMap;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 
 /**
@@ -22,24 +24,58 @@ import java.util.function.Predicate;
  * for any number of reads. Confined to one thread.
  */
 public final class BackupState {
-  private final EntryLog log;
+  private final LineageReader reader;
   private final Path spoolDirectory;
-  private final RecoveryPointIndex recoveryPoints;
-  private final RecoverableRange range;
   private final long revision;
-  private final long lastSeq;
+
+  private Route route;
+  private boolean detoured;
 
   /** The last key that was looked up, since a test for a key is often followed by its read. */
   private Map<ByteString, Optional<RevisionRecord>> lastLookup = Map.of();
 
-  BackupState(EntryLog log, Path spoolDirectory, RecoveryPointIndex recoveryPoints, long revision)
+  BackupState(
+      LineageReader reader, Path spoolDirectory, RecoveryPointIndex recoveryPoints, long revision)
       throws IOException {
-    this.log = log;
+    this.reader = reader;
     this.spoolDirectory = spoolDirectory;
-    this.recoveryPoints = recoveryPoints;
-    this.range = recoveryPoints.covering(revision);
     this.revision = revision;
-    this.lastSeq = recoveryPoints.lastNeeded(range, revision);
+    this.route = Route.to(revision, recoveryPoints);
+  }
+
+  /** The base and the entries up to {@code lastSeq} that lead to the revision. */
+  private record Route(RecoveryPointIndex index, RecoverableRange range, long lastSeq) {
+
+    static Route to(long revision, RecoveryPointIndex index) throws IOException {
+      RecoverableRange range = index.covering(revision);
+      return new Route(index, range, index.lastNeeded(range, revision));
+    }
+
+    long baseSeq() {
+      return range.base().seq();
+    }
+  }
+
+  private interface Read<T> {
+    T run() throws IOException;
+  }
+
+  /** Repeats a read by another route if it meets damage. The read must have no effect before. */
+  private <T> T avoidingDamage(Read<T> read) throws IOException {
+    try {
+      return read.run();
+    } catch (LodestoneException e) {
+      takeDetour(e);
+      return read.run();
+    }
+  }
+
+  private void takeDetour(LodestoneException failure) throws IOException {
+    if (detoured || !reader.canAvoid(failure)) {
+      throw failure;
+    }
+    route = Route.to(revision, reader.detour(revision));
+    detoured = true;
   }
 
   /** Takes a key at two revisions; one side is empty if the key did not exist there. */
@@ -54,17 +90,17 @@ public final class BackupState {
 
   /** The number of the log entry with the base that this state is read from. */
   public long baseSeq() {
-    return range.base().seq();
+    return route.baseSeq();
   }
 
   /** The oldest revision whose state can be told from that base. */
   public long firstRevision() {
-    return range.firstRevision();
+    return route.range.firstRevision();
   }
 
   /** Whether the backup covers all these keys. A backup of one prefix covers no others. */
   public boolean covers(KeyRange keys) {
-    return KeyRange.prefix(range.prefix()).contains(keys);
+    return KeyRange.prefix(route.range.prefix()).contains(keys);
   }
 
   /** Whether the backup covers the key, and the key existed. */
@@ -75,7 +111,7 @@ public final class BackupState {
   /** The key's row; empty if the key did not exist. */
   public Optional<RevisionRecord> get(ByteString key) throws IOException {
     if (!lastLookup.containsKey(key)) {
-      lastLookup = Map.of(key, find(key, lastSeq));
+      lastLookup = Map.of(key, avoidingDamage(() -> find(key, route.lastSeq)));
     }
     return lastLookup.get(key);
   }
@@ -84,13 +120,13 @@ public final class BackupState {
    * Like {@link #get}, but ignores the changes since the base, and so needs only a few requests.
    */
   public Optional<RevisionRecord> getFromBase(ByteString key) throws IOException {
-    return find(key, range.base().seq());
+    return avoidingDamage(() -> find(key, route.baseSeq()));
   }
 
   private Optional<RevisionRecord> find(ByteString key, long toSeq) throws IOException {
-    range.requireKept(KeyRange.single(key));
-    return new KeyLookup(log, key, revision)
-        .find(range.base().seq(), toSeq)
+    route.range.requireKept(KeyRange.single(key));
+    return new KeyLookup(route.index.log(), key, revision)
+        .find(route.baseSeq(), toSeq)
         .filter(row -> !row.tombstone());
   }
 
@@ -108,10 +144,31 @@ public final class BackupState {
    * in order. Those after revision 0 begin with all rows of the base. Needs only one pass.
    */
   public void changesAfter(long after, KeyRange keys, RowVisitor visitor) throws IOException {
-    range.requireKept(keys);
-    long fromSeq = recoveryPoints.lastNeeded(range, after);
-    try (SelectedRows rows =
-        new SelectedRows(log, new Query(Optional.of(keys), fromSeq, lastSeq, after, revision))) {
+    route.range.requireKept(keys);
+    AtomicReference<Revision> visited = new AtomicReference<>(new Revision(after, Long.MAX_VALUE));
+    RowVisitor onlyNew =
+        row -> {
+          if (row.revision().isAfter(visited.get())) {
+            visited.set(row.revision());
+            visitor.row(row);
+          }
+        };
+    try {
+      visitChanges(after, keys, onlyNew);
+    } catch (LodestoneException e) {
+      takeDetour(e);
+      // A later base may have compacted away the deletion of a key that was visited.
+      if (visited.get().main() > 0 && route.range.firstRevision() > visited.get().main()) {
+        throw e;
+      }
+      visitChanges(after, keys, onlyNew);
+    }
+  }
+
+  private void visitChanges(long after, KeyRange keys, RowVisitor visitor) throws IOException {
+    long fromSeq = route.index.lastNeeded(route.range, after);
+    Query query = new Query(Optional.of(keys), fromSeq, route.lastSeq, after, revision);
+    try (SelectedRows rows = new SelectedRows(route.index.log(), query)) {
       for (Optional<RevisionRecord> row = rows.nextRow(); row.isPresent(); row = rows.nextRow()) {
         visitor.row(row.get());
       }
@@ -135,8 +192,12 @@ public final class BackupState {
   }
 
   LiveRows liveRows(KeyRange keys) throws IOException {
-    range.requireKept(keys);
-    Query query = new Query(Optional.of(keys), range.base().seq(), lastSeq, 0, revision);
-    return LiveRows.find(log, query, revision, TombstoneAtCompact.GOES, spoolDirectory);
+    route.range.requireKept(keys);
+    return avoidingDamage(
+        () -> {
+          Query query = new Query(Optional.of(keys), route.baseSeq(), route.lastSeq, 0, revision);
+          return LiveRows.find(
+              route.index.log(), query, revision, TombstoneAtCompact.GOES, spoolDirectory);
+        });
   }
 }

@@ -25,11 +25,21 @@ public record DrillProof(
     boolean source,
     long bytes,
     double seconds) {
+  /** A small drill measures mostly fixed costs. Its rate is blended with this much at this rate. */
+  private static final double ASSUMED_BYTES = 64 << 20;
+
+  private static final double ASSUMED_BYTES_PER_SECOND = 32 << 20;
+
   /**
-   * How long restoring {@code more} stored bytes may take at the speed of this drill; empty if that
-   * is unknown.
+   * How long restoring {@code more} stored bytes may take, to a tenth of a second; empty if that is
+   * unknown. The larger this drill was, the more its own rate counts.
    */
   public OptionalDouble secondsFor(long more) {
-    return bytes > 0 ? OptionalDouble.of(seconds * more / bytes) : OptionalDouble.empty();
+    if (bytes <= 0) {
+      return OptionalDouble.empty();
+    }
+    double rate = (bytes + ASSUMED_BYTES) / (seconds + ASSUMED_BYTES / ASSUMED_BYTES_PER_SECOND);
+    double estimate = more <= bytes ? seconds * more / bytes : seconds + (more - bytes) / rate;
+    return OptionalDouble.of(Math.max(1, Math.round(estimate * 10)) / 10.0);
   }
 }

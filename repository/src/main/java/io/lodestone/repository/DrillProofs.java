@@ -1,11 +1,7 @@
 package io.lodestone.repository;
 
-import com.google.protobuf.ByteString;
 import io.lodestone.repository.chain.EntryLog;
-import io.lodestone.repository.format.HeaderJson;
-import io.lodestone.repository.objects.MissingObjectException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.Optional;
 
 /**
@@ -13,7 +9,6 @@ import java.util.Optional;
  * overwritten.
  */
 final class DrillProofs {
-  private static final int MAX_BYTES = 4 << 10;
 
   private final EntryLog log;
 
@@ -22,15 +17,10 @@ final class DrillProofs {
   }
 
   Optional<DrillProof> last() throws IOException {
-    String name = log.names().proof();
-    try (InputStream in = log.store().read(name, 0, MAX_BYTES)) {
-      return Optional.of(HeaderJson.read(DrillProof.class, name, ByteString.readFrom(in)));
-    } catch (MissingObjectException e) {
-      return Optional.empty();
-    }
+    return Notes.read(log.store(), log.names().proof(), DrillProof.class);
   }
 
   void set(DrillProof proof) throws IOException {
-    log.store().overwrite(log.names().proof(), HeaderJson.write(proof));
+    Notes.write(log.store(), log.names().proof(), proof);
   }
 }

@@ -1,8 +1,11 @@
 package io.lodestone.repository;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.ExpiryPlan.Kept;
 import io.lodestone.repository.ExpiryPlan.Stale;
 import io.lodestone.repository.ExpiryReport.Refusal;
+import io.lodestone.repository.chain.ChainLink;
+import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.IdempotentCreate;
 import io.lodestone.repository.chain.SpanName;
@@ -10,15 +13,13 @@ import io.lodestone.repository.format.CompressedFrames;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.EntryHeader.First;
 import io.lodestone.repository.format.EntryHeader.Kind;
-import io.lodestone.repository.format.FrameStatistics;
-import io.lodestone.repository.format.LeaseCheckpointRef;
 import io.lodestone.repository.format.LogState;
 import io.lodestone.repository.format.SealedObject;
+import io.lodestone.repository.format.Sha256;
 import io.lodestone.repository.format.Span;
 import io.lodestone.repository.objects.StoredObject;
 import io.lodestone.repository.objects.UnreachableStoreException;
 import java.io.IOException;
-import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -26,22 +27,26 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Deletes the entries of a backup log that an {@link ExpiryPlan} names. First it creates spans that
- * mark these entries as expired. From then on, readers ignore the entries, so the log stays valid
- * even after a crash. Then it checks whether somebody has marked a revision to keep, or has
- * compacted the same entries, since the plan was made. If so, it removes the spans again and
- * deletes nothing. Otherwise it deletes the entries. Confined to one thread.
+ * Deletes the entries of a backup log that an {@link ExpiryPlan} names. It deletes nothing in
+ * favour of something damaged: it reads the base and the log that follow each run of stale entries,
+ * and keeps the run unless they are intact.
+ *
+ * <p>Then it creates spans that mark these entries as expired. From then on, readers ignore the
+ * entries, so the log stays valid even after a crash. Then it checks whether somebody has marked a
+ * revision to keep, or has compacted the same entries, since the plan was made. If so, it removes
+ * the spans again and deletes nothing. Otherwise it deletes the entries. Confined to one thread.
  */
 final class Expiry {
   private final EntryLog log;
   private final ExpiryPlan plan;
   private final List<SpanName> announced = new ArrayList<>();
-  private final SecureRandom random = new SecureRandom();
+  private final DamageListener listener;
   private final List<Refusal> refused = new ArrayList<>();
   private long objects;
   private long bytes;
 
-  Expiry(EntryLog log, ExpiryPlan plan) {
+  Expiry(EntryLog log, ExpiryPlan plan, DamageListener listener) {
+    this.listener = listener;
     this.log = log;
     this.plan = plan;
   }
@@ -58,19 +63,48 @@ final class Expiry {
   }
 
   ExpiryReport execute() throws IOException {
+    List<Stale> replaced = new ArrayList<>();
     for (Stale stale : plan.stale()) {
+      if (isReplaced(stale)) {
+        replaced.add(stale);
+      }
+    }
+    for (Stale stale : replaced) {
       announce(stale);
     }
     checkUnchanged();
-    for (Stale stale : plan.stale()) {
+    for (Stale stale : replaced) {
       delete(stale);
     }
-    new SourceHashes(log).dropExpired(RecoveryPointIndex.read(fresh()));
+    new SourceHashes(log).dropExpired(RecoveryPointIndex.read(log.reopened()));
     return new ExpiryReport(plan, objects, bytes, refused);
   }
 
-  private EntryLog fresh() {
-    return new EntryLog(log.store(), log.cipher(), log.names().lineage());
+  /** Whether the kept entries that follow the stale ones are intact. */
+  private boolean isReplaced(Stale stale) throws IOException {
+    if (plan.spans().contains(SpanName.expired(stale.firstSeq(), stale.lastSeq()))) {
+      return true; // Only the leftovers of an earlier expiry remain.
+    }
+    Kept next =
+        plan.kept().stream()
+            .filter(run -> run.firstSeq() > stale.lastSeq())
+            .findFirst()
+            .orElseThrow();
+    Optional<Damage> damage =
+        IntactEntries.firstDamage(log.reopened(), next.firstSeq(), next.lastSeq());
+    if (damage.isPresent()) {
+      listener.record(log, List.of(damage.get()));
+      refused.add(
+          new Refusal(
+              log.names().entry(stale.firstSeq()),
+              "the entries "
+                  + stale.firstSeq()
+                  + " to "
+                  + stale.lastSeq()
+                  + " are kept, because the backup after them is damaged: "
+                  + damage.get().message()));
+    }
+    return damage.isEmpty();
   }
 
   private void announce(Stale stale) throws IOException {
@@ -86,41 +120,34 @@ final class Expiry {
   }
 
   private EntryHeader expired(Stale stale) throws IOException {
-    EntryHeader first = log.header(stale.firstSeq());
-    EntryHeader last = log.header(stale.lastSeq());
+    Optional<EntryHeader> first = log.readableHeader(stale.firstSeq());
+    Optional<EntryHeader> last = log.readableHeader(stale.lastSeq());
     EntryHeader behind = log.header(stale.lastSeq() + 1);
-    if (first.firstSeq() != stale.firstSeq() || last.seq() != stale.lastSeq()) {
+    if (first.filter(header -> header.firstSeq() != stale.firstSeq()).isPresent()
+        || behind.firstSeq() != stale.lastSeq() + 1) {
       throw changed();
     }
-    return new EntryHeader(
-        Kind.EXPIRED,
-        last.lineage(),
-        last.epoch(),
-        last.seq(),
-        first.previous(),
-        last.state(),
-        FrameStatistics.NONE,
-        List.of(),
-        LeaseCheckpointRef.NONE,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.of(
-            new Span(
-                stale.firstSeq(),
-                0,
-                behind.previous(),
-                Long.toHexString(random.nextLong()),
-                Optional.of(silentFrom(stale, behind)))),
-        Optional.empty());
+    Sha256 previous = first.isPresent() ? first.get().previous() : hashBefore(stale);
+    return ExpiredSpan.header(stale.firstSeq(), previous, last, behind, silentFrom(stale, behind));
+  }
+
+  /** The hash of the last kept entry before the stale ones, if there is one. */
+  private Sha256 hashBefore(Stale stale) throws IOException {
+    boolean follows = plan.kept().stream().anyMatch(run -> run.lastSeq() == stale.firstSeq() - 1);
+    return follows ? ChainLink.of(log.read(stale.firstSeq() - 1)).hash() : Sha256.NONE;
   }
 
   /** The first time at which the expired entries changed the state before them. */
   private Instant silentFrom(Stale stale, EntryHeader behind) throws IOException {
     long seq = stale.firstSeq();
     while (seq <= stale.lastSeq()) {
-      EntryHeader header = log.header(seq);
+      Optional<EntryHeader> readable = log.readableHeader(seq);
+      if (readable.isEmpty()) {
+        return log.lastReadable(1, seq - 1)
+            .map(before -> before.state().at())
+            .orElse(Instant.EPOCH);
+      }
+      EntryHeader header = readable.get();
       Optional<Instant> from =
           header.span().flatMap(Span::silentFrom).or(() -> header.first().map(First::at));
       if (from.isPresent()) {
@@ -142,7 +169,7 @@ final class Expiry {
     if (stale.firstSeq() == 1) {
       return base.state().at();
     }
-    LogState before = log.header(stale.firstSeq() - 1).state();
+    LogState before = log.readableHeader(stale.firstSeq() - 1).orElse(base).state();
     boolean gap = base.state().compactScheduled() > before.revision() + 1;
     return gap ? before.at() : base.state().at();
   }

@@ -1,9 +1,11 @@
 package io.lodestone.repository;
 
+import io.lodestone.api.CorruptDataException;
 import io.lodestone.repository.ExpiryPlan.Kept;
 import io.lodestone.repository.ExpiryPlan.Point;
 import io.lodestone.repository.ExpiryPlan.Stale;
 import io.lodestone.repository.RecoveryPointIndex.RecoverableRange;
+import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.SpanName;
 import io.lodestone.repository.format.EntryHeader;
@@ -45,6 +47,15 @@ final class ExpiryPlanner {
 
   ExpiryPlan plan(RetentionPolicy policy, Instant now) throws IOException {
     RecoverableRange newest = recoveryPoints.newest().orElseThrow(recoveryPoints::empty);
+    Optional<Damage> atEnd = recoveryPoints.damageAtEnd();
+    if (atEnd.isPresent()) {
+      throw new CorruptDataException(
+          "nothing expires while the end of lineage "
+              + lineage
+              + " is damaged: "
+              + atEnd.get().message(),
+          "take a new base with 'lodestone backup snapshot'; it begins a new lineage");
+    }
     Instant end = newest.end().at();
     Instant from = end.isBefore(now) ? end : now;
     keep(newest, recoveryPoints.lastSeq());
@@ -59,10 +70,22 @@ final class ExpiryPlanner {
     }
     keepPoints(policy, from, clock);
     for (Mark mark : marks) {
-      RecoverableRange range = recoveryPoints.covering(mark.revision());
-      keep(range, recoveryPoints.lastNeeded(range, mark.revision()));
+      keepMarked(mark.revision());
     }
     return new ExpiryPlan(lineage, from, points, kept(), stale(), marks, spans);
+  }
+
+  /** If damage has made a marked revision unreadable, all is kept that may lead to it. */
+  private void keepMarked(long revision) throws IOException {
+    if (recoveryPoints.damage().isEmpty() || recoveryPoints.findCovering(revision).isPresent()) {
+      RecoverableRange range = recoveryPoints.covering(revision);
+      keep(range, recoveryPoints.lastNeeded(range, revision));
+      return;
+    }
+    recoveryPoints.recoverable().stream()
+        .filter(range -> range.firstRevision() <= revision)
+        .reduce((older, newer) -> newer)
+        .ifPresent(range -> keep(range, range.lastSeq()));
   }
 
   private void keep(RecoverableRange range, long lastSeq) {
@@ -97,7 +120,7 @@ final class ExpiryPlanner {
     List<Kept> kept = new ArrayList<>();
     for (var run : runs.entrySet()) {
       EntryHeader base = log.header(run.getKey());
-      LogState end = log.header(run.getValue()).state();
+      LogState end = log.lastReadable(run.getKey(), run.getValue()).orElse(base).state();
       kept.add(new Kept(run.getKey(), run.getValue(), end.revision(), base.state().at(), end.at()));
     }
     return kept;

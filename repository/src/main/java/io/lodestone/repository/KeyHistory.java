@@ -1,10 +1,13 @@
 package io.lodestone.repository;
 
 import io.lodestone.api.KeyRange;
+import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.BackupContents.VersionValueVisitor;
 import io.lodestone.repository.RecoveryPointIndex.RecoverableRange;
 import io.lodestone.repository.SelectedRows.Query;
+import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.chain.SpanName;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Complete;
@@ -16,14 +19,17 @@ import java.util.Optional;
 
 /**
  * Lists every version of some keys in the whole backup of one lineage. Each version is listed once,
- * even if several bases (full snapshots) have it. Confined to one thread.
+ * even if several bases (full snapshots) have it. Passes over damaged entries with a warning.
+ * Confined to one thread.
  */
 final class KeyHistory {
+  private final LineageReader reader;
   private final EntryLog log;
   private final KeyRange keys;
   private final long lastRevision;
 
-  KeyHistory(EntryLog log, KeyRange keys, long lastRevision) {
+  KeyHistory(LineageReader reader, EntryLog log, KeyRange keys, long lastRevision) {
+    this.reader = reader;
     this.log = log;
     this.keys = keys;
     this.lastRevision = lastRevision;
@@ -32,6 +38,9 @@ final class KeyHistory {
   void visit(RecoveryPointIndex recoveryPoints, long after, VersionValueVisitor visitor)
       throws IOException {
     long shown = after;
+    if (!recoveryPoints.damage().isEmpty()) {
+      warn(recoveryPoints.damage());
+    }
     for (RecoverableRange range : recoveryPoints.recoverable()) {
       if (range.end().revision() <= shown || shown >= lastRevision) {
         continue;
@@ -54,7 +63,34 @@ final class KeyHistory {
     return new Query(Optional.of(keys), fromSeq, toSeq, after, lastRevision);
   }
 
+  /** Visits the versions in some entries, and goes on after each damaged one. */
   private void visit(Query query, VersionValueVisitor visitor) throws IOException {
+    long seq = query.fromSeq();
+    while (seq <= query.toSeq()) {
+      try {
+        visitIntact(query(seq, query.toSeq(), query.afterRevision()), visitor);
+        return;
+      } catch (LodestoneException e) {
+        if (!reader.canAvoid(e)) {
+          throw e;
+        }
+        Damage damage = Damage.orRethrow(e);
+        warn(List.of(damage));
+        long damaged = Math.max(seq, log.names().seqNeeding(damage.object()).orElse(seq));
+        long after = log.spanOver(damaged).map(SpanName::lastSeq).orElse(damaged) + 1;
+        seq =
+            log.firstReadable(after, query.toSeq())
+                .map(next -> Math.max(after, next.firstSeq()))
+                .orElse(Long.MAX_VALUE);
+      }
+    }
+  }
+
+  private void warn(List<Damage> damage) {
+    reader.listener().ifPresent(told -> told.found(log, damage, "versions may be missing"));
+  }
+
+  private void visitIntact(Query query, VersionValueVisitor visitor) throws IOException {
     List<RevisionRecord> waiting = new ArrayList<>();
     try (SelectedRows rows = new SelectedRows(log, query)) {
       for (Optional<StreamItem> i = rows.next(); i.isPresent(); i = rows.next()) {

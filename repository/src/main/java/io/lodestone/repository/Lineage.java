@@ -1,8 +1,15 @@
 package io.lodestone.repository;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.format.Sha256;
+import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.objects.StoredObject;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -50,6 +57,26 @@ public record Lineage(long clusterId, int timeline) implements Comparable<Lineag
         ByteString.copyFromUtf8(String.format(Locale.ROOT, "%016x/", clusterId))
             .concat(prefix.get());
     return Long.parseUnsignedLong(Sha256.of(both).hex().substring(0, 16), 16);
+  }
+
+  /** All lineages in a store, by cluster and timeline. Costs one request for each. */
+  static List<Lineage> listIn(ObjectStore store) throws IOException {
+    List<Lineage> lineages = new ArrayList<>();
+    String behind = "";
+    while (true) {
+      Iterator<StoredObject> next = store.list(LineageObjectNames.ROOT, behind);
+      if (!next.hasNext()) {
+        return lineages.stream().sorted().toList();
+      }
+      String name = next.next().name().substring(LineageObjectNames.ROOT.length());
+      String first = name.contains("/") ? name.substring(0, name.indexOf('/')) : name;
+      parse(first).ifPresent(lineages::add);
+      behind = LineageObjectNames.ROOT + first + "/~";
+    }
+  }
+
+  Lineage previousTimeline() {
+    return new Lineage(clusterId, timeline - 1);
   }
 
   Lineage nextTimeline() {

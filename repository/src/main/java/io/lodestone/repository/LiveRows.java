@@ -61,6 +61,11 @@ final class LiveRows {
     }
   }
 
+  /** How many of the rows up to the compact revision remain. */
+  int countUpToCompactRevision() {
+    return alive.cardinality();
+  }
+
   /** Reads the rows once more, in order of revision; the caller closes the cursor. */
   Cursor open() {
     return new Cursor(new SelectedRows(log, query));

@@ -1,6 +1,9 @@
 package io.lodestone.repository;
 
+import com.google.common.collect.Iterables;
+import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.RecoveryPointIndex.RecoverableRange;
+import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.SpanName;
 import io.lodestone.repository.format.EntryHeader;
@@ -14,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -22,18 +26,29 @@ import java.util.TreeSet;
 /**
  * Merges entries of a backup log as they age, level by level (see {@link CompactionLevels}). These
  * are not merged: bases (full snapshots), the END entry that closes a lineage, spans that mark
- * entries as expired, and the last entry with content. Memory holds the headers of one group of
- * entries, never their content. Confined to one thread.
+ * entries as expired, damaged entries, and the last entry with content. Memory holds the headers of
+ * one group of entries, never their content. Confined to one thread.
  */
 final class LogCompactor {
   private final EntryLog log;
   private final CompactionLevels levels;
   private final SpanMerge merge;
   private final CompactionNotice notice;
+  private final DamageListener listener;
+
+  /** The entries that are known to be damaged. */
+  private final NavigableSet<Long> damaged = new TreeSet<>();
+
   private long merged;
   private long written;
 
-  LogCompactor(EntryLog log, CompactionLevels levels, SpanMerge merge, CompactionNotice notice) {
+  LogCompactor(
+      EntryLog log,
+      CompactionLevels levels,
+      SpanMerge merge,
+      CompactionNotice notice,
+      DamageListener listener) {
+    this.listener = listener;
     this.log = log;
     this.levels = levels;
     this.merge = merge;
@@ -41,6 +56,9 @@ final class LogCompactor {
   }
 
   CompactionReport compact() throws IOException, InterruptedException {
+    new CheckResults(log)
+        .damage()
+        .forEach(known -> log.names().seqNeeding(known.object()).ifPresent(damaged::add));
     sweepLeftovers();
     RecoveryPointIndex recoveryPoints = RecoveryPointIndex.read(log);
     long kept = lastWithContent(recoveryPoints);
@@ -56,8 +74,9 @@ final class LogCompactor {
    * The last entry that is no CLAIM. A copy may be about to replace it; see {@link SpanEndCopier}.
    */
   private long lastWithContent(RecoveryPointIndex recoveryPoints) throws IOException {
-    long seq = recoveryPoints.lastSeq();
-    while (recoveryPoints.newest().isPresent() && log.header(seq).kind() == Kind.CLAIM) {
+    long seq = recoveryPoints.newest().map(RecoverableRange::lastSeq).orElse(0L);
+    while (seq > 0
+        && log.readableHeader(seq).filter(entry -> entry.kind() != Kind.CLAIM).isEmpty()) {
       seq--;
     }
     return seq;
@@ -75,7 +94,18 @@ final class LogCompactor {
         seq = done.get().lastSeq() + 1;
         continue;
       }
-      EntryHeader piece = log.header(seq);
+      Optional<EntryHeader> readable = log.firstReadable(seq, to);
+      if (readable.isEmpty()) {
+        break;
+      }
+      EntryHeader piece = readable.get();
+      boolean intact = damaged.subSet(piece.firstSeq(), true, piece.seq(), true).isEmpty();
+      if (!intact || piece.firstSeq() > seq) {
+        finish(group);
+        group = Optional.empty();
+        seq = intact ? piece.firstSeq() : piece.seq() + 1;
+        continue;
+      }
       if (piece.seq() > to) {
         // A copy in progress may end with a span, which must stay until something follows.
         break;
@@ -90,11 +120,26 @@ final class LogCompactor {
   }
 
   private void finish(Optional<Group> group) throws IOException, InterruptedException {
-    if (group.isPresent()
-        && group.get().pieces.size() > 1
-        && merge.merge(group.get().pieces, group.get().level)) {
+    if (group.isPresent() && group.get().pieces.size() > 1 && mergeUnlessDamaged(group.get())) {
       merged += group.get().pieces.size();
       written++;
+    }
+  }
+
+  /** The next compaction merges the entries on both sides of damage that this one finds. */
+  private boolean mergeUnlessDamaged(Group group) throws IOException, InterruptedException {
+    try {
+      return merge.merge(group.pieces, group.level);
+    } catch (LodestoneException e) {
+      Damage unused = Damage.orRethrow(e);
+      Damage inPieces =
+          IntactEntries.firstDamage(
+                  log.reopened(),
+                  group.pieces.get(0).firstSeq(),
+                  Iterables.getLast(group.pieces).seq())
+              .orElseThrow(() -> e);
+      listener.found(log, List.of(inPieces), "it is not merged");
+      return false;
     }
   }
 
@@ -184,10 +229,10 @@ final class LogCompactor {
     addCovered(log.names().entries(), covered);
     addCovered(log.names().parts(), covered);
     for (long first : covered) {
-      EntryHeader span = log.header(first);
+      Optional<EntryHeader> span = log.readableHeader(first);
       // Under the span that ends a copy lies its reservation, which still fences other writers.
-      if (log.hasEntryAfter(span.seq())) {
-        merge.sweep(span, notice);
+      if (span.isPresent() && log.hasEntryAfter(span.get().seq())) {
+        merge.sweep(span.get(), notice);
       }
     }
   }

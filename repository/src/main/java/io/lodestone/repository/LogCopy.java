@@ -1,19 +1,25 @@
 package io.lodestone.repository;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.TruncatedDataException;
 import io.lodestone.repository.FencedLogWriter.Sealed;
 import io.lodestone.repository.RecoveryPointIndex.RecoverableRange;
 import io.lodestone.repository.chain.ChainLink;
+import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.ObjectPrefetcher;
 import io.lodestone.repository.chain.SpanName;
+import io.lodestone.repository.format.CompressedFrames;
+import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.EntryHeader.Claim;
 import io.lodestone.repository.format.EntryHeader.Kind;
 import io.lodestone.repository.format.LeaseCheckpointRef;
 import io.lodestone.repository.format.LogState;
 import io.lodestone.repository.format.OpenedObject;
+import io.lodestone.repository.format.SealedObject;
 import io.lodestone.repository.objects.MissingObjectException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -31,6 +37,9 @@ import java.util.OptionalLong;
  * merged entries that the copy has with entries that the copy lacks. Then {@link SpanEndCopier}
  * makes a new span for the missing ones. Spans are appended by {@link SpanReservation}.
  *
+ * <p>If an entry of the original is damaged, the copy goes on at the next base. The entries up to
+ * there count as expired in the copy.
+ *
  * <p>Confined to one thread; objects are read ahead, and parts copied, on the threads of {@link
  * ObjectPrefetcher}.
  */
@@ -41,6 +50,7 @@ final class LogCopy {
   private final SpanEndCopier slices;
   private final ObjectPrefetcher ahead;
   private final RepositoryCopySettings settings;
+  private final DamageListener listener;
 
   /** A span for expired entries. It is written together with the base after it. */
   private final List<Piece> expired = new ArrayList<>();
@@ -71,7 +81,9 @@ final class LogCopy {
       ObjectPrefetcher ahead,
       ObjectCopier objects,
       SpanEndCopier slices,
-      RepositoryCopySettings settings) {
+      RepositoryCopySettings settings,
+      DamageListener listener) {
+    this.listener = listener;
     this.settings = settings;
     this.from = from;
     this.to = to;
@@ -101,7 +113,20 @@ final class LogCopy {
     if (from.lastSeq().orElse(0) < newest.header().seq()) {
       throw diverged(newest.header().seq());
     }
-    OpenedObject<EntryHeader> same = from.read(newest.header().seq());
+    OpenedObject<EntryHeader> same;
+    try {
+      same = from.read(newest.header().seq());
+    } catch (LodestoneException e) {
+      // The copy has that entry. The one after it shows whether both have the same history.
+      Damage unused = Damage.orRethrow(e);
+      if (!from.readableHeader(next)
+          .orElseThrow(() -> e)
+          .previous()
+          .equals(previous.orElseThrow().hash())) {
+        throw e;
+      }
+      return;
+    }
     boolean comparable = same.header().seq() == newest.header().seq();
     if (comparable
         ? !ChainLink.of(same).equals(ChainLink.of(newest))
@@ -148,16 +173,52 @@ final class LogCopy {
         } catch (MissingObjectException e) {
           // The entry was merged or expired while it was read. A new listing finds its replacement.
           if (e.name().equals(missing)) {
-            throw e;
+            skipToNextBase(e);
           }
           missing = e.name();
           ahead.discardEntries();
           List<SpanName> unused = from.allSpans();
+        } catch (CorruptDataException | TruncatedDataException e) {
+          skipToNextBase(e);
+          ahead.discardEntries();
         }
       }
     } finally {
       ahead.discardEntries();
     }
+  }
+
+  /** Passes over the damage in the original that {@code failure} reports, or throws it. */
+  private void skipToNextBase(LodestoneException failure) throws IOException {
+    EntryLog original = from.reopened();
+    Damage damage = IntactEntries.firstDamage(original, next, next).orElseThrow(() -> failure);
+    Optional<EntryHeader> base =
+        RecoveryPointIndex.read(original).recoverable().stream()
+            .map(RecoverableRange::base)
+            .filter(later -> later.seq() > next)
+            .findFirst();
+    if (base.isEmpty()) {
+      listener.record(from, List.of(damage));
+      throw failure;
+    }
+    listener.found(
+        from,
+        List.of(damage),
+        "the copy goes on with the base at revision " + base.get().state().revision());
+    if (previous.isPresent()) {
+      EntryHeader gone =
+          ExpiredSpan.header(
+              next,
+              previous.get().hash(),
+              original.readableHeader(base.get().seq() - 1),
+              base.get(),
+              state.at());
+      expired.add(
+          new Piece(
+              gone, SealedObject.entry(ContentCipher.NONE, gone, CompressedFrames.NONE).bytes()));
+      previous = Optional.of(new ChainLink(gone.seq(), base.get().previous()));
+    }
+    next = base.get().seq();
   }
 
   /**

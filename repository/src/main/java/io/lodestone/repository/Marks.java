@@ -1,6 +1,7 @@
 package io.lodestone.repository;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.IdempotentCreate;
@@ -9,6 +10,7 @@ import io.lodestone.repository.objects.MissingObjectException;
 import io.lodestone.repository.objects.StoredObject;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -49,6 +51,11 @@ final class Marks {
       return Optional.of(HeaderJson.read(Mark.class, name, ByteString.readFrom(in)));
     } catch (MissingObjectException e) {
       return Optional.empty();
+    } catch (CorruptDataException e) {
+      // The name still tells which revision has to be kept.
+      return log.names().numberOf(log.names().marks(), name).stream()
+          .mapToObj(revision -> new Mark(revision, Instant.EPOCH))
+          .findFirst();
     }
   }
 

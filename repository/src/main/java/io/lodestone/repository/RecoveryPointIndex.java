@@ -1,13 +1,16 @@
 package io.lodestone.repository;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
+import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryContentStream;
 import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.chain.SpanName;
 import io.lodestone.repository.format.BaseHeaderFields;
-import io.lodestone.repository.format.CorruptionErrors;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.EntryHeader.First;
 import io.lodestone.repository.format.EntryHeader.Kind;
@@ -21,14 +24,20 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
  * Finds out which revisions and times of a lineage can be restored, and which base (full snapshot)
  * and log entries each of them needs. To build the index, only two headers are read for each base:
- * that of the base, and that of the last entry before the next base. Immutable.
+ * that of the base, and that of the last entry before the next base.
+ *
+ * <p>A range says what was captured, not that all its objects are intact. If the header of a base
+ * is damaged, its entries count as a continuation of the range before. Immutable.
  */
 final class RecoveryPointIndex {
   private static final int INTERPOLATIONS = 2;
@@ -36,8 +45,14 @@ final class RecoveryPointIndex {
   private final EntryLog log;
   private final List<RecoverableRange> recoverable;
   private final long lastSeq;
+  private final List<Damage> damage;
 
-  private RecoveryPointIndex(EntryLog log, List<RecoverableRange> recoverable, long lastSeq) {
+  /**
+   * @param damage the headers that could not be read
+   */
+  RecoveryPointIndex(
+      EntryLog log, List<RecoverableRange> recoverable, long lastSeq, List<Damage> damage) {
+    this.damage = List.copyOf(damage);
     this.log = log;
     this.recoverable = List.copyOf(recoverable);
     this.lastSeq = lastSeq;
@@ -50,9 +65,14 @@ final class RecoveryPointIndex {
    * @param end the state after the last entry
    * @param silentFrom the time until which this end was the newest state; only if the entries after
    *     it have expired
+   * @param cutBy present if damage hides what has followed this end
    */
   record RecoverableRange(
-      EntryHeader base, long lastSeq, LogState end, Optional<Instant> silentFrom) {
+      EntryHeader base,
+      long lastSeq,
+      LogState end,
+      Optional<Instant> silentFrom,
+      Optional<Damage> cutBy) {
 
     static final Comparator<RecoverableRange> BY_BASE = Comparator.comparing(s -> s.base().seq());
 
@@ -97,42 +117,49 @@ final class RecoveryPointIndex {
    */
   static RecoveryPointIndex read(EntryLog log, Predicate<RecoverableRange> isEnough)
       throws IOException {
-    OptionalLong last = log.lastSeq();
-    if (last.isEmpty()) {
-      return new RecoveryPointIndex(log, List.of(), 0);
-    }
-    long lastSeq = last.getAsLong();
-    long firstSeq = log.firstSeq().orElseThrow();
-    List<RecoverableRange> stretches = new ArrayList<>();
-    Optional<Instant> silentFrom = Optional.empty();
-    long seq = lastSeq;
-    while (seq >= firstSeq) {
-      EntryHeader end = log.header(seq);
-      if (end.kind() == Kind.EXPIRED) {
-        silentFrom = end.span().orElseThrow().silentFrom();
-        seq = end.firstSeq() - 1;
-      } else if (end.state().baseSeq() >= firstSeq) {
-        EntryHeader base = base(log, end);
-        RecoverableRange range = new RecoverableRange(base, seq, end.state(), silentFrom);
-        stretches.add(range);
-        silentFrom = Optional.empty();
-        seq = isEnough.test(range) ? 0 : base.seq() - 1;
-      } else {
-        seq = 0;
-      }
-    }
-    Collections.reverse(stretches);
-    return new RecoveryPointIndex(log, stretches, lastSeq);
+    return new RecoveryPointScan(log).read(isEnough);
   }
 
-  private static EntryHeader base(EntryLog log, EntryHeader next) throws IOException {
-    long seq = next.state().baseSeq();
-    EntryHeader base = log.header(seq);
-    if (base.kind() != Kind.BASE || base.seq() > next.seq()) {
-      throw CorruptionErrors.corrupt(
-          log.names().entry(seq), 0, "it must be a BASE before entry " + next.seq());
+  EntryLog log() {
+    return log;
+  }
+
+  /** The damaged headers that were met while this index was built. */
+  List<Damage> damage() {
+    return damage;
+  }
+
+  /** The damage that hides the end of the log; empty if the newest range reaches it. */
+  Optional<Damage> damageAtEnd() {
+    return newest().isPresent() ? newest().get().cutBy() : damage.stream().findFirst();
+  }
+
+  /** This index with only those points that need none of the damaged objects. */
+  RecoveryPointIndex without(List<Damage> known) throws IOException {
+    NavigableMap<Long, Damage> bySeq = new TreeMap<>();
+    for (Damage one : Iterables.concat(damage, known)) {
+      log.names().seqNeeding(one.object()).ifPresent(seq -> bySeq.putIfAbsent(seq, one));
     }
-    return base;
+    List<RecoverableRange> intact = new ArrayList<>();
+    for (RecoverableRange range : recoverable) {
+      Map.Entry<Long, Damage> first = bySeq.ceilingEntry(range.base().seq());
+      if (first == null || first.getKey() > range.lastSeq()) {
+        intact.add(range);
+        continue;
+      }
+      long cut = log.spanOver(first.getKey()).map(SpanName::firstSeq).orElse(first.getKey());
+      log.lastReadable(range.base().seq(), cut - 1)
+          .map(
+              end ->
+                  new RecoverableRange(
+                      range.base(),
+                      end.seq(),
+                      end.state(),
+                      Optional.empty(),
+                      Optional.of(first.getValue())))
+          .ifPresent(intact::add);
+    }
+    return new RecoveryPointIndex(log, intact, lastSeq, damage);
   }
 
   List<RecoverableRange> recoverable() {
@@ -156,7 +183,7 @@ final class RecoveryPointIndex {
   /** Whether nothing after {@code range} has expired, up to the end of the log. */
   boolean isCompleteFrom(RecoverableRange range) {
     return recoverable.subList(recoverable.indexOf(range), recoverable.size()).stream()
-        .allMatch(later -> later.silentFrom().isEmpty());
+        .allMatch(later -> later.silentFrom().isEmpty() && later.cutBy().isEmpty());
   }
 
   /**
@@ -164,6 +191,11 @@ final class RecoveryPointIndex {
    * base that is not later than the revision.
    */
   RecoverableRange covering(long revision) {
+    return findCovering(revision).orElseThrow(() -> notCaptured("revision " + revision));
+  }
+
+  /** Like {@link #covering}, but empty if no range has the revision. */
+  Optional<RecoverableRange> findCovering(long revision) {
     Optional<RecoverableRange> best = Optional.empty();
     for (RecoverableRange range : recoverable) {
       boolean forward = range.base().state().revision() <= revision;
@@ -171,7 +203,7 @@ final class RecoveryPointIndex {
         best = Optional.of(range);
       }
     }
-    return best.orElseThrow(() -> notCaptured("revision " + revision));
+    return best;
   }
 
   /**
@@ -187,7 +219,13 @@ final class RecoveryPointIndex {
           .orElseThrow(() -> notCaptured("the time " + time));
     }
     RecoverableRange range = at(time).orElseThrow(() -> notCaptured("the time " + time));
-    return time.isAfter(range.end().at()) ? range.end().revision() : around(range, time).revision();
+    if (!time.isAfter(range.end().at())) {
+      return around(range, time).revision();
+    }
+    if (range.cutBy().isPresent()) {
+      throw hidden(time, range.cutBy().get(), range.end());
+    }
+    return range.end().revision();
   }
 
   /** Whether recorded times only go forward from range to range, and end before {@code now}. */
@@ -237,9 +275,8 @@ final class RecoveryPointIndex {
     if (!range.end().at().isAfter(time)) {
       return range.lastSeq();
     }
-    EntryHeader entry =
-        log.header(
-            firstEntry(range.base().seq(), range.lastSeq(), h -> h.state().at().isAfter(time)));
+    long seq = firstEntry(range.base().seq(), range.lastSeq(), h -> h.state().at().isAfter(time));
+    EntryHeader entry = readable(seq, range.lastSeq());
     boolean allLater = entry.first().filter(first -> first.at().isAfter(time)).isPresent();
     return allLater ? entry.firstSeq() - 1 : entry.seq();
   }
@@ -258,8 +295,12 @@ final class RecoveryPointIndex {
           guesses < INTERPOLATIONS
               ? (double) (revision - belowRevision) / (aboveRevision - belowRevision)
               : 0.5;
-      EntryHeader guess =
-          log.header(Math.min(below + (long) Math.ceil(share * (above - below)), above - 1));
+      long seq = Math.min(below + (long) Math.ceil(share * (above - below)), above - 1);
+      Optional<EntryHeader> readable = log.readableHeader(seq);
+      if (readable.isEmpty()) {
+        return lastOfObject(firstEntry(below, above, h -> h.state().revision() >= revision));
+      }
+      EntryHeader guess = readable.get();
       if (guess.state().revision() < revision) {
         below = guess.seq();
         belowRevision = guess.state().revision();
@@ -270,7 +311,18 @@ final class RecoveryPointIndex {
         aboveRevision = guess.state().revision();
       }
     }
-    return log.header(above).seq();
+    return lastOfObject(above);
+  }
+
+  /** The last entry that the object with entry {@code seq} stands for. */
+  private long lastOfObject(long seq) throws IOException {
+    return log.readableHeader(seq).map(EntryHeader::seq).orElse(seq);
+  }
+
+  /** The header of entry {@code seq}, or the next readable one up to {@code last}. */
+  private EntryHeader readable(long seq, long last) throws IOException {
+    Optional<EntryHeader> found = log.firstReadable(seq, last);
+    return found.isPresent() ? found.get() : log.header(last);
   }
 
   static boolean isGap(RecoverableRange before, RecoverableRange after) {
@@ -283,15 +335,33 @@ final class RecoveryPointIndex {
   /** The state within a range at a time between its base and its end. */
   Found around(RecoverableRange range, Instant time) throws IOException {
     long seq = firstEntry(range.base().seq(), range.lastSeq(), h -> h.state().at().isAfter(time));
-    EntryHeader header = log.header(seq);
-    boolean segment = header.kind() == Kind.SEGMENT;
-    long before = segment ? header.firstSeq() - 1 : Math.max(seq - 1, range.base().seq());
-    LogState known = log.header(before).state();
-    Found found = new Found(known.revision(), known.at(), header.state().at());
-    if (!segment) {
-      return found;
+    EntryHeader header = readable(seq, range.lastSeq());
+    long before = Math.max(header.firstSeq() - 1, range.base().seq());
+    EntryHeader last = log.lastReadable(range.base().seq(), before).orElse(range.base());
+    try {
+      // A damaged entry directly before matters only if the time may lie within it.
+      boolean begun = header.first().filter(first -> !first.at().isAfter(time)).isPresent();
+      boolean adjacent = last.seq() >= before || begun;
+      return around(adjacent ? last.state() : log.header(before).state(), header, time);
+    } catch (LodestoneException e) {
+      Damage damaged = Damage.orRethrow(e);
+      if (header.state().revision() != last.state().revision()) {
+        throw hidden(time, damaged, last.state());
+      }
+      return new Found(last.state().revision(), last.state().at(), header.state().at());
     }
-    try (EntryContentStream content = new EntryContentStream(log, log.read(seq))) {
+  }
+
+  /** The state at a time between the state {@code known} and the end of the entry after it. */
+  private Found around(LogState known, EntryHeader header, Instant time) throws IOException {
+    Found found = new Found(known.revision(), known.at(), header.state().at());
+    if (header.kind() != Kind.SEGMENT || header.first().orElseThrow().at().isAfter(time)) {
+      return header
+          .first()
+          .map(first -> new Found(known.revision(), known.at(), first.at()))
+          .orElse(found);
+    }
+    try (EntryContentStream content = new EntryContentStream(log, log.read(header.seq()))) {
       for (Optional<StreamItem> i = content.next(); i.isPresent(); i = content.next()) {
         if (i.get() instanceof Complete mark) {
           if (mark.at().isAfter(time)) {
@@ -345,14 +415,15 @@ final class RecoveryPointIndex {
 
   /**
    * Finds the first entry for which {@code has} is true, by bisection. It must be true for all
-   * later entries too. Returns {@code to} if there is none before that.
+   * later entries too. Returns {@code to} if there is none before that. A damaged entry counts as
+   * the next one that can be read.
    */
   private long firstEntry(long from, long to, Predicate<EntryHeader> has) throws IOException {
     long low = from;
     long high = to;
     while (low < high) {
       long middle = low + (high - low) / 2;
-      if (has.test(log.header(middle))) {
+      if (has.test(readable(middle, to))) {
         high = middle;
       } else {
         low = middle + 1;
@@ -380,7 +451,22 @@ final class RecoveryPointIndex {
             + " what changed between two");
   }
 
-  private LodestoneException notCaptured(String what) {
+  /** The error for a time whose revision only a damaged object could tell. */
+  private LodestoneException hidden(Instant time, Damage cause, LogState before) {
+    return new CorruptDataException(
+        "the revision at " + time + " is unknown: " + cause.message(),
+        "revision "
+            + before.revision()
+            + " was the newest at "
+            + before.at()
+            + ", before the damage: "
+            + RestoreCommandLine.of(log, before.revision()));
+  }
+
+  LodestoneException notCaptured(String what) {
+    if (recoverable.isEmpty() && !damage.isEmpty()) {
+      return empty();
+    }
     String ranges =
         String.join(
             ", ",
@@ -404,6 +490,11 @@ final class RecoveryPointIndex {
   }
 
   LodestoneException empty() {
+    if (!damage.isEmpty()) {
+      return new CorruptDataException(
+          "lineage " + log.names().lineage() + " has no intact base: " + damage.get(0).message(),
+          RestoreCommandLine.NOTHING_INTACT);
+    }
     return new LodestoneException(
         "lineage " + log.names().lineage() + " has no base to restore from",
         "no base was finished yet: let the agent run until one is");

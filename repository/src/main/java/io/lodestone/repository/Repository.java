@@ -2,64 +2,61 @@ package io.lodestone.repository;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.api.UnsupportedFormatException;
 import io.lodestone.repository.RecoveryPointIndex.RecoverableRange;
 import io.lodestone.repository.VerifyReport.Progress;
+import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
-import io.lodestone.repository.chain.IdempotentCreate;
 import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.format.BaseHeaderFields;
 import io.lodestone.repository.format.ContentCipher;
-import io.lodestone.repository.format.HeaderJson;
 import io.lodestone.repository.format.WriterIdentity;
-import io.lodestone.repository.objects.MissingObjectException;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ReadCachingStore;
-import io.lodestone.repository.objects.StoredObject;
+import io.lodestone.revisions.RevisionRecord;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A backup repository in an object store. It holds the backups of any number of clusters, with one
  * log for each {@link Lineage}. Thread-safe; closing the repository closes the store.
  */
 public final class Repository implements AutoCloseable {
-  private static final String ROOT = "repository.json";
-  private static final String FORMAT = "lodestone-repository";
-  private static final int FIRST_VERSION = 1;
-
-  /** The version from which spans may replace entries. */
-  private static final int SPAN_VERSION = 2;
-
-  /** The version in which contents may be encrypted. */
-  private static final int ENCRYPTED_VERSION = 3;
-
-  /** The version with histories of the keys below a prefix. */
-  private static final int PART_VERSION = 4;
-
-  /** The version with both encrypted contents and histories below a prefix. */
-  private static final int NEWEST_VERSION = 5;
-
-  private static final int MAX_ROOT_BYTES = 64 << 10;
+  private static final Logger LOG = LoggerFactory.getLogger(Repository.class);
   private static final int EXPIRY_ATTEMPTS = 5;
 
   private final ObjectStore store;
   private final ContentCipher cipher;
 
-  private record Root(String format, int version) {}
+  private final RepositoryRoot root;
+  private final SecondRepositories copies;
+  private final Consumer<String> warnings;
+  private final DamageListener damage;
 
-  private Repository(ObjectStore store, ContentCipher cipher) {
+  private Repository(
+      ObjectStore store,
+      ContentCipher cipher,
+      SecondRepositories copies,
+      Consumer<String> warnings) {
     this.store = store;
     this.cipher = cipher;
+    this.root = new RepositoryRoot(store);
+    this.copies = copies;
+    this.warnings = warnings;
+    this.damage = new DamageListener(warnings);
+  }
+
+  private Repository(ObjectStore store, ContentCipher cipher) {
+    this(store, cipher, new SecondRepositories(store), warning -> LOG.atWarn().log(warning));
   }
 
   /**
@@ -71,15 +68,16 @@ public final class Repository implements AutoCloseable {
 
   /** Opens a repository. Fails with a LodestoneException and a hint if there is none. */
   public static Repository open(ObjectStore store, ContentCipher cipher) throws IOException {
-    try {
-      check(store, root(store));
-    } catch (MissingObjectException e) {
-      throw new LodestoneException(
-          "there is no backup repository at " + store.location(),
-          "check the address; a backup agent creates the repository when it first runs",
-          e);
-    }
-    return new Repository(store, cipher);
+    Repository repository = new Repository(store, cipher);
+    repository
+        .root
+        .check()
+        .ifPresent(
+            found ->
+                LOG.atWarn()
+                    .addKeyValue("reason", found.message())
+                    .log("reading the backups without repository.json; an agent writes it again"));
+    return repository;
   }
 
   /** Opens a repository, or creates an empty one, without encryption keys. */
@@ -90,66 +88,57 @@ public final class Repository implements AutoCloseable {
   /** Opens a repository, or creates an empty one, which is durable when this returns. */
   public static Repository openOrCreate(ObjectStore store, ContentCipher cipher)
       throws IOException {
-    int version = cipher.newest().isPresent() ? ENCRYPTED_VERSION : SPAN_VERSION;
-    ByteString root = HeaderJson.write(new Root(FORMAT, version));
-    try {
-      check(store, root(store));
-    } catch (MissingObjectException e) {
-      if (!IdempotentCreate.create(store, ROOT, root)) {
-        check(store, root(store));
-      }
-    }
-    return new Repository(store, cipher);
+    Repository repository = new Repository(store, cipher);
+    repository.repairRoot();
+    return repository;
   }
 
-  private static ByteString root(ObjectStore store) throws IOException {
-    try (InputStream in = store.read(ROOT, 0, MAX_ROOT_BYTES)) {
-      return ByteString.readFrom(in);
-    }
+  /** Writes {@code repository.json} again if it is missing or damaged. Costs one request if not. */
+  public void repairRoot() throws IOException {
+    root.createOrRepair(
+        cipher.newest().isPresent()
+            ? RepositoryRoot.ENCRYPTED_VERSION
+            : RepositoryRoot.SPAN_VERSION);
   }
 
-  private static void check(ObjectStore store, ByteString bytes) {
-    Root root = HeaderJson.read(Root.class, ROOT, bytes);
-    if (!root.format().equals(FORMAT)
-        || root.version() < FIRST_VERSION
-        || root.version() > NEWEST_VERSION) {
-      throw new UnsupportedFormatException(
-          store.location()
-              + " holds a "
-              + root.format()
-              + " of version "
-              + root.version()
-              + "; this program knows "
-              + FORMAT
-              + " up to version "
-              + NEWEST_VERSION,
-          "use the program that wrote it, or a newer one");
-    }
+  /**
+   * A view that passes its warnings to {@code warnings}, instead of the log: about damage that a
+   * reader avoids, and about the choice of a lineage. Closing one of the two closes both.
+   */
+  public Repository warningTo(Consumer<String> warnings) {
+    return new Repository(store, cipher, copies, warnings);
+  }
+
+  /**
+   * Lets readers take damaged objects from this second repository, instead of those that {@link
+   * #recordCopy} has named. It is closed with this repository.
+   */
+  public void addSecondRepository(ObjectStore second) {
+    copies.add(second);
   }
 
   /**
    * A view for one short query, which repeats no request for a header or a small object. Nothing
-   * may be written through it. It shares this repository's store, and need not be closed.
+   * that it has read may be changed through it. It shares this repository's store, and need not be
+   * closed.
    */
   public Repository withReadCache() {
     return new Repository(
-        new ReadCachingStore(store, LineageObjectNames::isKeyIndexPrefix), cipher);
+        new ReadCachingStore(store, LineageObjectNames::isKeyIndexPrefix),
+        cipher,
+        copies,
+        warnings);
   }
 
   /** All lineages, by cluster and timeline. Costs one request for each. */
   public List<Lineage> lineages() throws IOException {
-    List<Lineage> lineages = new ArrayList<>();
-    String behind = "";
-    while (true) {
-      Iterator<StoredObject> next = store.list(LineageObjectNames.ROOT, behind);
-      if (!next.hasNext()) {
-        return lineages.stream().sorted().toList();
-      }
-      String name = next.next().name().substring(LineageObjectNames.ROOT.length());
-      String first = name.contains("/") ? name.substring(0, name.indexOf('/')) : name;
-      Lineage.parse(first).ifPresent(lineages::add);
-      behind = LineageObjectNames.ROOT + first + "/~";
-    }
+    return Lineage.listIn(store);
+  }
+
+  /** Decides which lineage and point a person means. */
+  public LineageResolver resolver(Clock clock) {
+    return new LineageResolver(
+        this, origins(), warnings, clock, Optional.empty(), OptionalLong.empty());
   }
 
   /** The newest timeline of a cluster. */
@@ -157,6 +146,21 @@ public final class Repository implements AutoCloseable {
     return lineages().stream()
         .filter(lineage -> lineage.clusterId() == clusterId)
         .reduce((older, newer) -> newer);
+  }
+
+  /**
+   * Makes the next writer of a cluster that has no lineage here begin after {@code used}. A
+   * repository that was emptied must not use the name of a lineage again that its copy still has.
+   */
+  public void beginAfter(Lineage used) throws IOException {
+    if (newest(used.clusterId()).isEmpty()) {
+      new CheckResults(log(used.nextTimeline())).clear();
+    }
+  }
+
+  /** Whether the next timeline of a lineage's cluster was begun. Costs one request. */
+  public boolean hasNextTimeline(Lineage lineage) throws IOException {
+    return origins().exists(lineage.nextTimeline().toString());
   }
 
   /** The end of a lineage; empty if it has no entry. */
@@ -168,18 +172,132 @@ public final class Repository implements AutoCloseable {
         : Optional.of(ResumePositionFinder.read(log, lineage, last.getAsLong()));
   }
 
+  /** The last change of a key in a revision; empty if a base has compacted it away. */
+  public Optional<RevisionRecord> lastChange(Lineage lineage, long revision) throws IOException {
+    EntryLog log = log(lineage);
+    RecoveryPointIndex index = RecoveryPointIndex.read(log, range -> range.covers(revision));
+    long seq = index.lastNeeded(index.covering(revision), revision);
+    Optional<RevisionRecord> last = Optional.empty();
+    try (SelectedRows rows =
+        new SelectedRows(
+            log, new SelectedRows.Query(Optional.empty(), seq, seq, revision - 1, revision))) {
+      for (Optional<RevisionRecord> row = rows.nextRow(); row.isPresent(); row = rows.nextRow()) {
+        last = row;
+      }
+    }
+    // The row by which a restore has raised the revision has no key.
+    return last.filter(row -> !row.key().isEmpty());
+  }
+
   /** The end of a lineage, from a few headers alone; empty if it has no base yet. */
   public Optional<LogTail> tail(Lineage lineage) throws IOException {
     return RepositoryDescriber.tail(log(lineage));
   }
 
-  /** What can be restored of a lineage, ascending. Costs two requests for each base. */
+  /**
+   * What can be restored of a lineage without the objects that are recorded as damaged, ascending.
+   * Costs two requests for each base.
+   */
   public List<RepositoryDescription.Range> restorable(Lineage lineage) throws IOException {
-    return RepositoryDescriber.ranges(RecoveryPointIndex.read(log(lineage)).recoverable());
+    return RepositoryDescriber.restorable(RecoveryPointIndex.read(log(lineage)));
+  }
+
+  /** The same without the objects that a verdict knows as damaged. */
+  public List<RepositoryDescription.Range> restorable(BackupVerdict verdict) throws IOException {
+    RecoveryPointIndex all = RecoveryPointIndex.read(log(verdict.lineage()));
+    return RepositoryDescriber.ranges(all.without(verdict.damage()).recoverable());
+  }
+
+  /**
+   * The verdict on a lineage, from the newest headers and the recorded results of checks. If it
+   * {@linkplain BackupVerdict#isStale is stale}, {@link #audit} gives a fresh one.
+   */
+  public BackupVerdict verdict(Lineage lineage) throws IOException {
+    EntryLog log = log(lineage);
+    return new VerdictReader(log, lineage)
+        .read(RecoveryPointIndex.read(log, newest -> true), new CheckResults(log).audit());
+  }
+
+  /** Makes an audit, which looks whether the objects of a lineage exist. */
+  public BackupAudit audit(Lineage lineage, Clock clock) {
+    return new BackupAudit(log(lineage), lineage, clock);
+  }
+
+  /** Records damage that was met, so that the verdict shows it. A failure to write is a warning. */
+  public void recordDamage(Lineage lineage, Damage found) {
+    Notes.tryWrite(
+        "the damage", warnings, () -> new CheckResults(log(lineage)).addDamage(List.of(found)));
+  }
+
+  /**
+   * Records how a lineage relates to the others, unless that is recorded or it has no base yet.
+   * Reads its oldest base if there are others. Returns whether the record exists now.
+   *
+   * @param source names the agent's host and the cluster's endpoints
+   */
+  public boolean recordOrigin(Lineage lineage, String source) throws IOException {
+    Origins origins = origins();
+    if (origins.recorded(lineage).isPresent()) {
+      return true;
+    }
+    Optional<RecoverableRange> oldest =
+        RecoveryPointIndex.read(log(lineage))
+            .without(new CheckResults(log(lineage)).damage())
+            .recoverable()
+            .stream()
+            .findFirst();
+    if (oldest.isPresent()) {
+      origins.record(
+          lineage,
+          new OriginFinder(origins, lineage, oldest.get().base()).find(lineages(), source));
+    }
+    return oldest.isPresent();
+  }
+
+  /**
+   * Records that a cluster is made from this revision. Its backup then counts as the successor of
+   * the lineage, and not as a loss of the later revisions. A failure to write is a warning.
+   */
+  public void recordRestore(Lineage lineage, long revision, Clock clock) {
+    Notes.tryWrite(
+        "the restore", warnings, () -> origins().recordRestore(lineage, revision, clock.instant()));
+  }
+
+  /** Records where a copy of a lineage is, for readers that meet damage. */
+  public void recordCopy(Lineage lineage, String address) {
+    Notes.tryWrite(
+        "the address of the copy",
+        warnings,
+        () -> SecondRepositories.record(log(lineage), address));
+  }
+
+  /**
+   * Records that a person knows of the loss of data or the damage with which a lineage began. The
+   * verdict no longer shows it, and restores take the lineage without asking.
+   */
+  public void accept(Lineage lineage) throws IOException {
+    Optional<LineageOrigin> origin = origins().of(lineage);
+    if (origin.isPresent()) {
+      origins().record(lineage, origin.get().accept());
+    }
+  }
+
+  /** Fails with a hint if {@link #drop} would refuse. */
+  public void requireDroppable(Lineage lineage, Clock clock) throws IOException {
+    LineageDrop.requireDead(log(lineage), clock.instant());
+  }
+
+  /**
+   * Deletes a lineage for good, and returns the number of its objects. Fails while an agent writes
+   * it, and if it has marked revisions.
+   */
+  public long drop(Lineage lineage, Clock clock) throws IOException {
+    requireDroppable(lineage, clock);
+    return LineageDrop.delete(log(lineage));
   }
 
   public RepositorySource source(Lineage lineage) {
-    return new RepositorySource(store, cipher, lineage);
+    return new RepositorySource(reader(lineage), lineage);
   }
 
   /**
@@ -188,7 +306,7 @@ public final class Repository implements AutoCloseable {
    * @param spoolDirectory for rows that do not fit into memory
    */
   public BackupContents contents(Lineage lineage, Path spoolDirectory) {
-    return new BackupContents(log(lineage), spoolDirectory);
+    return new BackupContents(reader(lineage), spoolDirectory);
   }
 
   /**
@@ -203,7 +321,7 @@ public final class Repository implements AutoCloseable {
       WriterSettings settings)
       throws IOException {
     requireKeys();
-    announce(PART_VERSION);
+    root.announce(RepositoryRoot.PART_VERSION);
     long history = Lineage.history(clusterId, Optional.of(prefix));
     return openWriter(history, holder, timeout, settings);
   }
@@ -216,7 +334,7 @@ public final class Repository implements AutoCloseable {
   public RepositoryWriter openWriter(
       long clusterId, WriterIdentity holder, TakeoverTimeout timeout, WriterSettings settings)
       throws IOException {
-    requireConditions();
+    root.requireConditions();
     announceContents();
     Lineage lineage = newest(clusterId).orElse(new Lineage(clusterId, 1));
     EntryLog log = log(lineage);
@@ -232,6 +350,32 @@ public final class Repository implements AutoCloseable {
   }
 
   /**
+   * Begins the next timeline in place of a damaged lineage, which stays as it is. Fails with {@link
+   * RepositoryHeldException} while another agent holds one of the two.
+   *
+   * @param verdict on the newest timeline of a cluster
+   * @param prefix the prefix of all keys that are backed up; empty for a complete cluster
+   */
+  public RepositoryWriter openWriterAfter(
+      BackupVerdict verdict,
+      Optional<ByteString> prefix,
+      WriterIdentity holder,
+      TakeoverTimeout timeout,
+      WriterSettings settings)
+      throws IOException {
+    root.requireConditions();
+    announceContents();
+    if (prefix.isPresent()) {
+      root.announce(RepositoryRoot.PART_VERSION);
+    }
+    Lineage damaged = verdict.lineage();
+    FencedLogWriter.checkFree(log(damaged), damaged, holder, timeout, settings.clock());
+    new CheckResults(log(damaged)).addDamage(verdict.damage());
+    Lineage next = damaged.nextTimeline();
+    return RepositoryWriter.open(log(next), next, holder, timeout, settings);
+  }
+
+  /**
    * Plans which entries of a lineage retention would delete, counted from {@code now}. Changes
    * nothing.
    */
@@ -242,12 +386,13 @@ public final class Repository implements AutoCloseable {
 
   /**
    * Carries a plan out, also while an agent writes. Fails, and deletes nothing, if something was
-   * marked or compacted since the plan was made. Whenever it stops, everything that the plan keeps
-   * can be restored; planning and expiring again finishes the work.
+   * marked or compacted since the plan was made. Reads the kept base and log that follow each run
+   * of stale entries first, and keeps that run if they are damaged. Whenever it stops, everything
+   * that the plan keeps can be restored; planning and expiring again finishes the work.
    */
   public ExpiryReport expire(ExpiryPlan plan) throws IOException {
     announceSpans();
-    return new Expiry(log(plan.lineage()), plan).execute();
+    return new Expiry(log(plan.lineage()), plan, damage).execute();
   }
 
   /**
@@ -282,7 +427,7 @@ public final class Repository implements AutoCloseable {
     try (CompactionNotice notice = CompactionNotice.post(log, settings.clock().instant());
         PartUploader uploader = new PartUploader(store, settings.uploads())) {
       SpanMerge merge = new SpanMerge(log, settings, uploader);
-      return new LogCompactor(log, levels, merge, notice).compact();
+      return new LogCompactor(log, levels, merge, notice, damage).compact();
     }
   }
 
@@ -324,9 +469,15 @@ public final class Repository implements AutoCloseable {
       throw new LodestoneException(
           store.location() + " cannot be copied into itself", "give another address");
     }
-    copy.requireConditions();
-    copy.announce(version());
-    return RepositoryCopyRun.copy(log(lineage), copy.log(lineage), lineage, settings);
+    copy.root.requireConditions();
+    copy.root.announce(root.version());
+    // The origin goes first: without it, a restore from the copy would not know of a loss of data.
+    Optional<LineageOrigin> origin = origins().recorded(lineage);
+    if (origin.isPresent()
+        && copy.origins().recorded(lineage).map(origin.get()::updates).orElse(true)) {
+      copy.origins().record(lineage, origin.get());
+    }
+    return RepositoryCopyRun.copy(log(lineage), copy.log(lineage), lineage, settings, damage);
   }
 
   /** Keeps a revision, whatever the retention; fails if it cannot be restored. */
@@ -351,6 +502,26 @@ public final class Repository implements AutoCloseable {
     new DrillProofs(log(lineage)).set(proof);
   }
 
+  /**
+   * Keeps a proof, and refutes a failed drill of the same or an older revision.
+   *
+   * @param stateAt when the proved revision was the cluster's newest
+   */
+  public void prove(Lineage lineage, DrillProof proof, Instant stateAt) throws IOException {
+    prove(lineage, proof);
+    new CheckResults(log(lineage))
+        .set(
+            new CheckResults.Drill(
+                proof.provedAt(), proof.revision(), Optional.of(stateAt), Optional.empty()));
+  }
+
+  /** Records a failed drill, which the verdict shows until a later one passes. */
+  public void recordFailedDrill(Lineage lineage, long revision, String reason, Clock clock) {
+    CheckResults.Drill failed =
+        new CheckResults.Drill(clock.instant(), revision, Optional.empty(), Optional.of(reason));
+    Notes.tryWrite("the failed drill", warnings, () -> new CheckResults(log(lineage)).set(failed));
+  }
+
   /** The newest proof; empty if there is none. */
   public Optional<DrillProof> lastProof(Lineage lineage) throws IOException {
     return new DrillProofs(log(lineage)).last();
@@ -363,7 +534,7 @@ public final class Repository implements AutoCloseable {
    */
   public void addInspection(Lineage lineage, ByteString findings) throws IOException {
     requireKeys();
-    ContentCipher used = isEncrypted(version()) ? cipher : ContentCipher.NONE;
+    ContentCipher used = root.isEncrypted() ? cipher : ContentCipher.NONE;
     new InspectionRecords(store, used, lineage).add(findings);
   }
 
@@ -391,6 +562,17 @@ public final class Repository implements AutoCloseable {
         .filter(hash -> SourceHashes.isComparable(history, hash));
   }
 
+  /**
+   * The newest of the source's hashes with which the state that a restore reads can be compared.
+   */
+  public Optional<SourceHash> newestSourceHash(RestorePlan plan) throws IOException {
+    EntryLog log = log(plan.lineage());
+    long compacted = log.header(plan.baseSeq()).state().compactScheduled();
+    return new SourceHashes(log)
+        .newest(
+            revision -> revision <= plan.revision(), hash -> compacted <= hash.compactRevision());
+  }
+
   /** The newest of the source's hashes with which the backup can be compared. */
   public Optional<SourceHash> newestSourceHash(Lineage lineage) throws IOException {
     EntryLog log = log(lineage);
@@ -408,6 +590,15 @@ public final class Repository implements AutoCloseable {
         : proof.get().secondsFor(source(lineage).plan().bytes());
   }
 
+  private LineageReader reader(Lineage lineage) {
+    return new LineageReader(
+        () -> copies.mirror(log(lineage), damage, warnings), Optional.of(damage));
+  }
+
+  private Origins origins() {
+    return new Origins(store, cipher);
+  }
+
   private EntryLog log(Lineage lineage) {
     return new EntryLog(store, cipher, lineage.toString());
   }
@@ -417,7 +608,7 @@ public final class Repository implements AutoCloseable {
    * miss the entries.
    */
   private void announceSpans() throws IOException {
-    announce(SPAN_VERSION);
+    root.announce(RepositoryRoot.SPAN_VERSION);
   }
 
   /**
@@ -427,51 +618,16 @@ public final class Repository implements AutoCloseable {
   private void announceContents() throws IOException {
     requireKeys();
     if (cipher.newest().isPresent()) {
-      announce(ENCRYPTED_VERSION);
-    }
-  }
-
-  /**
-   * Fails if the store ignores conditions. To find out, requests the creation of an object that
-   * exists, with its present content. A store that does not refuse this would let two writers share
-   * one log.
-   */
-  private void requireConditions() throws IOException {
-    if (IdempotentCreate.replaces(store, ROOT, root(store))) {
-      throw new LodestoneException(
-          store.location()
-              + " ignores conditions: it replaced an object that it was to create only if there was"
-              + " none",
-          "use another store, a newer version of its server or, with Alibaba OSS and Tencent COS, a"
-              + " bucket that has never kept versions: here two agents could write to the same log");
+      root.announce(RepositoryRoot.ENCRYPTED_VERSION);
     }
   }
 
   private void requireKeys() throws IOException {
-    if (cipher.newest().isEmpty() && isEncrypted(version())) {
+    if (cipher.newest().isEmpty() && root.isEncrypted()) {
       throw new LodestoneException(
           "the repository at " + store.location() + " is encrypted, and no keyset was given",
           "give the one that it was written with, with --keyset or LODESTONE_KEYSET");
     }
-  }
-
-  private static boolean isEncrypted(int version) {
-    return version == ENCRYPTED_VERSION || version == NEWEST_VERSION;
-  }
-
-  /** Raises the format version. Features that the present version allows stay allowed. */
-  private void announce(int version) throws IOException {
-    int now = version();
-    boolean both =
-        Math.min(now, version) == ENCRYPTED_VERSION && Math.max(now, version) == PART_VERSION;
-    int needed = both ? NEWEST_VERSION : Math.max(now, version);
-    if (now < needed) {
-      store.overwrite(ROOT, HeaderJson.write(new Root(FORMAT, needed)));
-    }
-  }
-
-  private int version() throws IOException {
-    return HeaderJson.read(Root.class, ROOT, root(store)).version();
   }
 
   /** Describes what can be restored, what is missing, and who writes. */
@@ -496,27 +652,32 @@ public final class Repository implements AutoCloseable {
     return base == 0 ? Optional.empty() : log.header(base).base().map(BaseHeaderFields::capturedAt);
   }
 
-  /** Reads and checks everything of one lineage. */
+  /** Reads and checks everything of one lineage, and records the result for its verdict. */
   public VerifyReport verify(Lineage lineage, Progress progress)
+      throws IOException, InterruptedException {
+    return verify(List.of(lineage), progress);
+  }
+
+  /** Reads and checks everything, and records the result for the verdict of each lineage. */
+  public VerifyReport verify(Progress progress) throws IOException, InterruptedException {
+    return verify(lineages(), progress);
+  }
+
+  private VerifyReport verify(List<Lineage> lineages, Progress progress)
       throws IOException, InterruptedException {
     requireKeys();
     RepositoryVerifier verifier = new RepositoryVerifier(store, cipher, progress);
-    verifier.verify(lineage);
-    return verifier.report();
-  }
-
-  /** Reads and checks everything. */
-  public VerifyReport verify(Progress progress) throws IOException, InterruptedException {
-    requireKeys();
-    RepositoryVerifier verifier = new RepositoryVerifier(store, cipher, progress);
-    for (Lineage lineage : lineages()) {
-      verifier.verify(lineage);
+    root.check().ifPresent(verifier::add);
+    for (Lineage lineage : lineages) {
+      List<Damage> found = verifier.verify(lineage);
+      Notes.tryWrite("the result", warnings, () -> new CheckResults(log(lineage)).verified(found));
     }
     return verifier.report();
   }
 
   @Override
   public void close() {
+    copies.close();
     store.close();
   }
 }

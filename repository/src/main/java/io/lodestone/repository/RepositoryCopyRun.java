@@ -15,7 +15,11 @@ final class RepositoryCopyRun {
   private RepositoryCopyRun() {}
 
   static RepositoryCopyReport copy(
-      EntryLog from, EntryLog to, Lineage lineage, RepositoryCopySettings settings)
+      EntryLog from,
+      EntryLog to,
+      Lineage lineage,
+      RepositoryCopySettings settings,
+      DamageListener listener)
       throws IOException, InterruptedException {
     if (from.lastSeq().isEmpty()) {
       return new RepositoryCopyReport(0, 0, 0, 0, 0, 0);
@@ -29,7 +33,7 @@ final class RepositoryCopyRun {
         ObjectPrefetcher ahead = new ObjectPrefetcher(from, settings.parallel())) {
       ObjectCopier copies = new ObjectCopier(from, to, ahead, settings.progress());
       SpanEndCopier slices = new SpanEndCopier(from, to, writer, uploader);
-      LogCopy copy = new LogCopy(from, to, ahead, copies, slices, settings);
+      LogCopy copy = new LogCopy(from, to, ahead, copies, slices, settings, listener);
       copy.begin();
       // Asked only now, so that a span across the copy's end is copied, which compares the two.
       long target = lastToCopy(from);

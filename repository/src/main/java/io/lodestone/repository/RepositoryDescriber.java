@@ -6,6 +6,7 @@ import io.lodestone.repository.RepositoryDescription.Expired;
 import io.lodestone.repository.RepositoryDescription.Gap;
 import io.lodestone.repository.RepositoryDescription.LineageDescription;
 import io.lodestone.repository.RepositoryDescription.Range;
+import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.format.BaseHeaderFields;
 import io.lodestone.repository.format.ContentCipher;
@@ -19,7 +20,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * Summarizes the backup of one lineage: what can be restored, what is missing, and who writes.
@@ -34,7 +34,7 @@ final class RepositoryDescriber {
     Optional<String> successor =
         recoveryPoints.lastSeq() == 0
             ? Optional.empty()
-            : log.header(recoveryPoints.lastSeq()).successor();
+            : log.readableHeader(recoveryPoints.lastSeq()).flatMap(EntryHeader::successor);
     long objects = 0;
     long bytes = 0;
     Iterator<StoredObject> all = store.list(log.names().root(), "");
@@ -48,7 +48,7 @@ final class RepositoryDescriber {
             .newest()
             .flatMap(stretch -> stretch.base().base())
             .flatMap(BaseHeaderFields::prefix),
-        ranges(recoveryPoints.recoverable()),
+        restorable(recoveryPoints),
         gaps(recoveryPoints.recoverable()),
         expired(recoveryPoints.recoverable()),
         recoveryPoints.recoverable().stream().map(stretch -> base(stretch.base())).toList(),
@@ -60,11 +60,19 @@ final class RepositoryDescriber {
   }
 
   static Optional<LogTail> tail(EntryLog log) throws IOException {
-    OptionalLong last = log.lastSeq();
-    LogState end = last.isPresent() ? log.header(last.getAsLong()).state() : LogState.NOWHERE;
+    long last = log.lastKnownSeq().orElse(0);
+    LogState end = log.lastReadable(1, last).map(EntryHeader::state).orElse(LogState.NOWHERE);
     return end.hasBase()
         ? Optional.of(new LogTail(end.revision(), end.at(), log.note()))
         : Optional.empty();
+  }
+
+  /** The ranges that need no object which is recorded as damaged. */
+  static List<Range> restorable(RecoveryPointIndex recoveryPoints) throws IOException {
+    CheckResults checks = new CheckResults(recoveryPoints.log());
+    List<Damage> damage = new ArrayList<>(checks.damage());
+    checks.audit().ifPresent(audit -> damage.addAll(audit.damage()));
+    return ranges(recoveryPoints.without(damage).recoverable());
   }
 
   static List<Range> ranges(List<RecoverableRange> stretches) {
@@ -99,7 +107,9 @@ final class RepositoryDescriber {
     for (int i = 1; i < stretches.size(); i++) {
       RecoverableRange before = stretches.get(i - 1);
       RecoverableRange after = stretches.get(i);
-      if (RecoveryPointIndex.isGap(before, after) && before.silentFrom().isEmpty()) {
+      if (RecoveryPointIndex.isGap(before, after)
+          && before.silentFrom().isEmpty()
+          && before.cutBy().isEmpty()) {
         gaps.add(
             new Gap(
                 before.end().revision() + 1,

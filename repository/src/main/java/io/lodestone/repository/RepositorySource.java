@@ -2,8 +2,7 @@ package io.lodestone.repository;
 
 import io.lodestone.repository.RecoveryPointIndex.RecoverableRange;
 import io.lodestone.repository.chain.EntryLog;
-import io.lodestone.repository.format.ContentCipher;
-import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.format.LogState;
 import io.lodestone.revisions.RevisionLimitStream;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionSource;
@@ -16,37 +15,37 @@ import io.lodestone.revisions.StreamItem.Reason;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 
 /**
  * Reads the backup of one {@link Lineage} as a stream of revisions: up to its present end, or up to
- * a given revision or time. Checks everything while reading. Damage fails the stream, and the
- * exception names the damaged object. Holds one object of at most 64 MiB in memory, besides those
- * that are {@linkplain #readingAhead read ahead}. Immutable.
+ * a given revision or time. Checks everything while reading. If {@link #openAtBase} meets damage,
+ * it takes another way to the same revision, and the stream begins again with another base. If
+ * there is none, it fails with the damaged object and the newest revision that can be restored.
+ *
+ * <p>Holds one object of at most 64 MiB in memory, besides those that are {@linkplain #readingAhead
+ * read ahead}. Immutable.
  */
 public final class RepositorySource implements RevisionSource {
   /** How far the clocks of two machines may be apart without either being wrong. */
-  private static final Duration CLOCKS_APART = Duration.ofMinutes(1);
+  static final Duration CLOCKS_APART = Duration.ofMinutes(1);
 
-  private final ObjectStore store;
-  private final ContentCipher cipher;
+  private final LineageReader reader;
   private final Lineage lineage;
   private final OptionalLong until;
   private final int objectsAhead;
 
-  RepositorySource(ObjectStore store, ContentCipher cipher, Lineage lineage) {
-    this(store, cipher, lineage, OptionalLong.empty(), 0);
+  RepositorySource(LineageReader reader, Lineage lineage) {
+    this(reader, lineage, OptionalLong.empty(), 0);
   }
 
   private RepositorySource(
-      ObjectStore store,
-      ContentCipher cipher,
-      Lineage lineage,
-      OptionalLong until,
-      int objectsAhead) {
-    this.store = store;
-    this.cipher = cipher;
+      LineageReader reader, Lineage lineage, OptionalLong until, int objectsAhead) {
+    this.reader = reader;
     this.lineage = lineage;
     this.until = until;
     this.objectsAhead = objectsAhead;
@@ -57,12 +56,17 @@ public final class RepositorySource implements RevisionSource {
    * is read on a thread of its own and held in memory, and usually has up to 8 MiB.
    */
   public RepositorySource readingAhead(int objects) {
-    return new RepositorySource(store, cipher, lineage, until, objects);
+    return new RepositorySource(reader, lineage, until, objects);
+  }
+
+  /** The same source, which fails at the first damaged object. It uses no second repository. */
+  public RepositorySource withoutDetours() {
+    return new RepositorySource(LineageReader.strict(log()), lineage, until, objectsAhead);
   }
 
   /** The same lineage, cut at main revision {@code revision}. */
   public RepositorySource at(long revision) {
-    return new RepositorySource(store, cipher, lineage, OptionalLong.of(revision), objectsAhead);
+    return new RepositorySource(reader, lineage, OptionalLong.of(revision), objectsAhead);
   }
 
   /**
@@ -76,10 +80,33 @@ public final class RepositorySource implements RevisionSource {
 
   /**
    * Like {@link #at(Instant)}, if the present time is {@code now}: an agent that has recorded later
-   * times had a wrong clock.
+   * times had a wrong clock. Fails if {@code time} is in the future.
    */
   public RepositorySource at(Instant time, Instant now) throws IOException {
-    return at(RecoveryPointIndex.read(log()).revisionAt(time, now.plus(CLOCKS_APART)));
+    return at(time, now, warning -> {});
+  }
+
+  /**
+   * @param warnings is told if the backup ends long before that time
+   */
+  RepositorySource at(Instant time, Instant now, Consumer<String> warnings) throws IOException {
+    RecoveryTarget.requirePast(time, now);
+    RecoveryPointIndex recoveryPoints = RecoveryPointIndex.read(log());
+    long revision = recoveryPoints.revisionAt(time, now.plus(CLOCKS_APART));
+    LogState end = recoveryPoints.newest().orElseThrow().end();
+    if (revision == end.revision()
+        && Duration.between(end.at(), time).compareTo(CLOCKS_APART) > 0) {
+      warnings.accept(
+          "lineage "
+              + lineage
+              + " ends at "
+              + end.at().truncatedTo(ChronoUnit.SECONDS)
+              + ", before "
+              + time
+              + "; taking its newest revision, "
+              + revision);
+    }
+    return at(revision);
   }
 
   public Lineage lineage() {
@@ -96,9 +123,23 @@ public final class RepositorySource implements RevisionSource {
    * objects of that range.
    */
   public RestorePlan plan() throws IOException {
-    EntryLog log = log();
-    RecoveryPointIndex recoveryPoints = RecoveryPointIndex.read(log);
-    return new RestorePlanner(log, lineage).plan(recoveryPoints, start(recoveryPoints), until);
+    RecoveryPointIndex recoveryPoints = index();
+    return new RestorePlanner(recoveryPoints.log(), lineage)
+        .plan(recoveryPoints, start(recoveryPoints), until);
+  }
+
+  /**
+   * The revision that this source ends at, if that was captured. Fails otherwise, and if damage
+   * hides the newest revision.
+   */
+  public long revision() throws IOException {
+    RecoverableRange range = start(index());
+    return until.orElse(range.end().revision());
+  }
+
+  private RecoveryPointIndex index() throws IOException {
+    RecoveryPointIndex all = RecoveryPointIndex.read(log());
+    return reader.covering(all, until.isPresent() ? until.getAsLong() : reader.newestRevision(all));
   }
 
   /**
@@ -107,12 +148,28 @@ public final class RepositorySource implements RevisionSource {
    */
   @Override
   public RevisionStream openAtBase(Reason reason) throws IOException {
-    EntryLog log = log();
-    RecoveryPointIndex recoveryPoints = RecoveryPointIndex.read(log);
+    RecoveryPointIndex recoveryPoints = index();
+    RevisionStream usual = open(recoveryPoints, reason);
+    if (reader.listener().isEmpty()) {
+      return usual;
+    }
+    long revision = until.orElse(start(recoveryPoints).end().revision());
+    return new DetouringStream(
+        usual,
+        revision,
+        () -> at(revision).open(reader.detour(revision), reason),
+        damage ->
+            reader
+                .listener()
+                .get()
+                .found(log(), List.of(damage), "revision " + revision + " is complete without it"));
+  }
+
+  private RevisionStream open(RecoveryPointIndex recoveryPoints, Reason reason) throws IOException {
     RecoverableRange range = start(recoveryPoints);
     return cut(
         new LogStream(
-            log,
+            recoveryPoints.log(),
             range.base().seq(),
             lastSeq(recoveryPoints, range),
             Optional.of(reason),
@@ -177,7 +234,7 @@ public final class RepositorySource implements RevisionSource {
   }
 
   private EntryLog log() {
-    return new EntryLog(store, cipher, lineage.toString());
+    return reader.log();
   }
 
   /**

@@ -4,6 +4,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.VerifyReport.Problem;
 import io.lodestone.repository.VerifyReport.Progress;
 import io.lodestone.repository.chain.ChainLink;
+import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.chain.SpanName;
@@ -69,7 +70,13 @@ final class RepositoryVerifier {
         sourceHashes);
   }
 
-  void verify(Lineage lineage) throws IOException, InterruptedException {
+  /** Adds damage that belongs to no lineage to the report. */
+  void add(Damage damage) {
+    problem(damage.object(), damage.message());
+  }
+
+  /** Adds a lineage to the report, and returns its damage. */
+  List<Damage> verify(Lineage lineage) throws IOException, InterruptedException {
     int known = problems.size();
     log = new EntryLog(store, cipher, lineage.toString());
     names = log.names();
@@ -93,9 +100,23 @@ final class RepositoryVerifier {
       expected = verifyTo(expected, end);
     }
     countParts();
+    // The log may begin with a later entry than 1, but not after the newest base.
+    RecoveryPointIndex.read(log.reopened(), newest -> true).damage().stream()
+        .filter(found -> problems.stream().noneMatch(told -> told.object().equals(found.object())))
+        .toList()
+        .forEach(this::add);
     if (problems.size() == known) {
       checkSourceHash();
     }
+    return problems.subList(known, problems.size()).stream()
+        .map(
+            found ->
+                new Damage(
+                    found.object(),
+                    found.message().contains(found.object())
+                        ? found.message()
+                        : "object " + found.object() + ": " + found.message()))
+        .toList();
   }
 
   /**

@@ -216,12 +216,24 @@ public final class RepositoryWriter implements RevisionSink {
           "open a writer for that cluster: each cluster has lineages of its own");
     }
     discardUnfinished();
+    discardBase();
     finishSegment();
     if (start.reason() == Reason.DIVERGED && state.hasBase()) {
       beginTimeline();
     }
     leases.clear();
     base = Optional.of(new BaseEntryBuilder(start, newEntry()));
+  }
+
+  /** Discards the base in progress, which another one replaces. */
+  private void discardBase() throws IOException {
+    if (base.isPresent()) {
+      awaitUploads();
+      try (EntryBuilder begun = base.get().entryBuilder()) {
+        begun.discard(store);
+      }
+      base = Optional.empty();
+    }
   }
 
   private void beginTimeline() {

@@ -1,19 +1,17 @@
 package io.lodestone.repository;
 
-import com.google.protobuf.ByteString;
 import io.lodestone.repository.RecoveryPointIndex.RecoverableRange;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.IdempotentCreate;
 import io.lodestone.repository.format.HeaderJson;
-import io.lodestone.repository.objects.MissingObjectException;
 import io.lodestone.repository.objects.StoredObject;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 
 /**
  * Stores the {@code HashKV} hashes that the source cluster of one lineage has reported for some
@@ -21,7 +19,6 @@ import java.util.OptionalLong;
  * {@link SourceHash} is an object of its own.
  */
 final class SourceHashes {
-  private static final int MAX_BYTES = 4 << 10;
 
   /** Limits how many older hashes are tried if none of the newest can be compared. */
   private static final int MOST_TRIED = 64;
@@ -56,21 +53,21 @@ final class SourceHashes {
 
   /** The hash of a revision; empty if the source was not asked for it. */
   Optional<SourceHash> of(long revision) throws IOException {
-    String name = log.names().sourceHash(revision);
-    try (InputStream in = log.store().read(name, 0, MAX_BYTES)) {
-      return Optional.of(HeaderJson.read(SourceHash.class, name, ByteString.readFrom(in)));
-    } catch (MissingObjectException e) {
-      return Optional.empty();
-    }
+    return Notes.read(log.store(), log.names().sourceHash(revision), SourceHash.class);
   }
 
   /** The newest hash with which the backup can be compared. Only the newest 64 are tried. */
   Optional<SourceHash> newestComparable(RecoveryPointIndex recoveryPoints) throws IOException {
-    List<Long> revisions = revisions();
+    return newest(any -> true, hash -> isComparable(recoveryPoints, hash));
+  }
+
+  /** The newest hash that passes both tests. Only the newest 64 that pass the first are tried. */
+  Optional<SourceHash> newest(Predicate<Long> ofRevision, Predicate<SourceHash> wanted)
+      throws IOException {
+    List<Long> revisions = revisions().stream().filter(ofRevision).toList();
     int oldest = Math.max(revisions.size() - MOST_TRIED, 0);
     for (int i = revisions.size() - 1; i >= oldest; i--) {
-      Optional<SourceHash> hash =
-          of(revisions.get(i)).filter(one -> isComparable(recoveryPoints, one));
+      Optional<SourceHash> hash = of(revisions.get(i)).filter(wanted);
       if (hash.isPresent()) {
         return hash;
       }

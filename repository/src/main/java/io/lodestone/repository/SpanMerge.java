@@ -2,6 +2,7 @@ package io.lodestone.repository;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.EntryBuilder.Content;
+import io.lodestone.repository.chain.ChainLink;
 import io.lodestone.repository.chain.EntryContentStream;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.IdempotentCreate;
@@ -16,6 +17,7 @@ import io.lodestone.repository.format.LeaseCheckpointRef.LeaseFacts;
 import io.lodestone.repository.format.OpenedObject;
 import io.lodestone.repository.format.PartReference;
 import io.lodestone.repository.format.SealedObject;
+import io.lodestone.repository.format.Sha256;
 import io.lodestone.repository.format.Span;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.StoredObject;
@@ -127,6 +129,12 @@ final class SpanMerge {
     return new LogStream(log, first, last, Optional.empty(), false);
   }
 
+  /** The hash to which the entry after {@code last} refers, even if that entry is damaged. */
+  private Sha256 hashOf(EntryHeader last) throws IOException {
+    Optional<EntryHeader> next = log.readableHeader(last.seq() + 1);
+    return next.isPresent() ? next.get().previous() : ChainLink.of(log.read(last.seq())).hash();
+  }
+
   private EntryHeader header(List<EntryHeader> pieces, SpanName name, Content content)
       throws IOException {
     EntryHeader begin = pieces.get(0);
@@ -154,7 +162,7 @@ final class SpanMerge {
             new Span(
                 name.firstSeq(),
                 name.level(),
-                log.header(end.seq() + 1).previous(),
+                hashOf(end),
                 Long.toHexString(random.nextLong()),
                 Optional.empty())),
         Optional.empty());

@@ -14,6 +14,8 @@ import io.lodestone.repository.objects.StoredObject;
 import io.lodestone.repository.objects.UnreachableStoreException;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
+import io.lodestone.revisions.StreamItem.Reason;
+import io.lodestone.revisions.StreamOrder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -25,8 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Damage of every kind to every object that a restore reads: both the restore and verify fail, and
- * name the object.
+ * Damage of every kind to every object that a restore reads: both verify and a restore that takes
+ * no detour fail, and name the object.
  */
 final class DamageTest {
   private static final List<StreamItem> ITEMS = Histories.some(51);
@@ -229,11 +231,16 @@ final class DamageTest {
   }
 
   private void bothFail(String object, String message) throws Exception {
-    assertThatThrownBy(() -> Histories.read(store))
+    assertThatThrownBy(() -> readWithoutDetours())
         .as("restore with damage in %s", object)
         .isInstanceOfSatisfying(LodestoneException.class, e -> assertThat(e.hint()).isNotEmpty())
         .hasMessageContaining(message);
     assertThat(problems()).as("verify with damage in %s", object).contains(object);
+  }
+
+  private List<StreamItem> readWithoutDetours() throws Exception {
+    return Histories.read(
+        Histories.source(store).withoutDetours().openAtBase(Reason.INITIAL), StreamOrder.atBase());
   }
 
   private List<String> problems() throws Exception {

@@ -22,8 +22,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Iterator;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeSet;
 
 /**
  * Reads and appends the entries of one lineage's backup log, and reads the parts with their
@@ -31,7 +33,7 @@ import java.util.OptionalLong;
  * instead. The list of spans is kept in memory. If an object has disappeared, the spans are listed
  * again, since compaction or retention may just have replaced the object by a span. Thread-safe.
  */
-public final class EntryLog {
+public sealed class EntryLog permits MirroredLog, PatchedLog {
   private static final int HEADER_GUESS_BYTES = 64 << 10;
   private static final int MAX_NOTE_BYTES = 64 << 10;
 
@@ -50,6 +52,11 @@ public final class EntryLog {
     this.store = store;
     this.cipher = cipher;
     this.names = new LineageObjectNames(lineage);
+  }
+
+  /** The same log without what this one remembers, and without any copies or patches. */
+  public EntryLog reopened() {
+    return new EntryLog(store, cipher, names.lineage());
   }
 
   public LineageObjectNames names() {
@@ -133,6 +140,58 @@ public final class EntryLog {
           checkPlace(name, header);
           return header;
         });
+  }
+
+  /** Like {@link #header}, but empty if the object is missing or its header is damaged. */
+  public Optional<EntryHeader> readableHeader(long seq) throws IOException {
+    try {
+      return Optional.of(header(seq));
+    } catch (LodestoneException e) {
+      Damage unused = Damage.orRethrow(e);
+      return Optional.empty();
+    }
+  }
+
+  /** The first readable header of the entries {@code [from, to]}; empty if there is none. */
+  public Optional<EntryHeader> firstReadable(long from, long to) throws IOException {
+    Optional<EntryHeader> found = from <= to ? readableHeader(from) : Optional.empty();
+    if (found.isPresent() || from >= to) {
+      return found;
+    }
+    return firstReadable(present(from + 1, to));
+  }
+
+  /** The last readable header of the entries {@code [from, to]}; empty if there is none. */
+  public Optional<EntryHeader> lastReadable(long from, long to) throws IOException {
+    Optional<EntryHeader> found = from <= to ? readableHeader(to) : Optional.empty();
+    if (found.isPresent() || from >= to) {
+      return found;
+    }
+    return firstReadable(present(from, to - 1).descendingSet());
+  }
+
+  private Optional<EntryHeader> firstReadable(Iterable<Long> seqs) throws IOException {
+    for (long seq : seqs) {
+      Optional<EntryHeader> header = readableHeader(seq);
+      if (header.isPresent()) {
+        return header;
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** One number for each entry and span that exists within {@code [from, to]}. */
+  NavigableSet<Long> present(long from, long to) throws IOException {
+    NavigableSet<Long> present = new TreeSet<>();
+    allSpans().stream()
+        .filter(span -> span.overlaps(from, to))
+        .forEach(span -> present.add(Math.max(span.firstSeq(), from)));
+    Iterator<Long> seqs = seqsAfter(names.entry(from - 1));
+    for (long seq = from - 1; seq < to && seqs.hasNext(); ) {
+      seq = seqs.next();
+      present.add(seq);
+    }
+    return present.headSet(to, true);
   }
 
   private interface Reading<T> {
@@ -295,6 +354,20 @@ public final class EntryLog {
    * an entry is missing. Only a copy in progress may end with a span.
    */
   public OptionalLong lastSeq() throws IOException {
+    return lastSeq(this::checkSpanned);
+  }
+
+  /** Like {@link #lastSeq}, but the entry may be missing, and so may others before it. */
+  public OptionalLong lastKnownSeq() throws IOException {
+    return lastSeq((from, to) -> {});
+  }
+
+  /** Receives the numbers {@code [from, to)}, which have no entry. */
+  private interface Hole {
+    void found(long from, long to) throws IOException;
+  }
+
+  private OptionalLong lastSeq(Hole hole) throws IOException {
     long known = note().map(WriterStatus::lastSeq).orElse(0L);
     String startAfter = known > 0 ? names.entry(known - 1) : "";
     Iterator<Long> seqs = seqsAfter(startAfter);
@@ -304,11 +377,11 @@ public final class EntryLog {
     long last = known > 0 ? known - 1 : seqs.next();
     while (seqs.hasNext()) {
       long next = seqs.next();
-      checkSpanned(last + 1, next);
+      hole.found(last + 1, next);
       last = next;
     }
     if (last < known) {
-      checkSpanned(known, known + 1);
+      hole.found(known, known + 1);
       last = known;
     }
     return OptionalLong.of(spannedFrom(last));
@@ -372,6 +445,14 @@ public final class EntryLog {
 
   public void writeNote(WriterStatus note) throws IOException {
     store.overwrite(names.writer(), HeaderJson.write(note));
+  }
+
+  /**
+   * Asks this log to read the entries that {@code damaged} stands for from another place from now
+   * on. False if there is none, or if they are read from there already.
+   */
+  public boolean avoid(EntryHeader damaged) throws IOException {
+    return false;
   }
 
   /** Fails unless {@code entry} directly follows an entry with the hash {@code previous}. */

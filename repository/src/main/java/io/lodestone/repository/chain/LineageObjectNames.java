@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Builds and parses the names of the objects that belong to one lineage. Immutable. */
 public record LineageObjectNames(String lineage) {
@@ -116,6 +117,23 @@ public record LineageObjectNames(String lineage) {
     return digits(seq) + "-" + hex(random);
   }
 
+  /** The entry for which a set was written; for a span, its last entry. */
+  static long seqOfSet(String set) {
+    return Long.parseLong(set.substring(0, set.indexOf('-')));
+  }
+
+  /**
+   * An entry that cannot be read without the object of this name. Empty for objects that no restore
+   * needs, such as key indexes.
+   */
+  public OptionalLong seqNeeding(String name) {
+    return Stream.of(entries(), spans(), parts())
+        .filter(directory -> name.startsWith(directory) && !isKeyIndex(name))
+        .map(directory -> numberOf(directory, name))
+        .findFirst()
+        .orElse(OptionalLong.empty());
+  }
+
   public String part(String set, int number) {
     return parts() + set + "/" + String.format(Locale.ROOT, "%06d", number);
   }
@@ -171,6 +189,31 @@ public record LineageObjectNames(String lineage) {
 
   public String proof() {
     return root() + "proof.json";
+  }
+
+  /** The result of the last check of this kind. */
+  public String check(String kind) {
+    return root() + "checks/" + kind + ".json";
+  }
+
+  public String origin() {
+    return root() + "origin.json";
+  }
+
+  public String restores() {
+    return root() + "restores/";
+  }
+
+  public String restore(long revision) {
+    return restores() + digits(revision);
+  }
+
+  public String copies() {
+    return root() + "copies/";
+  }
+
+  public String copy(long addressHash) {
+    return copies() + hex(addressHash);
   }
 
   public String writer() {

@@ -1,13 +1,19 @@
 package io.lodestone.repository.format;
 
 import io.lodestone.api.CorruptDataException;
+import io.lodestone.api.LodestoneException;
 import io.lodestone.api.TruncatedDataException;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Creates the errors for damaged objects: what is wrong, in which object, at which byte. */
 public final class CorruptionErrors {
   private static final String HINT =
-      "verify the repository to see all damage; restore from another base, or copy the object back"
-          + " from a replica or an older version of the bucket";
+      "'lodestone backup describe' shows what can still be restored, and 'backup verify' names all"
+          + " damage; a second repository or an older version in the bucket may have the object";
+
+  private static final Pattern OBJECT = Pattern.compile("object ([^ ,]+), offset ");
 
   private CorruptionErrors() {}
 
@@ -22,6 +28,12 @@ public final class CorruptionErrors {
 
   static TruncatedDataException truncated(String object, long offset, String what) {
     return new TruncatedDataException(at(object, offset) + what, HINT);
+  }
+
+  /** The name of the object that an error of this class is about; empty for any other error. */
+  public static Optional<String> objectOf(LodestoneException error) {
+    Matcher named = OBJECT.matcher(String.valueOf(error.getMessage()));
+    return named.lookingAt() ? Optional.of(named.group(1)) : Optional.empty();
   }
 
   private static String at(String object, long offset) {

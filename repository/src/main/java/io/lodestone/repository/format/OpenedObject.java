@@ -18,6 +18,9 @@ import java.util.zip.CRC32C;
  * @param <H> the type of the object's header
  */
 public final class OpenedObject<H extends ObjectHeader> {
+  private static final int VERSION_OFFSET = 8;
+  private static final int LENGTH_OFFSET = 12;
+
   private final String name;
   private final H header;
   private final byte[] bytes;
@@ -152,20 +155,43 @@ public final class OpenedObject<H extends ObjectHeader> {
       throws IOException {
     byte[] prefix = new byte[SealedObject.PREFIX_LENGTH];
     fill(name, in, prefix, 0);
-    int headerLength = headerLength(name, prefix, type);
+    int headerLength = headerLength(name, prefix, in, type);
     int end = SealedObject.PREFIX_LENGTH + headerLength;
     byte[] bytes = Arrays.copyOf(prefix, end + SealedObject.CHECKSUM_LENGTH);
     fill(name, in, bytes, SealedObject.PREFIX_LENGTH);
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, 0, end);
-    if (ByteBuffer.wrap(bytes).getInt(end) != (int) crc.getValue()) {
+    if (!hasHeaderChecksum(bytes, end)) {
       throw CorruptionErrors.corrupt(name, end, "the checksum of its header does not match");
     }
     H header = HeaderJson.read(type, name, bytes, SealedObject.PREFIX_LENGTH, end);
     return new Head<>(bytes, header);
   }
 
-  private static int headerLength(String name, byte[] prefix, Class<?> type) {
+  private static boolean hasHeaderChecksum(byte[] head, int end) {
+    CRC32C crc = new CRC32C();
+    crc.update(head, 0, end);
+    return ByteBuffer.wrap(head).getInt(end) == (int) crc.getValue();
+  }
+
+  /** Whether an unknown version is damage: the header's checksum is right for a known one. */
+  private static boolean isVersionDamaged(byte[] prefix, InputStream rest) throws IOException {
+    int length = ByteBuffer.wrap(prefix).getInt(LENGTH_OFFSET);
+    if (length <= 0 || length > SealedObject.MAX_HEADER_BYTES) {
+      return false;
+    }
+    int end = prefix.length + length;
+    byte[] head = Arrays.copyOf(prefix, end + SealedObject.CHECKSUM_LENGTH);
+    int unused = rest.readNBytes(head, prefix.length, head.length - prefix.length);
+    for (int known = SealedObject.FIRST_VERSION; known <= SealedObject.NEWEST_VERSION; known++) {
+      ByteBuffer.wrap(head).putInt(VERSION_OFFSET, known);
+      if (hasHeaderChecksum(head, end)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static int headerLength(String name, byte[] prefix, InputStream rest, Class<?> type)
+      throws IOException {
     byte[] magic = magic(type).toByteArray();
     if (!Arrays.equals(prefix, 0, magic.length, magic, 0, magic.length)) {
       throw CorruptionErrors.corrupt(
@@ -174,6 +200,9 @@ public final class OpenedObject<H extends ObjectHeader> {
     ByteBuffer numbers = ByteBuffer.wrap(prefix).position(magic.length);
     int version = numbers.getInt();
     if (version < SealedObject.FIRST_VERSION || version > SealedObject.NEWEST_VERSION) {
+      if (isVersionDamaged(prefix, rest)) {
+        throw CorruptionErrors.corrupt(name, VERSION_OFFSET, "its format version is damaged");
+      }
       throw new UnsupportedFormatException(
           "object "
               + name
@@ -186,7 +215,9 @@ public final class OpenedObject<H extends ObjectHeader> {
     int length = numbers.getInt();
     if (length <= 0 || length > SealedObject.MAX_HEADER_BYTES) {
       throw CorruptionErrors.corrupt(
-          name, 12, "it says its header has " + Integer.toUnsignedString(length) + " bytes");
+          name,
+          LENGTH_OFFSET,
+          "it says its header has " + Integer.toUnsignedString(length) + " bytes");
     }
     return length;
   }

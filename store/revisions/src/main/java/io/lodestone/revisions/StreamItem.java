@@ -34,8 +34,8 @@ public sealed interface StreamItem permits RevisionRecord, StreamItem.Marker, St
           MemberState {}
 
   /**
-   * A base begins; it replaces all state delivered so far. It may also occur after changes, when
-   * the source had to start again.
+   * A base begins; it replaces all state delivered so far. It may also occur after changes, or in
+   * the middle of a base, when the source had to start again.
    *
    * @param capturedAt when the source was in this state, by the clock of the machine that captured
    *     it

@@ -94,7 +94,7 @@ public final class StreamOrder {
     } else if (item instanceof SideState side) {
       side(side);
     } else if (item instanceof BaseStart start) {
-      require(phase == Phase.START || phase == Phase.CHANGES, "a base begins", item);
+      require(phase != Phase.ENDED, "a base begins", item);
       start.prefix().filter(prefix -> !mayBePart).ifPresent(StreamOrder::refusePart);
       part = start.prefix().isPresent();
       phase = Phase.COMPACTION;

@@ -59,6 +59,21 @@ public abstract class StreamContract {
   }
 
   @Test
+  public void aBaseThatBreaksOffIsReplacedByTheNext() throws Exception {
+    List<StreamItem> abandoned = new RandomHistory(10).stream(90, 90);
+    RandomHistory history = new RandomHistory(11);
+    List<StreamItem> items = new ArrayList<>(abandoned.subList(0, abandoned.size() / 2));
+    items.addAll(history.stream(20, 40));
+
+    assertThat(writeAll(items)).isEqualTo(40);
+
+    Held held = readAll();
+    assertThat(KeyspaceDigest.of(held.rows(), held.compacted, 40))
+        .isEqualTo(KeyspaceDigest.of(history.rows(), held.compacted, 40));
+    assertThat(held.leases).isEqualTo(history.leases());
+  }
+
+  @Test
   public void sideStateOfTheBaseComesBack() throws Exception {
     List<StreamItem> items = new RandomHistory(6).stream(30, 30);
     writeAll(items);

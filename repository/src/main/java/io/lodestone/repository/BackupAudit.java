@@ -1,0 +1,134 @@
+package io.lodestone.repository;
+
+import io.lodestone.repository.CheckResults.Audit;
+import io.lodestone.repository.RecoveryPointIndex.RecoverableRange;
+import io.lodestone.repository.chain.Damage;
+import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.chain.LineageObjectNames;
+import io.lodestone.repository.format.EntryHeader;
+import java.io.IOException;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Looks whether the objects of one lineage still exist, with a bounded number of requests, and
+ * returns its {@link BackupVerdict}. An agent keeps one audit and repeats it; each round builds on
+ * what the earlier ones have read. Confined to one thread.
+ */
+public final class BackupAudit {
+
+  /** The most entries that the first round reads, and each later one. */
+  private static final int FIRST_READS = 32;
+
+  private static final int LATER_READS = 200;
+
+  /** Every so many rounds also check the ranges before the newest. */
+  private static final int ROUNDS_PER_HISTORY = 30;
+
+  private final EntryLog opened;
+  private final Lineage lineage;
+  private final Clock clock;
+  private final PresenceCheck presence = new PresenceCheck();
+
+  private long rounds;
+  private List<String> landmarks = List.of();
+
+  BackupAudit(EntryLog log, Lineage lineage, Clock clock) {
+    this.opened = log;
+    this.lineage = lineage;
+    this.clock = clock;
+  }
+
+  /** Runs a round, and writes nothing. */
+  public BackupVerdict run() throws IOException {
+    return round(Optional.empty());
+  }
+
+  /**
+   * Runs a round for the agent that writes the lineage, and records the result in the repository.
+   *
+   * @param source names the agent's host and the cluster's endpoints
+   * @param sourceFenced whether the cluster refuses writes because of a CORRUPT alarm
+   */
+  public BackupVerdict runAndRecord(String source, boolean sourceFenced) throws IOException {
+    return round(Optional.of(new Audit(clock.instant(), source, sourceFenced, List.of())));
+  }
+
+  /**
+   * Whether the oldest objects that the newest point needed in the last round are still there. A
+   * lifecycle rule deletes these first. Costs two requests at most.
+   */
+  public boolean isBaseThere() throws IOException {
+    for (String name : landmarks) {
+      if (opened.store().size(name).isEmpty()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private BackupVerdict round(Optional<Audit> byAgent) throws IOException {
+    EntryLog log = opened.reopened();
+    CheckResults checks = new CheckResults(log);
+    Optional<Audit> last = checks.audit();
+    RecoveryPointIndex index = RecoveryPointIndex.read(log, newest -> true);
+    Set<Damage> damage = new LinkedHashSet<>(stillThere(log, last));
+    if (index.newest().isPresent()) {
+      RecoverableRange newest = index.newest().get();
+      damage.addAll(presence.checkNewest(log, newest, rounds == 0 ? FIRST_READS : LATER_READS));
+      landmarks = landmarks(log.names(), newest.base());
+    }
+    // Damage makes an older range the newest that can be restored, so that has to be checked too.
+    if (rounds++ % ROUNDS_PER_HISTORY == 0 || !damage.isEmpty() || !index.damage().isEmpty()) {
+      damage.addAll(checkHistory(log, index));
+    }
+    Optional<Audit> source = byAgent.or(() -> last);
+    Audit result =
+        new Audit(
+            clock.instant(),
+            source.map(Audit::source).orElse(""),
+            source.filter(Audit::sourceFenced).isPresent(),
+            List.copyOf(damage));
+    if (byAgent.isPresent()) {
+      checks.set(result);
+    }
+    return new VerdictReader(log, lineage).read(index, Optional.of(result));
+  }
+
+  /** The damage of the last recorded round that was not repaired since. */
+  private static List<Damage> stillThere(EntryLog log, Optional<Audit> last) throws IOException {
+    Set<Long> seqs = new HashSet<>();
+    last.ifPresent(
+        audit ->
+            audit
+                .damage()
+                .forEach(one -> log.names().seqNeeding(one.object()).ifPresent(seqs::add)));
+    return PresenceCheck.confirm(log, seqs);
+  }
+
+  private static List<Damage> checkHistory(EntryLog log, RecoveryPointIndex newest)
+      throws IOException {
+    RecoveryPointIndex all = RecoveryPointIndex.read(log);
+    List<Damage> damage = new ArrayList<>(all.damage());
+    long newestBase = newest.newest().map(range -> range.base().seq()).orElse(Long.MAX_VALUE);
+    for (RecoverableRange range : all.recoverable()) {
+      if (range.base().seq() < newestBase) {
+        damage.addAll(PresenceCheck.checkOlder(log, range));
+      }
+    }
+    return damage;
+  }
+
+  private static List<String> landmarks(LineageObjectNames names, EntryHeader base) {
+    return Stream.concat(
+            Stream.of(names.entry(base.seq())),
+            base.parts().stream().limit(1).map(part -> names.part(part.set(), part.number())))
+        .toList();
+  }
+}

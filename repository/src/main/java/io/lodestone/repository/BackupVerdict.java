@@ -1,0 +1,113 @@
+package io.lodestone.repository;
+
+import io.lodestone.repository.chain.Damage;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * Whether the backup of one lineage can be relied on: up to when it can be restored, up to when a
+ * drill has proved that, and what is wrong with it. Every front end shows this verdict, and
+ * computes none of its own. Immutable.
+ *
+ * @param restorable the newest point that needs no object known to be damaged; empty if there is
+ *     none
+ * @param proved the last drill that has passed
+ * @param checkedAt when the objects were last seen to exist; empty if nobody has looked
+ * @param findings the most urgent first
+ * @param damage the objects that are known to be damaged or missing
+ */
+public record BackupVerdict(
+    Lineage lineage,
+    Optional<Point> restorable,
+    Optional<Proof> proved,
+    Optional<Instant> checkedAt,
+    List<Finding> findings,
+    List<Damage> damage) {
+
+  /** A running agent renews the verdict several times within this time. */
+  private static final Duration FRESH = Duration.ofMinutes(2);
+
+  public BackupVerdict {
+    findings = findings.stream().sorted(Comparator.comparing(Finding::kind)).toList();
+    damage = List.copyOf(damage);
+  }
+
+  /** A revision, and the last time at which it was the cluster's newest. */
+  public record Point(long revision, Instant at) {}
+
+  /**
+   * A revision that a drill has restored.
+   *
+   * @param stateAt when that revision was the cluster's newest; empty if that was not recorded
+   * @param at when the drill ran
+   */
+  public record Proof(long revision, Optional<Instant> stateAt, Instant at) {}
+
+  /** Something that a person has to know, and what to do about it. */
+  public record Finding(Kind kind, String text, String hint) {}
+
+  /** What was found, the most urgent first. Metrics have these names, so they must not change. */
+  public enum Kind {
+    /** The newest point needs an object that is damaged or missing. */
+    NEWEST_DAMAGED,
+    /** No base was finished yet. */
+    NO_BASE,
+    /** The cluster has lost data, which only an earlier lineage has. */
+    DATA_LOST,
+    DRILL_FAILED,
+    /**
+     * The cluster takes no writes, as after a migration, so its backup gets none of the new ones.
+     */
+    SOURCE_FENCED,
+    /** The newest point is intact, but some other object is not. */
+    HISTORY_DAMAGED,
+    /** The lineage before this one was damaged. Only a warning: this one is intact. */
+    RESTARTED;
+
+    public boolean isProblem() {
+      return this != RESTARTED;
+    }
+
+    /** The name in metrics and JSON, for example {@code data_lost}. */
+    public String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** The most urgent finding that is more than a warning; empty if the backup can be relied on. */
+  public Optional<Finding> problem() {
+    return findings.stream().filter(finding -> finding.kind().isProblem()).findFirst();
+  }
+
+  public boolean has(Kind kind) {
+    return findings.stream().anyMatch(finding -> finding.kind() == kind);
+  }
+
+  /** Whether nobody has looked at the objects lately. */
+  public boolean isStale(Instant now) {
+    return checkedAt.filter(at -> Duration.between(at, now).abs().compareTo(FRESH) < 0).isEmpty();
+  }
+
+  /** For example {@code can be restored up to revision 57 (TIME); never proved by a drill}. */
+  public String summary() {
+    return restorable
+            .map(point -> "can be restored up to revision " + point.revision() + time(point.at()))
+            .orElse("cannot be restored")
+        + proved
+            .map(
+                proof ->
+                    "; proved up to revision "
+                        + proof.revision()
+                        + proof.stateAt().map(BackupVerdict::time).orElse(""))
+            .orElse("; never proved by a drill");
+  }
+
+  private static String time(Instant at) {
+    return " (" + at.truncatedTo(ChronoUnit.SECONDS) + ")";
+  }
+}

@@ -1,0 +1,13 @@
+package io.lodestone.repository;
+
+import io.lodestone.api.LodestoneException;
+
+/** Reports that several lineages fit what a person has asked for, who has to name one. */
+public final class LineageChoiceException extends LodestoneException {
+
+  private static final long serialVersionUID = 1L;
+
+  LineageChoiceException(String message, String hint) {
+    super(message, hint);
+  }
+}

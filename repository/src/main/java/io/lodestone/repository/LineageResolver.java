@@ -1,0 +1,300 @@
+package io.lodestone.repository;
+
+import com.google.common.collect.Iterables;
+import io.lodestone.api.CorruptDataException;
+import io.lodestone.api.LodestoneException;
+import java.io.IOException;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+
+/**
+ * Decides which lineage and which point a person means. Every front end asks this class.
+ *
+ * <ul>
+ *   <li>A lineage that is named is taken.
+ *   <li>A cluster that was restored or migrated is the successor of its source, and is taken in its
+ *       place. Between clusters that are not related, the person has to choose.
+ *   <li>A time or a revision selects the lineage that has it.
+ *   <li>If the cluster has lost data, its newest state is restored only from a lineage that is
+ *       named. Any other use of that lineage gives a warning.
+ * </ul>
+ *
+ * <p>Warnings go where {@link Repository#warningTo} says. Immutable.
+ */
+public final class LineageResolver {
+
+  /** How many lineages a message describes. */
+  private static final int MOST_DESCRIBED = 8;
+
+  private final Repository repository;
+  private final Origins origins;
+  private final Consumer<String> warnings;
+  private final Clock clock;
+  private final Optional<String> named;
+  private final OptionalLong clusterId;
+
+  LineageResolver(
+      Repository repository,
+      Origins origins,
+      Consumer<String> warnings,
+      Clock clock,
+      Optional<String> named,
+      OptionalLong clusterId) {
+    this.repository = repository;
+    this.origins = origins;
+    this.warnings = warnings;
+    this.clock = clock;
+    this.named = named;
+    this.clusterId = clusterId;
+  }
+
+  /** The same resolver for a person who may have named a lineage. */
+  public LineageResolver naming(Optional<String> lineage) {
+    return new LineageResolver(
+        repository, origins, warnings, clock, lineage.map(String::strip), clusterId);
+  }
+
+  /**
+   * The same resolver for one cluster, with its predecessors.
+   *
+   * @param id as in {@link Lineage#clusterId}
+   */
+  public LineageResolver ofCluster(long id) {
+    return new LineageResolver(repository, origins, warnings, clock, named, OptionalLong.of(id));
+  }
+
+  /** The lineage to which backups go now: the one to describe, check, compact and expire. */
+  public Lineage current() throws IOException {
+    List<Lineage> all = repository.lineages();
+    Optional<Lineage> plain = plainChoice(all);
+    if (plain.isPresent()) {
+      return plain.get();
+    }
+    List<LineageFamily> families = families(outlines(all));
+    return single(families.stream().flatMap(family -> family.heads().stream()).toList(), families)
+        .lineage();
+  }
+
+  /** The lineages of this resolver's cluster, or else all; those that began first come first. */
+  public List<Lineage> lineages() throws IOException {
+    List<Lineage> all = repository.lineages();
+    return clusterId.isEmpty()
+            || all.stream().allMatch(one -> one.clusterId() == clusterId.getAsLong())
+        ? all
+        : members(families(outlines(all))).stream().map(LineageOutline::lineage).toList();
+  }
+
+  /** The point to look at. If the cluster has lost data, it gives a warning. */
+  public RepositorySource toRead(RecoveryTarget target) throws IOException {
+    return resolve(target, /* restoring= */ false);
+  }
+
+  /**
+   * The point to restore. Fails with a {@link LineageChoiceException} if that would be the newest
+   * state of a cluster that has lost data, and no lineage is named.
+   */
+  public RepositorySource toRestore(RecoveryTarget target) throws IOException {
+    return resolve(target, /* restoring= */ true);
+  }
+
+  /**
+   * The name of a lineage with its revisions, its times and, if that is cheap, its number of keys.
+   */
+  public String describe(Lineage lineage) throws IOException {
+    return LineageOutline.read(origins, lineage).describe();
+  }
+
+  /** A sentence that describes all lineages but one; empty if there are no others. */
+  public Optional<String> describeOthers(Lineage lineage) throws IOException {
+    List<Lineage> others = lineages().stream().filter(other -> !other.equals(lineage)).toList();
+    return others.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "this is lineage "
+                + lineage
+                + "; choose another with --lineage: "
+                + describe(outlines(others)));
+  }
+
+  private RepositorySource resolve(RecoveryTarget target, boolean restoring) throws IOException {
+    target.time().ifPresent(time -> RecoveryTarget.requirePast(time, clock.instant()));
+    List<Lineage> all = repository.lineages();
+    Optional<Lineage> plain = plainChoice(all);
+    Lineage lineage = plain.isPresent() ? plain.get() : choose(outlines(all), target, restoring);
+    try {
+      RepositorySource source = cut(repository.source(lineage), target);
+      if (all.size() > 1) {
+        long unused = source.revision();
+      }
+      return source;
+    } catch (LodestoneException e) {
+      throw withOthers(e, lineage);
+    }
+  }
+
+  private LodestoneException withOthers(LodestoneException failure, Lineage lineage)
+      throws IOException {
+    boolean damage = failure instanceof CorruptDataException;
+    Optional<String> others =
+        damage || failure.getClass() == LodestoneException.class
+            ? describeOthers(lineage)
+            : Optional.empty();
+    if (others.isEmpty()) {
+      return failure;
+    }
+    String hint = failure.hint() + "; " + others.get();
+    return damage
+        ? new CorruptDataException(failure.getMessage(), hint, failure)
+        : new LodestoneException(failure.getMessage(), hint, failure);
+  }
+
+  private RepositorySource cut(RepositorySource history, RecoveryTarget target) throws IOException {
+    if (target.time().isEmpty()) {
+      return target.revision().isPresent() ? history.at(target.revision().getAsLong()) : history;
+    }
+    return history.at(target.time().get(), clock.instant(), warnings);
+  }
+
+  /** The lineage if there is nothing to decide: it is named, or is the only one. */
+  private Optional<Lineage> plainChoice(List<Lineage> all) throws IOException {
+    if (all.isEmpty()) {
+      throw new LodestoneException(
+          "the repository is empty", "run 'lodestone backup run' first, or check the address");
+    }
+    if (named.isEmpty()) {
+      return Optional.of(all.get(0))
+          .filter(
+              only -> all.size() == 1 && clusterId.orElse(only.clusterId()) == only.clusterId());
+    }
+    Optional<Lineage> found =
+        all.stream().filter(one -> one.toString().equals(named.get())).findFirst();
+    if (found.isEmpty()) {
+      throw new LodestoneException(
+          "the repository has no lineage " + named.get(), "it has " + describe(outlines(all)));
+    }
+    return found;
+  }
+
+  private Lineage choose(List<LineageOutline> all, RecoveryTarget target, boolean restoring)
+      throws IOException {
+    List<LineageOutline> ours = members(families(all));
+    List<LineageOutline> unused = ours.stream().filter(one -> cameBackUnused(one, ours)).toList();
+    List<LineageFamily> families =
+        LineageFamily.group(
+            all.stream().filter(one -> ours.contains(one) && !unused.contains(one)).toList());
+    LineageOutline chosen = single(fitting(families, target, restoring), families);
+    boolean newest = target.equals(RecoveryTarget.NEWEST);
+    if (!chosen.losses().isEmpty()) {
+      String loss = Iterables.getLast(chosen.losses()).describe();
+      if (newest && restoring) {
+        throw choice(loss, ours);
+      }
+      warnings.accept(loss + "; this is lineage " + chosen.lineage() + ", from after the loss");
+    } else if (!unused.isEmpty()) {
+      warnings.accept(
+          "the cluster came back empty in lineage "
+              + Iterables.getLast(unused).lineage()
+              + "; using the earlier lineage "
+              + chosen.describe());
+    } else if (target.revision().isPresent()
+        && chosen.wasRestored()
+        && ours.stream().filter(one -> one.has(target.revision().getAsLong())).count() > 1) {
+      warnings.accept(
+          "the cluster was restored, and an earlier lineage has a revision of that number too; using the newer lineage "
+              + chosen.lineage());
+    } else if (families.size() > 1) {
+      warnings.accept(
+          "only one cluster of the repository has that point; using lineage " + chosen.describe());
+    }
+    return chosen.lineage();
+  }
+
+  /** Whether a cluster that nobody has written to has followed one that had data. */
+  private static boolean cameBackUnused(LineageOutline one, List<LineageOutline> all) {
+    return one.isUnused()
+        && one.origin().filter(LineageOrigin::accepted).isEmpty()
+        && all.stream().anyMatch(other -> other.lastRevision() > 1 && one.supersedes(other));
+  }
+
+  /** The lineages that have the target; if none has, the newest ones, which then say so. */
+  private static List<LineageOutline> fitting(
+      List<LineageFamily> families, RecoveryTarget target, boolean restoring) {
+    List<LineageOutline> heads =
+        families.stream().flatMap(family -> family.heads().stream()).toList();
+    List<LineageFamily> having =
+        families.stream().filter(family -> !at(family, target).isEmpty()).toList();
+    if (having.size() != 1) {
+      return heads;
+    }
+    LineageFamily family = having.get(0);
+    if (families.stream().anyMatch(other -> !other.equals(family) && other.overlaps(family))) {
+      return heads;
+    }
+    List<LineageOutline> fitting = at(family, target);
+    return restoring ? fitting : new LineageFamily(fitting).heads();
+  }
+
+  private static List<LineageOutline> at(LineageFamily family, RecoveryTarget target) {
+    if (target.revision().isPresent()) {
+      return family.at(target.revision().getAsLong());
+    }
+    return target.time().map(family::at).orElseGet(family::heads);
+  }
+
+  private LineageOutline single(List<LineageOutline> fitting, List<LineageFamily> families)
+      throws IOException {
+    if (fitting.size() == 1) {
+      return fitting.get(0);
+    }
+    if (fitting.isEmpty()) {
+      throw new LodestoneException(
+          "the repository has no backup of this cluster",
+          "start an agent for it, or name a lineage");
+    }
+    boolean oneCluster =
+        fitting.stream().map(one -> one.lineage().clusterId()).distinct().count() == 1;
+    throw choice(
+        oneCluster
+            ? "several histories of the cluster have that point"
+            : "the repository has the histories of several clusters",
+        members(families));
+  }
+
+  private static LineageChoiceException choice(String why, List<LineageOutline> choices)
+      throws IOException {
+    return new LineageChoiceException(why, "choose one with --lineage: " + describe(choices));
+  }
+
+  private List<LineageOutline> outlines(List<Lineage> lineages) throws IOException {
+    List<LineageOutline> outlines = new ArrayList<>();
+    for (Lineage lineage : lineages) {
+      outlines.add(LineageOutline.read(origins, lineage));
+    }
+    return outlines;
+  }
+
+  /** The families of this resolver's cluster, or all. Leaves out lineages that have not begun. */
+  private List<LineageFamily> families(List<LineageOutline> all) {
+    List<LineageOutline> begun = all.stream().filter(LineageOutline::hasBegun).toList();
+    List<LineageFamily> families = LineageFamily.group(begun.isEmpty() ? all : begun);
+    return clusterId.isEmpty()
+        ? families
+        : families.stream().flatMap(family -> family.upTo(clusterId.getAsLong()).stream()).toList();
+  }
+
+  private static List<LineageOutline> members(List<LineageFamily> families) {
+    return families.stream().flatMap(family -> family.members().stream()).toList();
+  }
+
+  private static String describe(List<LineageOutline> lineages) throws IOException {
+    List<String> described = new ArrayList<>();
+    for (LineageOutline one : lineages) {
+      described.add(lineages.size() > MOST_DESCRIBED ? one.lineage().toString() : one.describe());
+    }
+    return String.join(", ", described);
+  }
+}

@@ -1,0 +1,206 @@
+package io.lodestone.repository;
+
+import com.google.protobuf.ByteString;
+import io.lodestone.api.CorruptDataException;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.api.UnsupportedFormatException;
+import io.lodestone.repository.RecoveryPointIndex.RecoverableRange;
+import io.lodestone.repository.chain.Damage;
+import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.chain.IdempotentCreate;
+import io.lodestone.repository.chain.LineageObjectNames;
+import io.lodestone.repository.format.ContentCipher;
+import io.lodestone.repository.format.CorruptionErrors;
+import io.lodestone.repository.format.EntryHeader;
+import io.lodestone.repository.format.HeaderJson;
+import io.lodestone.repository.objects.MissingObjectException;
+import io.lodestone.repository.objects.ObjectStore;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Reads and writes {@code repository.json}, which names the format and its version. Every other
+ * object has a version of its own, so backups can be read while this one is damaged or missing, and
+ * a writer makes it again. Thread-safe.
+ */
+final class RepositoryRoot {
+
+  static final String NAME = "repository.json";
+
+  /** The version from which spans may replace entries. */
+  static final int SPAN_VERSION = 2;
+
+  /** The version in which contents may be encrypted. */
+  static final int ENCRYPTED_VERSION = 3;
+
+  /** The version with histories of the keys below a prefix. */
+  static final int PART_VERSION = 4;
+
+  /** The version with both encrypted contents and histories below a prefix. */
+  private static final int NEWEST_VERSION = 5;
+
+  private static final int FIRST_VERSION = 1;
+  private static final String FORMAT = "lodestone-repository";
+  private static final int MAX_BYTES = 64 << 10;
+
+  private record Root(String format, int version) {
+    Root {
+      Objects.requireNonNull(format);
+    }
+  }
+
+  private final ObjectStore store;
+
+  RepositoryRoot(ObjectStore store) {
+    this.store = store;
+  }
+
+  /**
+   * The damage of this object in a repository that has backups. Fails if the store holds no
+   * repository, or one of an unknown version.
+   */
+  Optional<Damage> check() throws IOException {
+    try {
+      int unused = storedVersion();
+      return Optional.empty();
+    } catch (LodestoneException e) {
+      Damage damage = Damage.orRethrow(e);
+      if (hasLineages()) {
+        return Optional.of(damage);
+      }
+      throw e instanceof MissingObjectException
+          ? new LodestoneException(
+              "there is no backup repository at " + store.location(),
+              "check the address; a backup agent creates the repository when it first runs",
+              e)
+          : e;
+    }
+  }
+
+  /** Creates the object if it is missing or damaged, with {@code least} as its lowest version. */
+  void createOrRepair(int least) throws IOException {
+    try {
+      int unused = storedVersion();
+    } catch (MissingObjectException e) {
+      if (!IdempotentCreate.create(store, NAME, bytes(joined(versionInUse(), least)))) {
+        int unused = storedVersion();
+      }
+    } catch (CorruptDataException e) {
+      if (!hasLineages()) {
+        throw e;
+      }
+      store.overwrite(NAME, bytes(joined(versionInUse(), least)));
+    }
+  }
+
+  int version() throws IOException {
+    try {
+      return storedVersion();
+    } catch (MissingObjectException | CorruptDataException e) {
+      return versionInUse();
+    }
+  }
+
+  boolean isEncrypted() throws IOException {
+    int version = version();
+    return version == ENCRYPTED_VERSION || version == NEWEST_VERSION;
+  }
+
+  /** Raises the format version. Features that the present version allows stay allowed. */
+  void announce(int version) throws IOException {
+    int now = version();
+    if (now < joined(now, version)) {
+      store.overwrite(NAME, bytes(joined(now, version)));
+    }
+  }
+
+  /**
+   * Fails if the store ignores conditions. To find out, requests the creation of an object that
+   * exists, with its present content. A store that does not refuse this would let two writers share
+   * one log.
+   */
+  void requireConditions() throws IOException {
+    if (IdempotentCreate.replaces(store, NAME, read())) {
+      throw new LodestoneException(
+          store.location()
+              + " ignores conditions: it replaced an object that it was to create only if there was"
+              + " none",
+          "use another store, a newer version of its server or, with Alibaba OSS and Tencent COS, a"
+              + " bucket that has never kept versions: here two agents could write to the same log");
+    }
+  }
+
+  /** The lowest version that allows what both allow. */
+  private static int joined(int one, int other) {
+    boolean both =
+        Math.min(one, other) == ENCRYPTED_VERSION && Math.max(one, other) == PART_VERSION;
+    return both ? NEWEST_VERSION : Math.max(one, other);
+  }
+
+  private int storedVersion() throws IOException {
+    Root root = HeaderJson.read(Root.class, NAME, read());
+    if (!root.format().equals(FORMAT) && hasLineages()) {
+      throw CorruptionErrors.corrupt(NAME, 0, "it does not name the format");
+    }
+    if (!root.format().equals(FORMAT)
+        || root.version() < FIRST_VERSION
+        || root.version() > NEWEST_VERSION) {
+      throw new UnsupportedFormatException(
+          store.location()
+              + " holds a "
+              + root.format()
+              + " of version "
+              + root.version()
+              + "; this program knows "
+              + FORMAT
+              + " up to version "
+              + NEWEST_VERSION,
+          "use the program that wrote it, or a newer one");
+    }
+    return root.version();
+  }
+
+  /** The version that the newest base of each lineage needs. */
+  private int versionInUse() throws IOException {
+    int version = SPAN_VERSION;
+    for (Lineage lineage : Lineage.listIn(store)) {
+      EntryLog log = new EntryLog(store, ContentCipher.NONE, lineage.toString());
+      Optional<RecoverableRange> newest = RecoveryPointIndex.read(log, any -> true).newest();
+      if (newest.isPresent()) {
+        version = isEncrypted(log, newest.get()) ? joined(version, ENCRYPTED_VERSION) : version;
+        version = newest.get().prefix().isEmpty() ? version : joined(version, PART_VERSION);
+      }
+    }
+    return version;
+  }
+
+  private static boolean isEncrypted(EntryLog log, RecoverableRange range) throws IOException {
+    EntryHeader base = range.base();
+    if (base.encryption().isPresent() || log.header(range.lastSeq()).encryption().isPresent()) {
+      return true;
+    }
+    try {
+      return !base.parts().isEmpty()
+          && log.read(base.parts().get(0)).header().encryption().isPresent();
+    } catch (LodestoneException e) {
+      Damage unused = Damage.orRethrow(e);
+      return false;
+    }
+  }
+
+  private boolean hasLineages() throws IOException {
+    return store.list(LineageObjectNames.ROOT, "").hasNext();
+  }
+
+  private ByteString read() throws IOException {
+    try (InputStream in = store.read(NAME, 0, MAX_BYTES)) {
+      return ByteString.readFrom(in);
+    }
+  }
+
+  private static ByteString bytes(int version) {
+    return HeaderJson.write(new Root(FORMAT, version));
+  }
+}

@@ -1,0 +1,233 @@
+package io.lodestone.repository;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.objects.MemoryObjectStore;
+import io.lodestone.revisions.StreamItem.Complete;
+import io.lodestone.revisions.StreamItem.Reason;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Which lineage and point are taken when a cluster has lost its data, was restored, or has moved.
+ */
+final class LineageResolverTest {
+
+  private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
+  private static final Clock CLOCK = Clock.fixed(START.plus(Duration.ofDays(1)), ZoneOffset.UTC);
+
+  private final MemoryObjectStore store = new MemoryObjectStore();
+  private final List<String> warnings = new ArrayList<>();
+  private final SimulatedCluster original = new SimulatedCluster(1, 1, START);
+
+  private Repository repository;
+  private LineageResolver resolver;
+  private Lineage first;
+
+  @BeforeEach
+  void backUpTheOriginal() throws Exception {
+    repository = Repository.openOrCreate(store).warningTo(warnings::add);
+    resolver = repository.resolver(CLOCK);
+    first = backUp(original, Reason.INITIAL, 20, "old");
+  }
+
+  /** Takes a base and follows so many writes, as an agent with these endpoints does. */
+  private Lineage backUp(SimulatedCluster cluster, Reason reason, int writes, String source)
+      throws Exception {
+    Lineage lineage =
+        cluster.backUp(store, List.of(cluster.base(reason, -1), cluster.write(writes)));
+    assertThat(repository.recordOrigin(lineage, source)).isTrue();
+    BackupVerdict unused = repository.audit(lineage, CLOCK).runAndRecord(source, false);
+    return lineage;
+  }
+
+  private SimulatedCluster empty(long id) {
+    return new SimulatedCluster(id, 2, original.now().plusSeconds(60));
+  }
+
+  private Lineage restored(RecoveryTarget target) throws IOException {
+    return resolver.toRestore(target).lineage();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2})
+  void theNewestStateOfAClusterThatCameBackEmptyIsRestoredOnlyByName(long id) throws Exception {
+    Lineage second = backUp(empty(id), Reason.DIVERGED, 2, "old");
+
+    assertThatThrownBy(() -> restored(RecoveryTarget.NEWEST))
+        .hasMessageContaining("its revision fell from 21 to 1")
+        .isInstanceOfSatisfying(
+            LineageChoiceException.class,
+            e ->
+                assertThat(e.hint())
+                    .contains(
+                        first + " (revisions 1 to 21, 2026-01-01T00:00:01Z to ",
+                        "12 keys",
+                        second + " (revisions 1 to 3",
+                        "2 keys"));
+    assertThat(
+            resolver
+                .naming(Optional.of(second.toString()))
+                .toRestore(RecoveryTarget.NEWEST)
+                .lineage())
+        .isEqualTo(second);
+    assertThat(resolver.current()).isEqualTo(second);
+    assertThat(repository.verdict(second).problem().orElseThrow().kind())
+        .isEqualTo(BackupVerdict.Kind.DATA_LOST);
+  }
+
+  @Test
+  void aTimeOrARevisionFindsItsLineage() throws Exception {
+    SimulatedCluster empty = empty(1);
+    Lineage second = backUp(empty, Reason.DIVERGED, 2, "old");
+
+    assertThat(resolver.toRestore(RecoveryTarget.of(original.now().plusSeconds(5))).until())
+        .hasValue(21);
+    assertThat(restored(RecoveryTarget.of(10))).isEqualTo(first);
+    assertThat(warnings).isEmpty();
+    assertThatThrownBy(() -> restored(RecoveryTarget.of(2)))
+        .isInstanceOf(LineageChoiceException.class);
+    assertThat(restored(RecoveryTarget.of(empty.now()))).isEqualTo(second);
+    assertThat(warnings).singleElement().asString().contains("from after the loss");
+  }
+
+  @Test
+  void whatIsNotThereNamesTheOtherLineages() throws Exception {
+    backUp(empty(1), Reason.DIVERGED, 2, "old");
+
+    for (RecoveryTarget target :
+        List.of(RecoveryTarget.of(99), RecoveryTarget.of(START.minusSeconds(9)))) {
+      assertThatThrownBy(() -> restored(target))
+          .isInstanceOfSatisfying(
+              LodestoneException.class, e -> assertThat(e.hint()).contains("--lineage: " + first));
+    }
+  }
+
+  @Test
+  void aClusterThatWasNeverWrittenToDoesNotCount() throws Exception {
+    backUp(empty(1), Reason.DIVERGED, 0, "old");
+
+    assertThat(restored(RecoveryTarget.NEWEST)).isEqualTo(first);
+    assertThat(warnings).singleElement().asString().contains("came back empty");
+  }
+
+  @Test
+  void aLossIsSeenAlthoughTheClusterHasPassedItsOldRevision() throws Exception {
+    SimulatedCluster empty = empty(1);
+    empty.write(40);
+    backUp(empty, Reason.DIVERGED, 1, "old");
+
+    assertThatThrownBy(() -> restored(RecoveryTarget.NEWEST))
+        .hasMessageContaining("came back with other data");
+  }
+
+  @Test
+  void aLossThatNoAgentHasRecordedIsSeenFromTheHeaders() throws Exception {
+    SimulatedCluster empty = empty(1);
+    empty.backUp(store, List.of(empty.base(Reason.DIVERGED, -1), empty.write(2)));
+
+    assertThatThrownBy(() -> restored(RecoveryTarget.NEWEST))
+        .isInstanceOf(LineageChoiceException.class);
+  }
+
+  @Test
+  void aLossEndsWhenItIsAcceptedOrItsLineageIsDropped() throws Exception {
+    Lineage second = backUp(empty(1), Reason.DIVERGED, 2, "old");
+    Repository other = Repository.open(Histories.copyOf(store));
+
+    repository.accept(second);
+    assertThat(other.drop(first, CLOCK)).isPositive();
+
+    for (Repository settled : List.of(repository, other)) {
+      assertThat(settled.resolver(CLOCK).toRestore(RecoveryTarget.NEWEST).lineage())
+          .isEqualTo(second);
+      assertThat(settled.verdict(second).findings()).isEmpty();
+    }
+    assertThat(other.lineages()).containsExactly(second);
+  }
+
+  @Test
+  void aLineageWithAMarkOrAWriterIsNotDropped() throws Exception {
+    Mark unused = repository.mark(first, 5, CLOCK);
+    assertThatThrownBy(() -> repository.drop(first, CLOCK)).hasMessageContaining("marked");
+    try (RepositoryWriter writer =
+        repository.openWriter(1, Histories.HOLDER, TakeoverTimeout.FORCED, Histories.SMALL_PARTS)) {
+      assertThatThrownBy(() -> repository.drop(writer.lineage(), Clock.systemUTC()))
+          .hasMessageContaining("is being written");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1,10", "1,21", "7,10", "7,21"})
+  void aRestoredClusterIsTheSuccessorOfItsSource(long id, long revision) throws Exception {
+    SimulatedCluster empty = empty(1);
+    backUp(empty, Reason.DIVERGED, 2, "old");
+    repository.recordRestore(first, revision, CLOCK);
+    SimulatedCluster restored = original.restored(id, revision);
+    restored.write(9);
+
+    Lineage third = backUp(restored, Reason.DIVERGED, 3, "new");
+
+    assertThat(restored(RecoveryTarget.NEWEST)).isEqualTo(third);
+    assertThat(restored(RecoveryTarget.of(original.now()))).isEqualTo(first);
+    assertThat(repository.verdict(third).findings()).isEmpty();
+    assertThat(warnings).isEmpty();
+  }
+
+  @Test
+  void aClusterThatWentBackByOtherMeansHasLostData() throws Exception {
+    repository.recordRestore(first, 5, CLOCK);
+    backUp(original.restored(1, 10), Reason.DIVERGED, 3, "old");
+
+    assertThatThrownBy(() -> restored(RecoveryTarget.NEWEST))
+        .hasMessageContaining("fell from 21 to 10");
+  }
+
+  @Test
+  void aMigratedClusterIsTheSuccessorOnceItsSourceIsFenced() throws Exception {
+    Lineage moved = backUp(original.restored(7, 21), Reason.INITIAL, 3, "new");
+    original.backUp(store, List.of(List.of(new Complete(21, original.now().plusSeconds(600)))));
+    assertThatThrownBy(resolver::current).hasMessageContaining("several clusters");
+
+    BackupVerdict ofSource = repository.audit(first, CLOCK).runAndRecord("old", true);
+
+    assertThat(ofSource.problem().orElseThrow().kind()).isEqualTo(BackupVerdict.Kind.SOURCE_FENCED);
+    assertThat(restored(RecoveryTarget.NEWEST)).isEqualTo(moved);
+  }
+
+  @Test
+  void betweenClustersThatRunSideBySideThePersonChooses() throws Exception {
+    Lineage other = backUp(new SimulatedCluster(2, 2, START), Reason.INITIAL, 40, "other");
+
+    for (RecoveryTarget target :
+        List.of(
+            RecoveryTarget.NEWEST,
+            RecoveryTarget.of(30),
+            RecoveryTarget.of(START.plusSeconds(35)))) {
+      assertThatThrownBy(() -> restored(target)).isInstanceOf(LineageChoiceException.class);
+    }
+    assertThat(resolver.ofCluster(2).current()).isEqualTo(other);
+  }
+
+  @Test
+  void aTimeInTheFutureIsRefusedAndOneAfterTheEndGivesAWarning() throws Exception {
+    assertThatThrownBy(() -> restored(RecoveryTarget.of(CLOCK.instant().plusSeconds(3600))))
+        .hasMessageContaining("is in the future");
+
+    assertThat(resolver.toRestore(RecoveryTarget.of(CLOCK.instant())).until()).hasValue(21);
+    assertThat(warnings).singleElement().asString().contains("ends at 2026-01-01T00:00:21Z");
+  }
+}
