@@ -67,7 +67,7 @@ public final class Drill {
   /**
    * @param directory an empty directory with free space for two copies; the caller deletes its
    *     content
-   * @param captured the source's hash for the revision that will be restored
+   * @param captured the source's hash for the revision that will be restored, or for an earlier one
    * @param source the running source, whose first endpoint is called for its HashKV at the restored
    *     revision
    * @param progress called regularly with the number of rows restored

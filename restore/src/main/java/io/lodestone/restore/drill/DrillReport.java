@@ -16,9 +16,9 @@ import java.util.Optional;
  * @param differing the first keys, at most 20, that differ between the two
  * @param sideStateEqual whether leases, users and roles in the member's data directory equal those
  *     in the stream
- * @param captured the hash that the source reported for this revision when it was backed up. Empty
- *     if there is none, or if it cannot be compared because the source was less compacted then than
- *     the backup is
+ * @param captured the hash that the source reported for this revision or an earlier one, when it
+ *     was backed up. Empty if there is none, or if it cannot be compared because the source was
+ *     less compacted then than the backup is
  * @param source the running source's response for the same revision; empty if it was not asked
  */
 public record DrillReport(

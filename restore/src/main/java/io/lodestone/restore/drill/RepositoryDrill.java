@@ -1,13 +1,15 @@
 package io.lodestone.restore.drill;
 
+import io.lodestone.api.LodestoneException;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.DrillProof;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LogTail;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.RestorePlan;
-import io.lodestone.repository.ResumePosition;
 import io.lodestone.repository.SourceHash;
+import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.format.ThisHost;
 import io.lodestone.revisions.PrefetchedStream;
 import io.lodestone.revisions.RevisionStream;
@@ -16,19 +18,16 @@ import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /**
- * Tests whether a backup in a repository can be restored, by a {@link Drill}. If the test succeeds,
- * stores its result in the repository as a proof. Works in a temporary directory, which is deleted
- * afterwards, or by the next drill if this one is killed. Immutable.
+ * Tests whether a backup in a repository can be restored, by a {@link Drill}. Records the result in
+ * the repository, where the verdict on the backup shows it. Takes no detour around damage. Works in
+ * a temporary directory, which is deleted afterwards, or by the next drill if this one is killed.
+ * Immutable.
  */
 public final class RepositoryDrill {
-  /** A source hash that is older than this proves little about the newest state. */
-  private static final Duration NEWS = Duration.ofDays(1);
 
   private final Repository repository;
   private final Path parent;
@@ -58,40 +57,49 @@ public final class RepositoryDrill {
     this.progress = progress;
   }
 
-  /**
-   * Restores the newest point for which there is a hash of the source, or the newest point of all
-   * if the lineage's last day has no such hash.
-   */
+  /** Restores the newest point of a lineage. */
   public Outcome run(Lineage lineage) throws IOException, InterruptedException {
-    RepositorySource newest = repository.source(lineage);
-    Optional<Instant> since =
-        repository
-            .lastPosition(lineage)
-            .flatMap(ResumePosition::end)
-            .map(end -> end.at().minus(NEWS));
-    Optional<SourceHash> told =
-        repository
-            .newestSourceHash(lineage)
-            .filter(hash -> since.isEmpty() || hash.at().isAfter(since.get()));
-    return run(told.map(hash -> newest.at(hash.revision())).orElse(newest));
+    return run(repository.source(lineage));
   }
 
   /**
-   * Restores {@code source}, which belongs to the repository. Stores a proof only if the drill
-   * succeeds.
+   * Restores {@code source}, which belongs to the repository, and compares it with the newest hash
+   * of the source cluster up to that point. Fails if it meets damage.
    */
   public Outcome run(RepositorySource source) throws IOException, InterruptedException {
+    try {
+      return drill(source.withoutDetours());
+    } catch (LodestoneException e) {
+      Damage damage = Damage.orRethrow(e);
+      repository.recordDamage(source.lineage(), damage);
+      long newest = repository.tail(source.lineage()).map(LogTail::revision).orElse(0L);
+      if (repository.verdict(source.lineage()).damage().stream()
+          .anyMatch(known -> known.object().equals(damage.object()))) {
+        fail(source, source.until().orElse(newest), damage.message());
+      }
+      throw e;
+    }
+  }
+
+  private Outcome drill(RepositorySource source) throws IOException, InterruptedException {
     RestorePlan plan = source.plan();
-    Optional<SourceHash> captured = repository.sourceHash(source.lineage(), plan.revision());
+    Optional<SourceHash> captured = repository.newestSourceHash(plan);
     try (ScratchDirectory work = ScratchDirectory.create(parent, "drill");
         RevisionStream stream =
             PrefetchedStream.of(source.at(plan.revision()).openAtBase(Reason.INITIAL))) {
       DrillReport report = new Drill(work.path(), captured, liveCluster, progress).run(stream);
       if (report.proved()) {
-        repository.prove(source.lineage(), proof(report, plan.bytes()));
+        repository.prove(
+            source.lineage(), proof(report, plan.bytes()), report.transfer().completeAt());
+      } else {
+        fail(source, plan.revision(), "what was restored is not what was backed up");
       }
       return new Outcome(report, plan.bytes());
     }
+  }
+
+  private void fail(RepositorySource source, long revision, String reason) {
+    repository.recordFailedDrill(source.lineage(), revision, reason, Clock.systemUTC());
   }
 
   private static DrillProof proof(DrillReport report, long bytes) throws IOException {
