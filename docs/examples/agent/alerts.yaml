@@ -38,6 +38,37 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "No agent backs {{ $labels.cluster }} up"
+      - alert: EtcdBackupNotRestorable
+        expr: max by (cluster, kind) (lodestone_agent_backup_finding{kind=~"newest_damaged|drill_failed|history_damaged"}) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "The backup of {{ $labels.cluster }} is damaged: {{ $labels.kind }}"
+          description: "'lodestone backup describe' shows what can still be restored."
+      - alert: EtcdDataLost
+        expr: max by (cluster) (lodestone_agent_backup_finding{kind="data_lost"}) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.cluster }} has lost data, and an earlier lineage has them"
+          description: "Restore them, or run 'lodestone backup accept' if the cluster is as it should be."
+      - alert: EtcdBackupSourceFenced
+        expr: max by (cluster) (lodestone_agent_backup_finding{kind="source_fenced"}) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The agent backs up {{ $labels.cluster }}, which refuses writes"
+          description: "After a migration, point the agent at the new cluster."
+      - alert: EtcdBackupRestarted
+        expr: max by (cluster) (lodestone_agent_backup_finding{kind="restarted"}) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "The backup of {{ $labels.cluster }} was damaged, and has begun again"
+          description: "Check the bucket's lifecycle rules. 'lodestone backup accept' or 'backup drop' ends this alert."
+      - alert: EtcdBackupNotChecked
+        expr: time() - max by (cluster) (lodestone_agent_checked_timestamp_seconds) > 300
+        labels: {severity: warning}
+        annotations:
+          summary: "Nobody has checked for five minutes that the backup of {{ $labels.cluster }} is still there"
       - alert: EtcdBackupFailing
         expr: increase(lodestone_agent_failures_total[15m]) > 3
         labels: {severity: warning}

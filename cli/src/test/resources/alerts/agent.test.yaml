@@ -40,6 +40,33 @@ tests:
       - eval_time: 20m
         alertname: EtcdBackupClusterWithoutAgent
         exp_alerts: [{exp_labels: {severity: critical, cluster: prod}}]
+  - name: what the verdict says
+    interval: 1m
+    input_series:
+      - {series: 'lodestone_agent_backup_finding{cluster="prod",kind="history_damaged"}', values: '0x10 1x50'}
+      - {series: 'lodestone_agent_backup_finding{cluster="prod",kind="data_lost"}', values: '0x10 1x50'}
+      - {series: 'lodestone_agent_backup_finding{cluster="prod",kind="source_fenced"}', values: '0x10 1x50'}
+      - {series: 'lodestone_agent_backup_finding{cluster="prod",kind="restarted"}', values: '0x10 1x50'}
+      - {series: 'lodestone_agent_checked_timestamp_seconds{cluster="prod"}', values: '0+60x10 600x50'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: EtcdBackupNotRestorable}
+      - {eval_time: 9m, alertname: EtcdDataLost}
+      - {eval_time: 9m, alertname: EtcdBackupNotChecked}
+      - eval_time: 20m
+        alertname: EtcdBackupNotRestorable
+        exp_alerts: [{exp_labels: {severity: critical, cluster: prod, kind: history_damaged}}]
+      - eval_time: 20m
+        alertname: EtcdDataLost
+        exp_alerts: [{exp_labels: {severity: critical, cluster: prod}}]
+      - eval_time: 20m
+        alertname: EtcdBackupSourceFenced
+        exp_alerts: [{exp_labels: {severity: critical, cluster: prod}}]
+      - eval_time: 20m
+        alertname: EtcdBackupRestarted
+        exp_alerts: [{exp_labels: {severity: warning, cluster: prod}}]
+      - eval_time: 20m
+        alertname: EtcdBackupNotChecked
+        exp_alerts: [{exp_labels: {severity: warning, cluster: prod}}]
   - name: what an agent tells of trouble
     interval: 1m
     input_series:

@@ -1,5 +1,6 @@
 package io.lodestone.backup;
 
+import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Lineage;
 import java.time.Instant;
 
@@ -44,6 +45,12 @@ public interface AgentListener {
 
   /** Reports that at the time {@code at}, the cluster still had no revision that is not durable. */
   default void unchanged(Instant at) {}
+
+  /**
+   * Reports the verdict on the backup, after each base and several times a minute. Unlike the other
+   * methods, this one is called on the thread that audits the backup.
+   */
+  default void audited(BackupVerdict verdict) {}
 
   /** Reports that a base is durable. */
   default void base(long revision) {}

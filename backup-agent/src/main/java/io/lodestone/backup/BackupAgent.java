@@ -3,17 +3,23 @@ package io.lodestone.backup;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.etcdserverpb.AlarmRequest;
+import io.lodestone.api.etcdserverpb.AlarmRequest.AlarmAction;
+import io.lodestone.api.etcdserverpb.AlarmType;
+import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
+import io.lodestone.api.etcdserverpb.StatusRequest;
 import io.lodestone.client.DivergenceProbe;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.UnavailableException;
 import io.lodestone.client.UserGrants;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
-import io.lodestone.repository.RepositoryHeldException;
 import io.lodestone.repository.RepositoryWriter;
 import io.lodestone.repository.ResumePosition;
 import io.lodestone.repository.SourceHash;
 import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.UnreachableStoreException;
 import io.lodestone.revisions.RevisionRecord;
@@ -21,7 +27,6 @@ import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.BaseStart;
-import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.revisions.StreamItem.LeaseState;
 import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.revisions.StreamItem.SideState;
@@ -35,6 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,13 +54,19 @@ import org.slf4j.LoggerFactory;
  * met, if it is stopped, if another agent has taken over the repository, or if a failure needs a
  * person.
  *
- * <p>Confined to the thread that calls {@link #run}, except for {@link #stop}, {@link #requestBase}
- * and {@link #requestSynthesis}.
+ * <p>A {@link BackupMonitor} checks that the stored objects stay there. If the newest point is
+ * damaged, the agent leaves the lineage, and begins the next one with a new base.
+ *
+ * <p>Confined to the thread that calls {@link #run}, except for {@link #stop}, {@link
+ * #requestBase}, {@link #requestSynthesis} and {@link #requestAudit}.
  */
 public final class BackupAgent {
   private static final Logger LOG = LoggerFactory.getLogger(BackupAgent.class);
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
+
+  /** How often a run that has a goal begins again because of damage, before it gives up. */
+  private static final int MOST_REPAIRS = 3;
 
   private final EtcdConnection connection;
   private final RevisionSource cluster;
@@ -69,6 +81,7 @@ public final class BackupAgent {
   private final CoalescedRequest<Boolean> base = new CoalescedRequest<>();
   private final CoalescedRequest<Boolean> synthesis = new CoalescedRequest<>();
   private volatile Path synthesisDirectory = Path.of("");
+  private volatile Optional<BackupMonitor> monitor = Optional.empty();
   private volatile boolean doubted;
   private volatile boolean ended;
 
@@ -133,11 +146,24 @@ public final class BackupAgent {
   public BackupReport run(StopCondition stopCondition) throws IOException, InterruptedException {
     BackupProgress progress = new BackupProgress(listener, this::baseTaken);
     Backoff backoff = new Backoff(FIRST_PAUSE, LONGEST_PAUSE);
+    RepairPauses repairPauses = new RepairPauses();
+    int repairs = 0;
     while (true) {
       long durableBefore = progress.durable();
       try {
         runSession(stopCondition, progress);
         return progress.report();
+      } catch (BackupDamagedException e) {
+        if (stopCondition != StopCondition.FOLLOW && ++repairs > MOST_REPAIRS) {
+          throw e;
+        }
+        LOG.atWarn()
+            .addKeyValue("reason", e.getMessage())
+            .addKeyValue("hint", e.hint())
+            .log("beginning again");
+        if (stopped.await(repairPauses.next().toMillis(), TimeUnit.MILLISECONDS)) {
+          throw e;
+        }
       } catch (UnreachableStoreException e) {
         if (progress.durable() > durableBefore) {
           backoff.reset();
@@ -154,7 +180,10 @@ public final class BackupAgent {
     }
   }
 
-  /** Works like {@link #run}, but fails if the repository cannot be reached. */
+  /**
+   * Works like {@link #run}, but fails if the repository cannot be reached, and with a {@link
+   * BackupDamagedException} if the backup turns out to be damaged.
+   */
   public BackupReport runOnce(StopCondition stopCondition)
       throws IOException, InterruptedException {
     BackupProgress progress = new BackupProgress(listener, this::baseTaken);
@@ -211,8 +240,17 @@ public final class BackupAgent {
     return answer;
   }
 
-  private void baseTaken() {
+  /**
+   * Makes the agent renew the verdict soon, for example after a check. May be called from any
+   * thread.
+   */
+  public void requestAudit() {
+    monitor.ifPresent(BackupMonitor::auditSoon);
+  }
+
+  private void baseTaken(Lineage lineage) {
     base.grant(true);
+    monitor.ifPresent(running -> running.watch(lineage));
   }
 
   /**
@@ -246,8 +284,62 @@ public final class BackupAgent {
   private void runSession(StopCondition stopCondition, BackupProgress progress)
       throws IOException, InterruptedException {
     long target = stopCondition == StopCondition.CATCH_UP ? head() : Long.MAX_VALUE;
-    try (RepositoryWriter writer = openWriter();
-        SourceHashScheduler hashScheduler = testimonies(writer.lineage())) {
+    WriterOpener opener =
+        new WriterOpener(repository, connection.clusterId(), prefix, holder, writing);
+    try (RepositoryWriter writer = opener.open(timeout);
+        BackupMonitor audits = newMonitor(stopCondition)) {
+      monitor = Optional.of(audits);
+      audits.start();
+      try {
+        write(writer, stopCondition, target, progress);
+      } catch (LodestoneException e) {
+        Damage damage = Damage.orRethrow(e);
+        repository.recordDamage(writer.lineage(), damage);
+        throw new BackupDamagedException(writer.lineage(), damage.message());
+      }
+      if (stopCondition != StopCondition.FOLLOW && !mustEnd(writer)) {
+        audits.finish();
+      }
+      Optional<BackupDamagedException> damage = audits.damage(writer.lineage());
+      if (damage.isPresent()) {
+        throw damage.get();
+      }
+    }
+  }
+
+  private BackupMonitor newMonitor(StopCondition stopCondition) {
+    List<String> endpoints = connection.endpoints().stream().map(String::valueOf).sorted().toList();
+    // A base is also taken from a cluster without a majority, which cannot list its alarms.
+    BooleanSupplier isFenced = () -> stopCondition != StopCondition.BASE && hasCorruptAlarm();
+    return new BackupMonitor(
+        repository, isFenced, holder.host() + " " + endpoints, writing.clock(), listener);
+  }
+
+  /**
+   * A list of alarms goes through Raft's log, so it is requested only by who may not ask for the
+   * status.
+   */
+  private boolean hasCorruptAlarm() {
+    if (prefix.isEmpty()) {
+      return connection
+          .read(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
+          .getErrorsList()
+          .stream()
+          .anyMatch(error -> error.contains(AlarmType.CORRUPT.name()));
+    }
+    AlarmRequest list = AlarmRequest.newBuilder().setAction(AlarmAction.GET).build();
+    return connection.read(MaintenanceGrpc.getAlarmMethod(), list).getAlarmsList().stream()
+        .anyMatch(alarm -> alarm.getAlarm() == AlarmType.CORRUPT);
+  }
+
+  private boolean mustEnd(RepositoryWriter writer) {
+    return isStopped() || monitor.flatMap(audits -> audits.damage(writer.lineage())).isPresent();
+  }
+
+  private void write(
+      RepositoryWriter writer, StopCondition stopCondition, long target, BackupProgress progress)
+      throws IOException, InterruptedException {
+    try (SourceHashScheduler hashScheduler = testimonies(writer.lineage())) {
       Optional<ResumePosition.End> end = writer.resumeFrom().end();
       long revision = end.map(ResumePosition.End::revision).orElse(0L);
       LOG.atInfo()
@@ -255,18 +347,27 @@ public final class BackupAgent {
           .addKeyValue("revision", revision)
           .log("appending to the log");
       progress.resume(writer.lineage(), revision);
+      end.ifPresent(known -> monitor.orElseThrow().watch(writer.lineage()));
       BackupSession session;
-      try (RevisionStream stream = open(stopCondition, end, writer.lineage())) {
+      Optional<Reason> firstBase =
+          end.isEmpty()
+              ? Optional.of(Reason.INITIAL)
+              : baseToBeginWith(stopCondition, writer.lineage(), revision);
+      try (RevisionStream stream =
+          firstBase.isPresent()
+              ? cluster.openAtBase(firstBase.get())
+              : cluster.openAfter(revision)) {
         session = session(stream, writer, progress, hashScheduler);
-        (end.isEmpty() ? session.awaitBase() : session).run(stopCondition, target);
+        (firstBase.isPresent() ? session.awaitBase() : session).run(stopCondition, target);
       }
-      while (isBaseDue(session, stopCondition) && !isStopped()) {
-        try (RevisionStream stream = cluster.openAtBase(Reason.REQUESTED)) {
+      while (isBaseDue(session, stopCondition) && !mustEnd(writer)) {
+        try (RevisionStream stream =
+            cluster.openAtBase(reasonOfRequestedBase(writer.lineage(), progress.durable()))) {
           session = session(stream, writer, progress, hashScheduler).awaitBase();
           session.run(stopCondition, target);
         }
       }
-      if (stopCondition != StopCondition.FOLLOW && !isStopped()) {
+      if (stopCondition != StopCondition.FOLLOW && !mustEnd(writer)) {
         hashScheduler.finish();
       }
     }
@@ -312,35 +413,53 @@ public final class BackupAgent {
         policy,
         progress,
         hashScheduler,
-        this::isStopped,
+        () -> mustEnd(writer),
         base::isAsked,
         chore(writer));
   }
 
-  private RevisionStream open(
-      StopCondition stopCondition, Optional<ResumePosition.End> end, Lineage lineage)
+  /** Why a log that ends at {@code revision} needs a base first; empty if changes can follow. */
+  private Optional<Reason> baseToBeginWith(
+      StopCondition stopCondition, Lineage lineage, long revision)
       throws IOException, InterruptedException {
-    if (end.isEmpty()) {
-      return cluster.openAtBase(Reason.INITIAL);
-    }
-    if (prefix.isEmpty() && hasDiverged(lineage, end.get().revision())) {
-      return cluster.openAtBase(Reason.DIVERGED);
-    }
     if (stopCondition == StopCondition.BASE) {
-      return cluster.openAtBase(Reason.REQUESTED);
+      return Optional.of(reasonOfRequestedBase(lineage, revision));
+    }
+    if (hasDiverged(lineage, revision)) {
+      return Optional.of(Reason.DIVERGED);
     }
     return prefix.isEmpty() && UserGrants.haveChanged(connection, sideStateOfBase(lineage))
-        ? cluster.openAtBase(Reason.AUTH_CHANGED)
-        : cluster.openAfter(end.get().revision());
+        ? Optional.of(Reason.AUTH_CHANGED)
+        : Optional.empty();
   }
 
-  /** Whether the cluster has not made the log's last change. False if the log ends with a base. */
-  private boolean hasDiverged(Lineage lineage, long revision) throws InterruptedException {
-    Optional<RevisionRecord> last = Optional.empty();
-    try (RevisionStream log = repository.source(lineage).openAfter(revision - 1)) {
-      for (StreamItem item = log.next(); !ends(item, revision); item = log.next()) {
-        last = item instanceof RevisionRecord change ? Optional.of(change) : last;
+  /** A base of a cluster that has gone back meanwhile has to begin a new timeline. */
+  private Reason reasonOfRequestedBase(Lineage lineage, long revision) {
+    try {
+      return hasDiverged(lineage, revision) ? Reason.DIVERGED : Reason.REQUESTED;
+    } catch (LodestoneException e) {
+      if (!UnavailableException.isAbsence(e)) {
+        throw e;
       }
+      // A cluster without a majority answers no read, but still gives a snapshot.
+      LOG.atWarn()
+          .addKeyValue("reason", e.getMessage())
+          .log("cannot compare the log's last change with the cluster");
+      return Reason.REQUESTED;
+    }
+  }
+
+  /** Whether the cluster has not made the last change that the backup has. */
+  private boolean hasDiverged(Lineage lineage, long revision) {
+    if (head() < revision) {
+      return true;
+    }
+    if (prefix.isPresent() || revision == 0) {
+      return false;
+    }
+    Optional<RevisionRecord> last;
+    try {
+      last = repository.lastChange(lineage, revision);
     } catch (IOException | LodestoneException e) {
       // A damaged log must not keep the agent from taking the base that heals it.
       LOG.atWarn()
@@ -351,12 +470,6 @@ public final class BackupAgent {
     return last.filter(new DivergenceProbe(connection)::contradicts).isPresent();
   }
 
-  private static boolean ends(StreamItem item, long revision) {
-    return item instanceof Complete mark
-        ? mark.revision() >= revision
-        : item instanceof BaseStart || item instanceof StreamItem.End;
-  }
-
   /**
    * Reads users and roles from the base. They were still the same when the last agent ended, since
    * an agent takes a new base after each change of them.
@@ -364,7 +477,8 @@ public final class BackupAgent {
   private List<SideState> sideStateOfBase(Lineage lineage)
       throws IOException, InterruptedException {
     List<SideState> known = new ArrayList<>();
-    try (RevisionStream base = repository.source(lineage).openAtBase(Reason.INITIAL)) {
+    try (RevisionStream base =
+        repository.source(lineage).withoutDetours().openAtBase(Reason.INITIAL)) {
       StreamItem item = base.next();
       while (item instanceof BaseStart || item instanceof SideState) {
         if (item instanceof SideState state && !(state instanceof LeaseState)) {
@@ -374,31 +488,6 @@ public final class BackupAgent {
       }
     }
     return known;
-  }
-
-  /**
-   * Opens the writer. If the previous agent ran on this machine and its process has ended, takes
-   * over from it without waiting.
-   */
-  private RepositoryWriter openWriter() throws IOException {
-    try {
-      return openWriter(timeout);
-    } catch (RepositoryHeldException e) {
-      boolean sameHost = e.holder().host().equals(holder.host());
-      if (!sameHost || ProcessHandle.of(e.holder().pid()).isPresent()) {
-        throw e;
-      }
-      LOG.atInfo()
-          .addKeyValue("holder", e.holder())
-          .log("taking over from an agent whose process has ended");
-      return openWriter(TakeoverTimeout.FORCED);
-    }
-  }
-
-  private RepositoryWriter openWriter(TakeoverTimeout rule) throws IOException {
-    return prefix.isEmpty()
-        ? repository.openWriter(connection.clusterId(), holder, rule, writing)
-        : repository.openWriter(connection.clusterId(), prefix.get(), holder, rule, writing);
   }
 
   /**

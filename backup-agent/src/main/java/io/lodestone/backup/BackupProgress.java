@@ -4,6 +4,7 @@ import io.lodestone.repository.Lineage;
 import io.lodestone.revisions.RevisionRecord;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.function.Consumer;
 
 /**
  * Counts what a {@link BackupAgent} captures and what becomes durable in the repository. The counts
@@ -14,7 +15,7 @@ final class BackupProgress {
   private static final int REPORT_EVERY = 1 << 14;
 
   private final AgentListener listener;
-  private final Runnable onBase;
+  private final Consumer<Lineage> onBase;
   private final long startNanos = System.nanoTime();
   private Lineage lineage = new Lineage(0, 1);
   private long resumedAt;
@@ -25,9 +26,9 @@ final class BackupProgress {
   private boolean resumed;
 
   /**
-   * @param onBase run when a base has become durable
+   * @param onBase receives the lineage in which a base has become durable
    */
-  BackupProgress(AgentListener listener, Runnable onBase) {
+  BackupProgress(AgentListener listener, Consumer<Lineage> onBase) {
     this.listener = listener;
     this.onBase = onBase;
   }
@@ -63,7 +64,7 @@ final class BackupProgress {
   void base(long revision) {
     bases++;
     listener.base(revision);
-    onBase.run();
+    onBase.accept(lineage);
   }
 
   void durable(long revision, Instant at, long waitingBytes) {

@@ -161,7 +161,7 @@ final class BackupSessionTest {
               script,
               writer,
               POLICY,
-              new BackupProgress(listener, () -> {}),
+              new BackupProgress(listener, lineage -> {}),
               silent,
               () -> !script.sealedAt.isBefore(NOON.plusSeconds(10)),
               () -> false,

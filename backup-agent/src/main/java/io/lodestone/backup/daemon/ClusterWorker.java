@@ -4,6 +4,8 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.AgentListener;
 import io.lodestone.backup.Backoff;
 import io.lodestone.backup.BackupAgent;
+import io.lodestone.backup.BackupDamagedException;
+import io.lodestone.backup.RepairPauses;
 import io.lodestone.backup.StopCondition;
 import io.lodestone.backup.config.ClusterSettings;
 import io.lodestone.backup.config.ScheduledTask;
@@ -14,6 +16,7 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.FollowOptions;
 import io.lodestone.client.PrefixSource;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
+import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.FencedException;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
@@ -65,6 +68,7 @@ final class ClusterWorker {
   private final ScheduledInspections inspections;
   private final Thread thread;
   private final Backoff backoff = new Backoff(FIRST_PAUSE, LONGEST_PAUSE);
+  private final RepairPauses repairPauses = new RepairPauses();
   private final CountDownLatch stopped = new CountDownLatch(1);
   private volatile Optional<BackupAgent> current = Optional.empty();
 
@@ -138,13 +142,14 @@ final class ClusterWorker {
           .addKeyValue("reason", e.getMessage())
           .log("another agent has taken over");
       rest(ASK_EVERY);
+    } catch (BackupDamagedException e) {
+      failed(e, repairPauses.next());
     } catch (IOException | RuntimeException e) {
-      failed(e);
+      failed(e, backoff.next());
     }
   }
 
-  private void failed(Exception failure) throws InterruptedException {
-    Duration pause = backoff.next();
+  private void failed(Exception failure, Duration pause) throws InterruptedException {
     metrics.failed(String.valueOf(failure.getMessage()));
     FailureLogging.log(LOG, failure)
         .addKeyValue("cluster", plan.name())
@@ -173,8 +178,30 @@ final class ClusterWorker {
       Repository repository = Repository.openOrCreate(store, plan.repository().cipher());
       Optional<TakeoverTimeout> takeover = awaitTurn(lease);
       if (takeover.isPresent()) {
+        avoidNamesOfTheCopy(repository, Lineage.history(connection.clusterId(), plan.prefix()));
         write(connection, repository, lease, takeover.get());
       }
+    }
+  }
+
+  /** If the repository was emptied, its copy still has the lineages from before. */
+  private void avoidNamesOfTheCopy(Repository repository, long clusterId) throws IOException {
+    if (plan.copyTo().isEmpty() || repository.newest(clusterId).isPresent()) {
+      return;
+    }
+    Optional<Lineage> copied = Optional.empty();
+    try (ObjectStore copy = door.openCopy()) {
+      copied = Repository.open(copy, plan.repository().cipher()).newest(clusterId);
+    } catch (IOException | LodestoneException e) {
+      // That is usual before the first copy, and must never keep a backup from beginning.
+      LOG.atDebug().setCause(e).log("cannot list the lineages of the second repository");
+    }
+    if (copied.isPresent()) {
+      LOG.atWarn()
+          .addKeyValue("cluster", plan.name())
+          .addKeyValue("lineage", copied.get())
+          .log("the repository has no backup, though its copy has one; beginning the next lineage");
+      repository.beginAfter(copied.get());
     }
   }
 
@@ -350,6 +377,11 @@ final class ClusterWorker {
     @Override
     public void diverged(Lineage lineage) {
       metrics.diverged(lineage);
+    }
+
+    @Override
+    public void audited(BackupVerdict verdict) {
+      metrics.audited(verdict);
     }
 
     @Override

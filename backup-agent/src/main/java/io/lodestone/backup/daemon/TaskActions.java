@@ -19,6 +19,7 @@ import io.lodestone.repository.RepositoryCopySettings;
 import io.lodestone.repository.ResumePosition;
 import io.lodestone.repository.SourceHash;
 import io.lodestone.repository.VerifyReport;
+import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.restore.drill.DrillReport;
@@ -75,6 +76,17 @@ final class TaskActions {
    */
   void perform(ScheduledTask task, long clusterId, BackupAgent agent)
       throws IOException, InterruptedException {
+    try {
+      run(task, clusterId, agent);
+    } finally {
+      if (task != ScheduledTask.BASE && task != ScheduledTask.DEFRAGMENT) {
+        agent.requestAudit(); // The task may have found damage, or have refuted it.
+      }
+    }
+  }
+
+  private void run(ScheduledTask task, long clusterId, BackupAgent agent)
+      throws IOException, InterruptedException {
     switch (task) {
       case BASE -> base(agent);
       case SYNTHESIZE -> synthesize(agent);
@@ -114,23 +126,48 @@ final class TaskActions {
   private void copy(long clusterId) throws IOException, InterruptedException {
     try (Repository repository = open();
         Repository copy = Repository.openOrCreate(door.openCopy(), plan.repository().cipher())) {
+      Lineage newest = newest(repository, clusterId);
       for (Lineage lineage : repository.lineages()) {
-        if (lineage.clusterId() == clusterId) {
-          RepositoryCopyReport done =
-              repository.copyTo(
-                  copy,
-                  lineage,
-                  new RepositoryCopySettings(holder, COPIES_AT_A_TIME, plan.writer(), bytes -> {}));
-          LOG.atInfo()
-              .addKeyValue("cluster", plan.name())
-              .addKeyValue("lineage", lineage)
-              .addKeyValue("objects", done.objects())
-              .addKeyValue("bytes", done.bytes())
-              .addKeyValue("revision", done.revision())
-              .log("copied");
+        if (lineage.equals(newest)) {
+          copy(repository, copy, lineage);
+        } else if (lineage.clusterId() == clusterId) {
+          copyEnded(repository, copy, lineage);
         }
       }
     }
+  }
+
+  /** A timeline that was left because of damage must not keep the newest from being copied. */
+  private void copyEnded(Repository repository, Repository copy, Lineage lineage)
+      throws IOException, InterruptedException {
+    try {
+      copy(repository, copy, lineage);
+    } catch (LodestoneException e) {
+      LOG.atWarn()
+          .addKeyValue("cluster", plan.name())
+          .addKeyValue("lineage", lineage)
+          .addKeyValue("reason", Damage.orRethrow(e).message())
+          .log("an earlier lineage is damaged, and is copied only up to the damage");
+    }
+  }
+
+  private void copy(Repository repository, Repository copy, Lineage lineage)
+      throws IOException, InterruptedException {
+    RepositoryCopyReport done =
+        repository.copyTo(
+            copy,
+            lineage,
+            new RepositoryCopySettings(holder, COPIES_AT_A_TIME, plan.writer(), bytes -> {}));
+    if (done.entries() > 0) {
+      repository.recordCopy(lineage, plan.copyTo().orElseThrow().address());
+    }
+    LOG.atInfo()
+        .addKeyValue("cluster", plan.name())
+        .addKeyValue("lineage", lineage)
+        .addKeyValue("objects", done.objects())
+        .addKeyValue("bytes", done.bytes())
+        .addKeyValue("revision", done.revision())
+        .log("copied");
   }
 
   private Repository open() throws IOException {
@@ -183,13 +220,11 @@ final class TaskActions {
           .log("deleted what need not be kept");
       if (!done.refused().isEmpty()) {
         throw new LodestoneException(
-            "the store refused to delete "
-                + done.refused().size()
-                + " objects, first "
+            "not everything that has expired was deleted, first "
                 + done.refused().get(0).object()
                 + ": "
                 + done.refused().get(0).message(),
-            "the bucket may lock its objects: the next expiry tries again");
+            "the next expiry tries again; if the store has refused, the bucket may lock its objects");
       }
     }
   }

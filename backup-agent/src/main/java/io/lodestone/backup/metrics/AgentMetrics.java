@@ -28,6 +28,7 @@ public final class AgentMetrics {
     registerAgent();
     registerTasks();
     registerProofs();
+    new VerdictMetrics(registry, clusters).register();
     new InspectionMetrics(registry, clusters).register();
   }
 
@@ -126,6 +127,7 @@ public final class AgentMetrics {
         .register(registry);
     counter("takeovers", "Times it began to write in another's place.", ClusterMetrics::takeovers);
     counter("failures", "Restarts after a pause.", ClusterMetrics::failures);
+    counter("damage_found", "Times it found the newest point damaged.", ClusterMetrics::losses);
     counter("stored_objects", "Objects written to the repository.", ClusterMetrics::objects);
     counter("stored_bytes", "Bytes written to the repository.", ClusterMetrics::bytes);
     GaugeWithCallback.builder()
@@ -181,7 +183,7 @@ public final class AgentMetrics {
   private void registerProofs() {
     GaugeWithCallback.builder()
         .name("lodestone_agent_proved_revision")
-        .help("The newest revision that a drill of this agent has restored.")
+        .help("The revision that the last successful drill has restored.")
         .labelNames("cluster")
         .callback(
             callback ->

@@ -3,6 +3,7 @@ package io.lodestone.backup.metrics;
 import io.lodestone.backup.AgentListener;
 import io.lodestone.backup.config.ScheduledTask;
 import io.lodestone.inspect.InspectionRun;
+import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Lineage;
 import java.time.Clock;
 import java.time.Duration;
@@ -26,6 +27,7 @@ public final class ClusterMetrics implements AgentListener {
   private final LongAdder tasksDone = new LongAdder();
   private final LongAdder takeovers = new LongAdder();
   private final LongAdder failures = new LongAdder();
+  private final LongAdder losses = new LongAdder();
   private final LongAdder objects = new LongAdder();
   private final LongAdder bytes = new LongAdder();
   private volatile OptionalDouble restoreSeconds = OptionalDouble.empty();
@@ -35,6 +37,7 @@ public final class ClusterMetrics implements AgentListener {
   private volatile Role role = new Role(ClusterState.STARTING, "");
   private volatile Optional<Lineage> lineage = Optional.empty();
   private volatile Log log = Log.NONE;
+  private volatile Optional<BackupVerdict> verdict = Optional.empty();
 
   private record Role(ClusterState state, String reason) {}
 
@@ -85,8 +88,43 @@ public final class ClusterMetrics implements AgentListener {
     log = new Log(before.captured, before.durable, Optional.of(at), before.waitingBytes);
   }
 
+  @Override
+  public void audited(BackupVerdict newest) {
+    if (newest.has(BackupVerdict.Kind.NEWEST_DAMAGED)
+        && verdict.filter(last -> last.has(BackupVerdict.Kind.NEWEST_DAMAGED)).isEmpty()) {
+      losses.increment();
+    }
+    verdict = Optional.of(newest);
+  }
+
+  /**
+   * The verdict of this agent's last audit, which stays while the agent fails. Empty before the
+   * first, and while another agent writes.
+   */
+  public Optional<BackupVerdict> verdict() {
+    return verdict;
+  }
+
+  /** Why the backup cannot be relied on, by a verdict that has a problem or was not renewed. */
+  public Optional<String> problem() {
+    return verdict.flatMap(
+        last ->
+            last.problem()
+                .map(BackupVerdict.Finding::text)
+                .or(
+                    () ->
+                        last.checkedAt()
+                            .filter(at -> last.isStale(clock.instant()))
+                            .map(at -> "the backup was not checked since " + at)));
+  }
+
+  long losses() {
+    return losses.sum();
+  }
+
   /** Records that another agent writes the backup log. */
   public void standby(String why) {
+    verdict = Optional.empty();
     become(ClusterState.STANDBY, why);
   }
 
@@ -159,7 +197,10 @@ public final class ClusterMetrics implements AgentListener {
   }
 
   OptionalLong provedRevision() {
-    return provedRevision;
+    return verdict
+        .flatMap(BackupVerdict::proved)
+        .map(proof -> OptionalLong.of(proof.revision()))
+        .orElse(provedRevision);
   }
 
   void stored(long sizeBytes) {

@@ -3,19 +3,25 @@ package io.lodestone.backup.metrics;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.BackupVerdict;
 import io.prometheus.metrics.exporter.httpserver.MetricsHandler;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 
 /**
  * Serves {@code /metrics} and {@code /health} on one port. The health page has one line for each
- * cluster. Its HTTP status is 503 while the backup of any cluster fails, else 200. A 503 is no
- * reason to restart the agent, since the agent retries by itself.
+ * cluster. Its HTTP status is 503 while the backup of any cluster fails or its verdict has a
+ * problem, else 200. With {@code ?verbose}, each line ends with the verdict. A 503 is no reason to
+ * restart the agent, since the agent retries by itself.
  */
 public final class StatusServer implements AutoCloseable {
   private static final int OK = 200;
@@ -64,10 +70,13 @@ public final class StatusServer implements AutoCloseable {
 
   private static void health(HttpExchange exchange, AgentMetrics metrics) throws IOException {
     boolean failing =
-        metrics.clusters().values().stream().anyMatch(one -> one.state() == ClusterState.FAILING);
+        metrics.clusters().values().stream()
+            .anyMatch(one -> one.state() == ClusterState.FAILING || one.problem().isPresent());
+    boolean verbose =
+        Objects.toString(exchange.getRequestURI().getQuery(), "").startsWith("verbose");
     String lines =
         metrics.clusters().entrySet().stream()
-            .map(entry -> line(entry.getKey(), entry.getValue()))
+            .map(entry -> line(entry.getKey(), entry.getValue(), verbose))
             .collect(Collectors.joining());
     byte[] body = lines.getBytes(StandardCharsets.UTF_8);
     exchange.getResponseHeaders().set("Content-Type", "text/plain; charset=utf-8");
@@ -77,9 +86,25 @@ public final class StatusServer implements AutoCloseable {
     }
   }
 
-  private static String line(String name, ClusterMetrics cluster) {
-    String reason = cluster.reason().isEmpty() ? "" : ": " + cluster.reason();
-    return name + " " + cluster.state().label() + reason + "\n";
+  private static String line(String name, ClusterMetrics cluster, boolean verbose) {
+    Optional<String> problem =
+        cluster.problem().filter(any -> cluster.state() != ClusterState.FAILING);
+    List<String> details = new ArrayList<>();
+    problem
+        .or(() -> Optional.of(cluster.reason()).filter(reason -> !reason.isEmpty()))
+        .or(
+            () ->
+                cluster
+                    .verdict()
+                    .flatMap(last -> last.findings().stream().findFirst())
+                    .map(BackupVerdict.Finding::text))
+        .ifPresent(details::add);
+    cluster
+        .verdict()
+        .filter(last -> verbose || problem.isPresent())
+        .ifPresent(last -> details.add(last.summary()));
+    String state = problem.isPresent() ? "problem" : cluster.state().label();
+    return name + " " + state + (details.isEmpty() ? "" : ": " + String.join("; ", details)) + "\n";
   }
 
   @Override

@@ -1,0 +1,218 @@
+package io.lodestone.backup;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.BackupAudit;
+import io.lodestone.repository.BackupVerdict;
+import io.lodestone.repository.BackupVerdict.Finding;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.chain.Damage;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Audits the lineage that an agent writes, on a thread of its own, and reports its {@link
+ * BackupVerdict}. Every few seconds it looks for the base and asks whether the cluster still takes
+ * writes. It runs a whole round less often, after each base, and if that look shows a change.
+ * Thread-safe.
+ */
+final class BackupMonitor implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(BackupMonitor.class);
+  private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
+  private static final int LOOKS_PER_ROUND = 4;
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+
+  private final Repository repository;
+  private final BooleanSupplier isSourceFenced;
+  private final String source;
+  private final Clock clock;
+  private final AgentListener listener;
+  private final ScheduledThreadPoolExecutor thread =
+      new ScheduledThreadPoolExecutor(
+          1,
+          work -> {
+            Thread made = new Thread(work, "agent-audit");
+            made.setDaemon(true);
+            return made;
+          },
+          new ThreadPoolExecutor.DiscardPolicy());
+
+  private final Map<Lineage, BackupDamagedException> damaged = new ConcurrentHashMap<>();
+
+  // Confined to the monitor's thread.
+  private Optional<Watched> watched = Optional.empty();
+  private Set<Finding> reported = Set.of();
+  private boolean fenced;
+  private boolean failing;
+  private long looks;
+
+  private static final class Watched {
+    final Lineage lineage;
+    final BackupAudit audit;
+    boolean hasOrigin;
+
+    Watched(Lineage lineage, BackupAudit audit) {
+      this.lineage = lineage;
+      this.audit = audit;
+    }
+  }
+
+  private interface Work {
+    void run(Watched lineage) throws IOException;
+  }
+
+  /**
+   * @param source names the agent's host and the cluster's endpoints
+   * @param isSourceFenced asks the cluster; may fail
+   */
+  BackupMonitor(
+      Repository repository,
+      BooleanSupplier isSourceFenced,
+      String source,
+      Clock clock,
+      AgentListener listener) {
+    this.repository = repository;
+    this.isSourceFenced = isSourceFenced;
+    this.source = source;
+    this.clock = clock;
+    this.listener = listener;
+  }
+
+  void start() {
+    long millis = LOOK_EVERY.toMillis();
+    Future<?> unused =
+        thread.scheduleWithFixedDelay(
+            () -> attempt(this::look), millis, millis, TimeUnit.MILLISECONDS);
+  }
+
+  /** Audits {@code lineage}, which has a base, at once and from now on. Returns at once. */
+  void watch(Lineage lineage) {
+    thread.execute(
+        () -> {
+          if (watched.filter(known -> known.lineage.equals(lineage)).isEmpty()) {
+            watched = Optional.of(new Watched(lineage, repository.audit(lineage, clock)));
+          }
+        });
+    auditSoon();
+  }
+
+  void auditSoon() {
+    thread.execute(() -> attempt(this::askAndAudit));
+  }
+
+  /** Present once the agent has to leave {@code lineage}. */
+  Optional<BackupDamagedException> damage(Lineage lineage) {
+    return Optional.ofNullable(damaged.get(lineage));
+  }
+
+  /** Waits for the rounds that were requested, and runs a last one. */
+  void finish() throws InterruptedException {
+    auditSoon();
+    thread.shutdown();
+    boolean unused = thread.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+  }
+
+  private void attempt(Work work) {
+    try {
+      if (watched.isPresent()) {
+        work.run(watched.get());
+      }
+      failing = false;
+    } catch (IOException | RuntimeException e) {
+      if (!failing && !Thread.currentThread().isInterrupted()) {
+        LOG.atWarn().addKeyValue("reason", e.getMessage()).log("cannot check the backup now");
+      }
+      failing = true;
+    }
+  }
+
+  private void look(Watched lineage) throws IOException {
+    boolean wasFenced = fenced;
+    askSource();
+    if (++looks % LOOKS_PER_ROUND == 0
+        || failing
+        || fenced != wasFenced
+        || !lineage.audit.isBaseThere()) {
+      audit(lineage);
+    }
+  }
+
+  private void askAndAudit(Watched lineage) throws IOException {
+    askSource();
+    audit(lineage);
+  }
+
+  private void askSource() {
+    try {
+      fenced = isSourceFenced.getAsBoolean();
+    } catch (LodestoneException e) {
+      // The agent itself reports a cluster that does not answer.
+      LOG.atDebug().setCause(e).log("cannot ask the cluster for its alarms");
+    }
+  }
+
+  private void audit(Watched lineage) throws IOException {
+    repository.repairRoot();
+    recordOrigin(lineage);
+    BackupVerdict verdict = lineage.audit.runAndRecord(source, fenced);
+    report(verdict);
+    if (verdict.has(BackupVerdict.Kind.NEWEST_DAMAGED)) {
+      leave(lineage, verdict.problem().orElseThrow().text());
+    } else if (repository.hasNextTimeline(lineage.lineage)) {
+      leave(lineage, "another agent has begun the next timeline");
+    }
+  }
+
+  private void leave(Watched lineage, String why) {
+    damaged.put(lineage.lineage, new BackupDamagedException(lineage.lineage, why));
+  }
+
+  private void recordOrigin(Watched lineage) throws IOException {
+    try {
+      lineage.hasOrigin = lineage.hasOrigin || repository.recordOrigin(lineage.lineage, source);
+    } catch (LodestoneException e) {
+      repository.recordDamage(lineage.lineage, Damage.orRethrow(e));
+    }
+  }
+
+  private void report(BackupVerdict verdict) {
+    for (Finding finding : verdict.findings()) {
+      if (!reported.contains(finding)) {
+        LOG.atLevel(finding.kind().isProblem() ? Level.ERROR : Level.WARN)
+            .addKeyValue("lineage", verdict.lineage())
+            .addKeyValue("finding", finding.text())
+            .addKeyValue("hint", finding.hint())
+            .log("the backup needs attention");
+      }
+    }
+    reported = Set.copyOf(verdict.findings());
+    listener.audited(verdict);
+  }
+
+  /** Lets a round end, unless the repository hangs. */
+  @Override
+  public void close() {
+    thread.shutdown();
+    try {
+      boolean unused = thread.awaitTermination(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      thread.shutdownNow();
+    }
+  }
+}

@@ -1,0 +1,100 @@
+package io.lodestone.backup;
+
+import com.google.protobuf.ByteString;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.BackupVerdict;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositoryHeldException;
+import io.lodestone.repository.RepositoryWriter;
+import io.lodestone.repository.TakeoverTimeout;
+import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.chain.Damage;
+import io.lodestone.repository.format.WriterIdentity;
+import java.io.IOException;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Opens the writer of one cluster's backup. If the newest point of its lineage is damaged, the
+ * writer begins the next timeline instead. Immutable.
+ *
+ * @param prefix the prefix of all keys that are backed up; empty for a complete cluster
+ */
+record WriterOpener(
+    Repository repository,
+    long clusterId,
+    Optional<ByteString> prefix,
+    WriterIdentity holder,
+    WriterSettings writing) {
+
+  private static final Logger LOG = LoggerFactory.getLogger(WriterOpener.class);
+
+  /**
+   * If the previous agent ran on this machine and its process has ended, takes over from it without
+   * waiting.
+   */
+  RepositoryWriter open(TakeoverTimeout timeout) throws IOException {
+    try {
+      return openIntact(timeout);
+    } catch (RepositoryHeldException e) {
+      boolean sameHost = e.holder().host().equals(holder.host());
+      if (!sameHost || ProcessHandle.of(e.holder().pid()).isPresent()) {
+        throw e;
+      }
+      LOG.atInfo()
+          .addKeyValue("holder", e.holder())
+          .log("taking over from an agent whose process has ended");
+      return openIntact(TakeoverTimeout.FORCED);
+    }
+  }
+
+  private RepositoryWriter openIntact(TakeoverTimeout timeout) throws IOException {
+    repository.repairRoot();
+    Optional<Lineage> newest = repository.newest(Lineage.history(clusterId, prefix));
+    if (newest.isEmpty()) {
+      return openNewest(timeout);
+    }
+    // The recorded verdict costs less, and a standby asks every second. The monitor audits later.
+    Optional<BackupVerdict> damaged =
+        damaged(repository.verdict(newest.get())).isPresent()
+            ? audited(newest.get())
+            : Optional.empty();
+    if (damaged.isPresent()) {
+      return openAfter(damaged.get(), timeout);
+    }
+    try {
+      return openNewest(timeout);
+    } catch (LodestoneException e) {
+      repository.recordDamage(newest.get(), Damage.orRethrow(e));
+      return openAfter(audited(newest.get()).orElseThrow(() -> e), timeout);
+    }
+  }
+
+  /** A fresh verdict, if it says that the newest point is damaged. Objects may have come back. */
+  private Optional<BackupVerdict> audited(Lineage lineage) throws IOException {
+    return damaged(repository.audit(lineage, writing.clock()).run());
+  }
+
+  private static Optional<BackupVerdict> damaged(BackupVerdict verdict) {
+    return Optional.of(verdict).filter(one -> one.has(BackupVerdict.Kind.NEWEST_DAMAGED));
+  }
+
+  private RepositoryWriter openNewest(TakeoverTimeout timeout) throws IOException {
+    return prefix.isEmpty()
+        ? repository.openWriter(clusterId, holder, timeout, writing)
+        : repository.openWriter(clusterId, prefix.get(), holder, timeout, writing);
+  }
+
+  private RepositoryWriter openAfter(BackupVerdict damaged, TakeoverTimeout timeout)
+      throws IOException {
+    RepositoryWriter writer = repository.openWriterAfter(damaged, prefix, holder, timeout, writing);
+    LOG.atWarn()
+        .addKeyValue("damagedLineage", damaged.lineage())
+        .addKeyValue("reason", damaged.problem().orElseThrow().text())
+        .addKeyValue("lineage", writer.lineage())
+        .log("the backup is damaged; beginning a new lineage with a new base");
+    return writer;
+  }
+}
