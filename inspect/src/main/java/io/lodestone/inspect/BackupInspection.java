@@ -1,10 +1,9 @@
 package io.lodestone.inspect;
 
-import io.lodestone.repository.DrillProof;
+import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryDescription.LineageDescription;
-import io.lodestone.repository.RepositoryDescription.Range;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -14,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reports how recent a cluster's backups are, whether they have gaps, and when a restore drill last
- * proved that they can be restored.
+ * Reports the {@link BackupVerdict} on a cluster's backup, whether the backup and its last drill
+ * are recent enough, and whether it has gaps.
  */
 public final class BackupInspection implements Inspection {
   private final Repository repository;
@@ -49,13 +48,11 @@ public final class BackupInspection implements Inspection {
 
   @Override
   public List<InspectionFinding> inspect() throws IOException {
-    LineageDescription described =
-        repository.describe().lineages().stream()
-            .filter(one -> one.lineage().equals(lineage))
-            .findFirst()
-            .orElseThrow();
+    LineageDescription described = repository.describe(lineage);
+    BackupVerdict verdict = repository.audit(lineage, clock).run();
     List<InspectionFinding> seen = new ArrayList<>();
-    seen.add(freshness(described.ranges()));
+    verdict.findings().forEach(found -> seen.add(finding(found)));
+    verdict.restorable().map(this::freshness).ifPresent(seen::add);
     if (!described.gaps().isEmpty()) {
       seen.add(
           InspectionFinding.warning(
@@ -68,18 +65,19 @@ public final class BackupInspection implements Inspection {
         InspectionFinding.fine(
             lineage.toString(),
             described.bases().size() + " bases, " + described.objects() + " objects"));
-    seen.add(proof(repository.lastProof(lineage)));
+    seen.add(proof(verdict.proved()));
     return seen;
   }
 
-  private InspectionFinding freshness(List<Range> ranges) {
-    if (ranges.isEmpty()) {
-      return InspectionFinding.problem(
-          lineage.toString(), "nothing can be restored", "let an agent run until a base is taken");
-    }
-    Range last = ranges.get(ranges.size() - 1);
-    String seen = "complete up to revision " + last.lastRevision() + ", as of " + last.to();
-    return age(last.to()).compareTo(oldest) <= 0
+  private InspectionFinding finding(BackupVerdict.Finding found) {
+    return found.kind().isProblem()
+        ? InspectionFinding.problem(lineage.toString(), found.text(), found.hint())
+        : InspectionFinding.warning(lineage.toString(), found.text(), found.hint());
+  }
+
+  private InspectionFinding freshness(BackupVerdict.Point last) {
+    String seen = "complete up to revision " + last.revision() + ", as of " + last.at();
+    return age(last.at()).compareTo(oldest) <= 0
         ? InspectionFinding.fine(lineage.toString(), seen)
         : InspectionFinding.problem(
             lineage.toString(),
@@ -87,13 +85,13 @@ public final class BackupInspection implements Inspection {
             "is an agent running? see its log and its /metrics");
   }
 
-  private InspectionFinding proof(Optional<DrillProof> proof) {
+  private InspectionFinding proof(Optional<BackupVerdict.Proof> proof) {
     if (proof.isEmpty()) {
       return InspectionFinding.warning(
           lineage.toString(), "was never proved", "run: lodestone restore drill");
     }
-    String seen = "proved at revision " + proof.get().revision() + ", " + proof.get().provedAt();
-    return age(proof.get().provedAt()).compareTo(longestUnproved) <= 0
+    String seen = "proved at revision " + proof.get().revision() + ", " + proof.get().at();
+    return age(proof.get().stateAt().orElse(proof.get().at())).compareTo(longestUnproved) <= 0
         ? InspectionFinding.fine(lineage.toString(), seen)
         : InspectionFinding.warning(
             lineage.toString(), seen + ": long ago", "run: lodestone restore drill");
