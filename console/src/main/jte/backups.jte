@@ -1,6 +1,7 @@
 @import io.lodestone.console.page.BackupsPage
 @import io.lodestone.console.text.Formats
 @import io.lodestone.console.web.Frame
+@import io.lodestone.repository.BackupVerdict
 @param Frame frame
 @param BackupsPage page
 @template.part.layout(frame = frame, title = "Backups", section = "backups", content = @`
@@ -16,6 +17,13 @@
       </p>
     @endif
   </div>
+  @if(page.backup().isPresent())
+    !{var verdict = page.backup().get().verdict();}
+    @for(var finding : verdict.findings())
+      <p class="notice ${finding.kind().isProblem() ? "problem" : "warning"}"><b>${Formats.sentence(finding.text())}</b> <span>${Formats.sentence(finding.hint())}</span></p>
+    @endfor
+    <p id="verdict">The backup ${verdict.summary()}.</p>
+  @endif
   @if(page.repository().isEmpty())
     <div class="card empty">
       <h2>This cluster has no backup</h2>
@@ -24,7 +32,7 @@
     </div>
   @elseif(page.backup().filter(known -> !known.restorable().isEmpty()).isEmpty())
     <div class="card empty">
-      <h2>The repository has nothing of this cluster yet</h2>
+      <h2>${page.backup().filter(known -> !known.verdict().damage().isEmpty()).isPresent() ? "Nothing of this lineage can be restored" : "The repository has nothing of this cluster yet"}</h2>
       <p>Start <code>lodestone backup agent</code> with the same settings. If the cluster was lost or replaced, its backup is one of the lineages below.</p>
     </div>
   @else
@@ -61,6 +69,8 @@
               !{var retention = backup.retention().get();}
               <p>Keeps <b>${retention.keep().isEmpty() ? "the newest base" : retention.keep()}</b>.</p>
               <p>${retention.objects() == 0 ? "The next expiry has nothing to delete." : "The next expiry deletes " + Formats.count(retention.objects(), "object") + " with " + Formats.bytes((double) retention.bytes()) + "."}</p>
+            @elseif(backup.verdict().has(BackupVerdict.Kind.NEWEST_DAMAGED))
+              <p>Nothing expires while the newest point is damaged.</p>
             @else
               <p>Everything is kept. To delete old states, write <code>keep</code> and a schedule for <code>expire</code> into the agent's settings.</p>
             @endif
@@ -91,7 +101,7 @@
       <h2 id="lineages-title">Lineages in this repository</h2>
       <ul class="tree">
         @for(var lineage : page.lineages())
-          <li><a href="${frame.to("backups").with("lineage", lineage).href()}"><span class="data">${lineage.toString()}</span>@if(page.backup().filter(shown -> shown.lineage().equals(lineage)).isPresent())<span class="badge accent">shown</span>@endif</a></li>
+          <li><a href="${frame.to("backups").with("lineage", lineage).href()}"><span class="data">${page.contents().getOrDefault(lineage, lineage.toString())}</span>@if(page.backup().filter(shown -> shown.lineage().equals(lineage)).isPresent())<span class="badge accent">shown</span>@endif</a></li>
         @endfor
       </ul>
     </section>

@@ -41,9 +41,9 @@
               <td data-label="Members">${cluster.answering()}/${cluster.members()} <span class="muted optional"><bdi>${cluster.leader().map(name -> "leader: " + Formats.shortened(name, 24)).orElse("")}</bdi></span></td>
               <td data-label="Size">@if(cluster.quotaBytes() > 0)@template.part.space(size = cluster.sizeBytes(), quota = cluster.quotaBytes())@else${Formats.UNKNOWN}@endif</td>
               <td data-label="Writes" class="number">${cluster.writesPerSecond().map(rate -> Formats.decimal(rate) + " /s").orElse(Formats.UNKNOWN)}</td>
-              <td data-label="Alarms">@for(String alarm : cluster.alarms())<span class="badge problem">${alarm}</span>@else<span class="muted none">${cluster.quotaBytes() > 0 ? "none" : Formats.UNKNOWN}</span>@endfor</td>
+              <td data-label="Alarms">@for(String alarm : cluster.alarms())<span class="badge ${cluster.isFence(alarm) ? "warning" : "problem"}">${cluster.isFence(alarm) ? "migration fence" : alarm}</span>@else<span class="muted none">${cluster.quotaBytes() > 0 ? "none" : Formats.UNKNOWN}</span>@endfor</td>
               <td data-label="Would be lost" class="number">${cluster.recoveryPointSeconds().map(Formats::loss).orElse(cluster.concerns().stream().anyMatch(concern -> concern.kind() == Concern.Kind.NOT_BACKED_UP) ? "everything" : Formats.UNKNOWN)}</td>
-              <td data-label="Restore proved">@if(cluster.provedAt().isPresent())@template.part.time(frame = frame, at = cluster.provedAt().get())@else<span class="muted">never</span>@endif</td>
+              <td data-label="Restore proved">@if(cluster.provedUpTo().isPresent())@template.part.time(frame = frame, at = cluster.provedUpTo().get())@else<span class="muted">never</span>@endif</td>
               <td data-label="Migration">@if(cluster.migration().isPresent())<a class="badge accent" href="/clusters/${cluster.name()}/migration">${cluster.migration().get()}</a>@else<span class="muted none">none</span>@endif</td>
             </tr>
           @endfor

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.ByteString;
+import io.lodestone.api.etcdserverpb.KVGrpc;
+import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.backup.daemon.AgentDaemon;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
@@ -11,12 +14,16 @@ import io.lodestone.client.MetricsScraper;
 import io.lodestone.peers.FreePorts;
 import io.lodestone.server.EmbeddedStore;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +54,100 @@ final class BackupLossTest {
       store.put("not stored", "1");
 
       awaitSummary(api, summary -> summary.path("recoveryPointSeconds").asDouble() > 1);
+    }
+  }
+
+  @Test
+  void damageThatACheckHasFoundIsAProblemUntilALaterCheckPasses(@TempDir Path folder)
+      throws Exception {
+    try (Stage stage = new Stage(folder)) {
+      String endpoint = stage.store("store").endpoint();
+      stage.settings(
+          "clusters: {prod: {source: {endpoints: %s}, repository: 'file:FOLDER/backups'}}",
+          endpoint);
+      AgentDaemon agent = stage.agent();
+      byte[] large = new byte[1_300_000]; // so that it is in a part, which only a check reads
+      new Random(1).nextBytes(large);
+      PutRequest put =
+          PutRequest.newBuilder()
+              .setKey(ByteString.copyFromUtf8("large"))
+              .setValue(ByteString.copyFrom(large))
+              .build();
+      stage.awaitBackup(
+          "backups",
+          stage
+              .client(endpoint)
+              .connection()
+              .read(KVGrpc.getPutMethod(), put)
+              .getHeader()
+              .getRevision());
+      agent.close();
+      Path part;
+      try (Stream<Path> files = Files.walk(folder.resolve("backups"))) {
+        part = files.filter(file -> file.endsWith("000001")).findFirst().orElseThrow();
+      }
+      byte[] intact = Files.readAllBytes(part);
+      Files.delete(part);
+      Files.write(part, new byte[intact.length]);
+      stage.console();
+      Script api = Script.loggedIn(stage.link());
+      awaitSummary(api, summary -> summary.at("/backup/restorable/revision").asLong() == 2);
+
+      api.post("/api/v1/clusters/prod/actions/verify", Map.of());
+
+      awaitSummary(api, summary -> summary.path("verdict").asText().equals("problem"));
+      assertThat(api.json("/clusters/prod/backups").at("/backup/verdict/findings/0/kind").asText())
+          .isEqualTo("newest-damaged");
+      assertThat(api.get("/clusters/prod/backups").body()).contains("needs a damaged object");
+
+      Files.write(part, intact);
+      await()
+          .atMost(Stage.PATIENCE)
+          .untilAsserted(
+              () -> {
+                api.post("/api/v1/clusters/prod/actions/verify", Map.of());
+                assertThat(api.json("/clusters/prod").at("/summary/backup/findings")).isEmpty();
+              });
+    }
+  }
+
+  @Test
+  void afterALossOfDataATimeFindsTheOldLineageAndTheNewestIsNotOffered(@TempDir Path folder)
+      throws Exception {
+    try (Stage stage = new Stage(folder)) {
+      int port = FreePorts.take();
+      stage.settings(
+          "clusters: {prod: {source: {endpoints: 127.0.0.1:%s}, repository: 'file:FOLDER/backups'}}",
+          port);
+      Instant before;
+      try (EmbeddedStore lost = EmbeddedStore.builder().port(port).start()) {
+        AgentDaemon agent = stage.agent();
+        Client store = stage.client(lost.endpoint());
+        store.put("precious", "kept");
+        stage.awaitBackup("backups", store.put("precious", "still kept"));
+        agent.close();
+        before = Instant.now();
+      }
+      try (EmbeddedStore empty = EmbeddedStore.builder().port(port).start()) {
+        stage.client(empty.endpoint()).put("session", "new");
+        AgentDaemon agent = stage.agent();
+        stage.console();
+        Script api = Script.loggedIn(stage.link());
+
+        awaitSummary(api, summary -> summary.toString().contains("its revision fell from 3 to 2"));
+
+        assertThat(api.json("/clusters/prod").at("/summary/recoveryPointSeconds").isNumber())
+            .isFalse();
+        assertThat(api.get("/api/v1/clusters/prod/restore").body())
+            .contains("has lost data")
+            .doesNotContain("--to-revision");
+        assertThat(api.json("/clusters/prod/restore?at=" + before).path("lineage").asText())
+            .endsWith("-1");
+        assertThat(api.get("/clusters/prod/keys?at=" + before).body())
+            .contains("precious")
+            .containsPattern("lineage=\\w+-1");
+        agent.close();
+      }
     }
   }
 

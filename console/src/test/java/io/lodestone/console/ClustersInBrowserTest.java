@@ -345,7 +345,13 @@ final class ClustersInBrowserTest {
             .isInstanceOf(StoreException.class);
 
         visitor.follow("Overview").sees("A migration has stopped its writes").seesNo("CORRUPT");
-        visitor.follow("Clusters").picture("fleet-fenced").follow("old").follow("Migration");
+        visitor
+            .follow("Clusters")
+            .sees("migration fence")
+            .seesNo("CORRUPT")
+            .picture("fleet-fenced")
+            .follow("old")
+            .follow("Migration");
 
         stage.client(to).put("moved", "after");
         visitor.follow("Roll back…").confirm("Roll back").follow("Continue").sees("rolled back");

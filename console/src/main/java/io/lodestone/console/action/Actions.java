@@ -52,7 +52,7 @@ public final class Actions {
 
   private static Moment moment(Cluster cluster, Parameters parameters) throws IOException {
     String unused = parameters.required("at");
-    return Moment.of(cluster, parameters, "at").orElseThrow();
+    return Moment.toRestore(cluster, parameters);
   }
 
   private static MemberHealth member(Cluster cluster, Parameters parameters) {

@@ -40,7 +40,7 @@ record DrillAction(Cluster cluster, Lineage lineage, Path spoolDirectory) implem
     RestorePlan plan = cluster.repository().source(lineage).plan();
     OptionalDouble seconds = cluster.repository().restoreSeconds(lineage);
     return ActionPlan.of(
-            "Restores a recent point twice, as a store and as a data directory of etcd, and compares both with each other and with the hash that the cluster had.",
+            "Restores the newest point twice, as a store and as a data directory of etcd, and compares both with each other and with the hash that the cluster had.",
             "Reads about "
                 + Formats.bytes((double) plan.bytes())
                 + " from the repository"

@@ -36,7 +36,7 @@ record VerifyAction(Cluster cluster, Lineage lineage) implements Action {
                 + " with "
                 + Formats.bytes((double) backup.storedBytes())
                 + " from the repository, and checks their hashes and their chain.",
-            "Changes nothing, and asks the cluster nothing.")
+            "Records the result in the repository. The cluster is not asked.")
         .withCommand(CommandLines.onRepository("backup verify", cluster));
   }
 

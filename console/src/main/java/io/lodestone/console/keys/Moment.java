@@ -1,11 +1,15 @@
 package io.lodestone.console.keys;
 
+import io.lodestone.api.LodestoneException;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.request.Parameters;
 import io.lodestone.console.request.RequestException;
 import io.lodestone.console.text.Formats;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LineageChoiceException;
+import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.LogTail;
+import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.RepositorySource;
 import io.lodestone.settings.Numbers;
 import io.lodestone.settings.Times;
@@ -24,29 +28,52 @@ public record Moment(Lineage lineage, long revision, Optional<Instant> time) {
    */
   public static Optional<Moment> of(Cluster cluster, Parameters parameters, String name)
       throws IOException {
+    Optional<RecoveryTarget> target = target(cluster, parameters, name);
+    return target.isEmpty()
+        ? Optional.empty()
+        : Optional.of(at(cluster.resolver(parameters).toRead(target.get()), target.get()));
+  }
+
+  /**
+   * The moment to restore: that of the parameter {@code at}, or else the newest. Fails if the
+   * cluster has lost data, and it is not plain which lineage is meant.
+   */
+  public static Moment toRestore(Cluster cluster, Parameters parameters) throws IOException {
+    RecoveryTarget target = target(cluster, parameters, "at").orElse(RecoveryTarget.NEWEST);
+    try {
+      return at(cluster.resolver(parameters).toRestore(target), target);
+    } catch (LineageChoiceException e) {
+      throw new LodestoneException(
+          e.getMessage(), "choose a lineage under Backups, or a time before the loss", e);
+    }
+  }
+
+  private static Optional<RecoveryTarget> target(
+      Cluster cluster, Parameters parameters, String name) {
     if (parameters.text(name).isEmpty()) {
       return Optional.empty();
     }
-    if (Numbers.parse(parameters.required(name)).isPresent()) {
-      long revision = parameters.requiredNumber(name);
-      return Optional.of(new Moment(cluster.lineage(parameters), revision, Optional.empty()));
-    }
-    Optional<Instant> time = parameters.value(name, new Times(cluster.clock())::parse);
-    Lineage lineage = cluster.lineage(parameters);
-    RepositorySource cut =
-        cluster.repository().source(lineage).at(time.orElseThrow(), cluster.clock().instant());
-    return Optional.of(new Moment(lineage, cut.until().orElseThrow(), time));
+    return Numbers.parse(parameters.required(name)).isPresent()
+        ? Optional.of(RecoveryTarget.of(parameters.requiredNumber(name)))
+        : parameters.value(name, new Times(cluster.clock())::parse).map(RecoveryTarget::of);
   }
 
-  /** The same, but the backup's newest point if the parameter is missing. */
-  public static Moment orNewest(Cluster cluster, Parameters parameters, String name)
+  private static Moment at(RepositorySource point, RecoveryTarget target) throws IOException {
+    long revision = point.until().isPresent() ? point.until().getAsLong() : point.revision();
+    return new Moment(point.lineage(), revision, target.time());
+  }
+
+  /** Another moment of this one's lineage: that of the parameter, or else the newest. */
+  public Moment laterOrNewest(Cluster cluster, Parameters parameters, String name)
       throws IOException {
-    Optional<Moment> named = of(cluster, parameters, name);
-    return named.isPresent() ? named.get() : newest(cluster, parameters);
+    Optional<RecoveryTarget> target = target(cluster, parameters, name);
+    LineageResolver same = cluster.resolver(parameters).naming(Optional.of(lineage.toString()));
+    return target.isPresent()
+        ? at(same.toRead(target.get()), target.get())
+        : newest(cluster, lineage);
   }
 
-  public static Moment newest(Cluster cluster, Parameters parameters) throws IOException {
-    Lineage lineage = cluster.lineage(parameters);
+  public static Moment newest(Cluster cluster, Lineage lineage) throws IOException {
     LogTail tail =
         cluster
             .repository()

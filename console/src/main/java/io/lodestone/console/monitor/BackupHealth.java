@@ -3,6 +3,7 @@ package io.lodestone.console.monitor;
 import io.lodestone.api.KeyText;
 import io.lodestone.console.request.Failure;
 import io.lodestone.inspect.InspectionRun;
+import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.DrillProof;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LogTail;
@@ -20,7 +21,9 @@ import java.util.Optional;
  * @param lineage the cluster's present lineage; empty if the repository has none
  * @param recoveryPointSeconds the seconds of writes that would be lost if the cluster vanished, at
  *     most; empty if that is not known, as while the cluster does not answer
- * @param restorable ascending; the last range reaches to the tail
+ * @param restorable ascending; unless the newest point is damaged, the last range reaches to the
+ *     tail
+ * @param verdict empty if the repository has no backup of the cluster
  */
 public record BackupHealth(
     Optional<Instant> polledAt,
@@ -29,6 +32,7 @@ public record BackupHealth(
     Optional<Double> recoveryPointSeconds,
     List<Range> restorable,
     Optional<DrillProof> proof,
+    Optional<BackupVerdict> verdict,
     Optional<InspectionRun> inspection,
     Optional<Failure> failure) {
   static final BackupHealth UNKNOWN = empty(Optional.empty());
@@ -49,6 +53,7 @@ public record BackupHealth(
         List.of(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -61,6 +66,7 @@ public record BackupHealth(
         Optional.empty(),
         restorable,
         proof,
+        verdict,
         inspection,
         Optional.of(cause));
   }

@@ -9,7 +9,10 @@ import io.lodestone.console.request.Failure;
 import io.lodestone.console.request.RequestException;
 import io.lodestone.console.text.Formats;
 import io.lodestone.inspect.InspectionHistory;
+import io.lodestone.repository.BackupAudit;
+import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LineageChoiceException;
 import io.lodestone.repository.LogTail;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryDescription.Range;
@@ -22,15 +25,18 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Polls the repository of one cluster. A poll reads the end of the log. Every {@value
- * #POLLS_PER_REFRESH}th also reads the restorable ranges, the proof and the last inspection. {@link
- * #poll} is confined to one thread at a time; the rest is thread-safe.
+ * #POLLS_PER_VERDICT}rd also reads the verdict, and every {@value #POLLS_PER_REFRESH}th the
+ * restorable ranges, the proof and the last inspection. {@link #poll} is confined to one thread at
+ * a time; the rest is thread-safe.
  */
 final class BackupPoller {
+  private static final int POLLS_PER_VERDICT = 3;
   private static final int POLLS_PER_REFRESH = 12;
 
   /** A poll that takes longer counts as failed, although the object store's client still waits. */
@@ -46,6 +52,9 @@ final class BackupPoller {
   private volatile BackupHealth health = BackupHealth.UNKNOWN;
   private volatile Optional<Instant> pollingSince = Optional.empty();
   private long polls;
+
+  /** The audits that the console runs itself, of the present lineage only. */
+  private Map<Lineage, BackupAudit> audit = Map.of();
 
   /** The last time at which the cluster was seen with no revision that the backup lacks. */
   private Instant lastComplete = Instant.EPOCH;
@@ -139,18 +148,27 @@ final class BackupPoller {
   private BackupHealth read(Repository opened, ClusterStatus members) throws IOException {
     Optional<Long> id =
         members.lastSeen().map(seen -> Lineage.history(seen.clusterId(), config.prefix()));
+    boolean verdictIsDue = polls % POLLS_PER_VERDICT == 0;
     boolean refresh =
-        stale.getAndSet(false)
-            || polls++ % POLLS_PER_REFRESH == 0
+        polls++ % POLLS_PER_REFRESH == 0
+            || stale.getAndSet(false)
             || health.failure().isPresent()
             || health.tail().isEmpty()
-            || (id.isPresent() && !id.equals(health.lineage().map(Lineage::clusterId)));
+            || (id.isPresent() && !id.equals(health.lineage().map(Lineage::clusterId)))
+            || (verdictIsDue && opened.hasNextTimeline(health.lineage().orElseThrow()));
     Optional<Lineage> lineage = refresh ? findLineage(opened, id) : health.lineage();
     Optional<LogTail> tail = lineage.isPresent() ? opened.tail(lineage.get()) : Optional.empty();
     if (tail.isEmpty()) {
       return BackupHealth.empty(
           members.members().isEmpty() ? Optional.empty() : Optional.of(clock.instant()));
     }
+    BackupVerdict verdict =
+        refresh || verdictIsDue
+            ? verdict(opened, lineage.get(), tail.get())
+            : health.verdict().orElseThrow();
+    boolean sameDamage =
+        health.verdict().map(BackupVerdict::damage).equals(Optional.of(verdict.damage()));
+    List<Range> ranges = refresh || !sameDamage ? opened.restorable(verdict) : health.restorable();
     return new BackupHealth(
         Optional.of(clock.instant()),
         lineage,
@@ -158,13 +176,31 @@ final class BackupPoller {
         members
             .lastSeen()
             .filter(seen -> !members.isDown())
-            .map(seen -> recoveryPoint(seen, tail.get())),
-        upTo(tail.get(), refresh ? opened.restorable(lineage.get()) : health.restorable()),
+            .flatMap(seen -> recoveryPoint(seen, tail.get(), verdict)),
+        verdict.has(BackupVerdict.Kind.NEWEST_DAMAGED) ? ranges : upTo(tail.get(), ranges),
         refresh ? opened.lastProof(lineage.get()) : health.proof(),
+        Optional.of(verdict),
         refresh
             ? new InspectionHistory(opened).newest(lineage.get(), 1).stream().findFirst()
             : health.inspection(),
         Optional.empty());
+  }
+
+  /**
+   * The verdict that an agent keeps up to date. Without one, the console audits the backup itself.
+   */
+  private BackupVerdict verdict(Repository opened, Lineage lineage, LogTail tail)
+      throws IOException {
+    if (BackupHealth.activeWriter(tail.writer(), clock.instant()).isPresent()) {
+      BackupVerdict recorded = opened.verdict(lineage);
+      if (!recorded.isStale(clock.instant())) {
+        return recorded;
+      }
+    }
+    if (!audit.containsKey(lineage)) {
+      audit = Map.of(lineage, opened.audit(lineage, clock));
+    }
+    return audit.get(lineage).run();
   }
 
   /** A cluster that was never seen is taken for the only one in a repository of its own. */
@@ -172,10 +208,28 @@ final class BackupPoller {
     if (id.isPresent()) {
       return opened.newest(id.get());
     }
-    List<Lineage> all = shared ? List.of() : opened.lineages();
-    return all.stream().map(Lineage::clusterId).distinct().count() == 1
-        ? Optional.of(Iterables.getLast(all))
-        : Optional.empty();
+    try {
+      return shared || opened.lineages().isEmpty()
+          ? Optional.empty()
+          : Optional.of(opened.resolver(clock).current());
+    } catch (LineageChoiceException e) {
+      return Optional.empty(); // The page of backups offers them all.
+    }
+  }
+
+  /** Empty if the verdict says that the age of the backup is not what would be lost. */
+  private Optional<Double> recoveryPoint(Sighting seen, LogTail tail, BackupVerdict verdict) {
+    if (verdict.has(BackupVerdict.Kind.NEWEST_DAMAGED)) {
+      return verdict
+          .restorable()
+          .map(
+              point ->
+                  Math.max(0, Duration.between(point.at(), clock.instant()).toMillis() / 1000.0));
+    }
+    return verdict.has(BackupVerdict.Kind.DATA_LOST)
+            || verdict.has(BackupVerdict.Kind.SOURCE_FENCED)
+        ? Optional.empty()
+        : Optional.of(recoveryPoint(seen, tail));
   }
 
   /** The time since the last moment that the backup is known to cover. */

@@ -9,6 +9,7 @@ import io.lodestone.console.request.Parameters;
 import io.lodestone.console.request.RequestException;
 import io.lodestone.inspect.InspectionRun;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.Repository;
 import java.io.IOException;
 import java.time.Clock;
@@ -181,6 +182,15 @@ public final class Cluster {
                 RequestException.notFound(
                     "the repository has no lineage '" + named.get() + "'",
                     "choose one under Backups"));
+  }
+
+  /** Finds points in the lineage that the parameter names, or else in the cluster's history. */
+  public LineageResolver resolver(Parameters parameters) throws IOException {
+    Lineage lineage = lineage(parameters);
+    // The pages show the verdict, which says all that a warning would.
+    LineageResolver resolver =
+        repository().warningTo(warning -> {}).resolver(clock).ofCluster(lineage.clusterId());
+    return resolver.naming(parameters.text("lineage"));
   }
 
   /**

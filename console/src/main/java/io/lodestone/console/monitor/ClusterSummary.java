@@ -2,6 +2,7 @@ package io.lodestone.console.monitor;
 
 import io.lodestone.api.etcdserverpb.AlarmType;
 import io.lodestone.inspect.InspectionFinding.Verdict;
+import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.DrillProof;
 import java.time.Instant;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Optional;
  * @param fenced whether its migration has stopped its writes, as a rule by the alarm CORRUPT
  * @param recoveryPointSeconds the seconds of writes that would be lost now, at most
  * @param provedAt when a restore was last proved
+ * @param backup the verdict on its backup
  * @param migration the phase or the outcome of its migration
  */
 public record ClusterSummary(
@@ -32,6 +34,7 @@ public record ClusterSummary(
     boolean fenced,
     Optional<Double> recoveryPointSeconds,
     Optional<Instant> provedAt,
+    Optional<BackupVerdict> backup,
     Optional<String> migration) {
 
   static ClusterSummary of(Cluster cluster) {
@@ -54,12 +57,21 @@ public record ClusterSummary(
         health.isFenced(),
         backup.flatMap(BackupHealth::recoveryPointSeconds),
         backup.flatMap(BackupHealth::proof).map(DrillProof::provedAt),
+        backup.flatMap(BackupHealth::verdict),
         health.migration().map(MigrationOverview::label));
   }
 
   /** Whether one of the {@link #alarms} is the fence of a migration, and no sign of damage. */
   public boolean isFence(String alarm) {
     return fenced && alarm.equals(AlarmType.CORRUPT.name());
+  }
+
+  /** The time of the newest state that a drill has restored, or else that of the drill. */
+  public Optional<Instant> provedUpTo() {
+    return backup
+        .flatMap(BackupVerdict::proved)
+        .flatMap(BackupVerdict.Proof::stateAt)
+        .or(() -> provedAt);
   }
 
   /** Sorts the cluster with the most urgent concern first. */

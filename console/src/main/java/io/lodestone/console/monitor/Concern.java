@@ -1,5 +1,6 @@
 package io.lodestone.console.monitor;
 
+import io.lodestone.api.KeyText;
 import io.lodestone.console.monitor.MemberHealth.MemberState;
 import io.lodestone.console.text.Formats;
 import io.lodestone.inspect.InspectionFinding.Verdict;
@@ -23,10 +24,12 @@ public record Concern(Kind kind, Verdict verdict, String text) {
     ALARM(Verdict.PROBLEM),
     MEMBER_DOWN(Verdict.PROBLEM),
     BACKUP_FAILS(Verdict.PROBLEM),
+    BACKUP_VERDICT(Verdict.PROBLEM),
     BACKUP_BEHIND(Verdict.PROBLEM),
     INSPECTION(Verdict.PROBLEM),
     MIGRATION(Verdict.WARNING),
     NEAR_QUOTA(Verdict.WARNING),
+    BACKUP_RESTARTED(Verdict.WARNING),
     NO_AGENT(Verdict.WARNING),
     REPLICA_DOWN(Verdict.WARNING),
     NOT_BACKED_UP(Verdict.WARNING),
@@ -42,7 +45,14 @@ public record Concern(Kind kind, Verdict verdict, String text) {
     public String page() {
       return switch (this) {
         case DOWN, NO_LEADER, ALARM, MEMBER_DOWN -> "";
-        case BACKUP_FAILS, BACKUP_BEHIND, NO_AGENT, NOT_BACKED_UP, NOT_PROVED -> "backups";
+        case BACKUP_FAILS,
+            BACKUP_VERDICT,
+            BACKUP_RESTARTED,
+            BACKUP_BEHIND,
+            NO_AGENT,
+            NOT_BACKED_UP,
+            NOT_PROVED ->
+            "backups";
         case INSPECTION -> "inspections";
         case MIGRATION -> "migration";
         case NEAR_QUOTA -> "usage";
@@ -114,18 +124,28 @@ public record Concern(Kind kind, Verdict verdict, String text) {
     boolean drillable = cluster.config().rootPrefix().isEmpty();
     Instant now = cluster.clock().instant();
     double behind = backup.recoveryPointSeconds().orElse(0.0);
-    return Stream.of(
-        Kind.BACKUP_BEHIND.when(
-            behind > FAR_BEHIND_SECONDS, "the backup is " + Formats.seconds(behind) + " behind"),
-        Kind.NO_AGENT.when(backup.writer().isEmpty(), "no agent writes the backup"),
-        Kind.NOT_PROVED.when(
-            drillable
-                && backup
-                    .proof()
-                    .filter(proof -> proof.provedAt().plus(OLD_PROOF).isAfter(now))
-                    .isEmpty(),
-            backup.proof().isEmpty()
-                ? "no restore was proved yet"
-                : "the last proved restore is old"));
+    Stream<Optional<Concern>> findings =
+        backup.verdict().stream()
+            .flatMap(verdict -> verdict.findings().stream())
+            .map(
+                found ->
+                    (found.kind().isProblem() ? Kind.BACKUP_VERDICT : Kind.BACKUP_RESTARTED)
+                        .when(true, KeyText.visible(found.text())));
+    return Stream.concat(
+        findings,
+        Stream.of(
+            Kind.BACKUP_BEHIND.when(
+                behind > FAR_BEHIND_SECONDS,
+                "the backup is " + Formats.seconds(behind) + " behind"),
+            Kind.NO_AGENT.when(backup.writer().isEmpty(), "no agent writes the backup"),
+            Kind.NOT_PROVED.when(
+                drillable
+                    && backup
+                        .proof()
+                        .filter(proof -> proof.provedAt().plus(OLD_PROOF).isAfter(now))
+                        .isEmpty(),
+                backup.proof().isEmpty()
+                    ? "no restore was proved yet"
+                    : "the last proved restore is old")));
   }
 }

@@ -1,9 +1,11 @@
 package io.lodestone.console.page;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.lodestone.api.RedactedAddresses;
 import io.lodestone.console.monitor.BackupHealth;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.text.Formats;
+import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.ExpiryPlan;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Mark;
@@ -14,17 +16,26 @@ import io.lodestone.repository.RepositoryDescription.LineageDescription;
 import io.lodestone.repository.RetentionPolicy;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
  * What a cluster's repository holds.
  *
  * @param repository its address; empty if the cluster has none
+ * @param contents what each lineage has, in words; empty if there are many
  * @param backup empty if the repository has no lineage of this cluster, and no other was chosen
  */
 public record BackupsPage(
-    Optional<String> repository, List<Lineage> lineages, Optional<Backup> backup) {
+    Optional<String> repository,
+    List<Lineage> lineages,
+    @JsonIgnore Map<Lineage, String> contents,
+    Optional<Backup> backup) {
+
+  private static final int MOST_DESCRIBED = 8;
+
   /**
    * One lineage.
    *
@@ -35,6 +46,7 @@ public record BackupsPage(
    */
   public record Backup(
       Lineage lineage,
+      BackupVerdict verdict,
       List<Span> restorable,
       List<Span> gaps,
       List<Span> expired,
@@ -82,7 +94,7 @@ public record BackupsPage(
   public static BackupsPage load(ConsoleRequest request) throws IOException {
     Cluster cluster = request.cluster();
     if (cluster.config().backup().isEmpty()) {
-      return new BackupsPage(Optional.empty(), List.of(), Optional.empty());
+      return new BackupsPage(Optional.empty(), List.of(), Map.of(), Optional.empty());
     }
     Optional<String> address =
         Optional.of(RedactedAddresses.text(cluster.backupConfig().repository().address()));
@@ -90,9 +102,15 @@ public record BackupsPage(
     boolean known =
         request.parameters().text("lineage").isPresent()
             || cluster.backupHealth().flatMap(BackupHealth::lineage).isPresent();
+    Map<Lineage, String> contents = new HashMap<>();
+    for (Lineage lineage :
+        lineages.size() > 1 && lineages.size() <= MOST_DESCRIBED ? lineages : List.<Lineage>of()) {
+      contents.put(lineage, cluster.repository().resolver(cluster.clock()).describe(lineage));
+    }
     return new BackupsPage(
         address,
         lineages,
+        contents,
         known
             ? Optional.of(backup(cluster, cluster.lineage(request.parameters())))
             : Optional.empty());
@@ -102,14 +120,24 @@ public record BackupsPage(
     Repository repository = cluster.repository();
     Instant now = cluster.clock().instant();
     LineageDescription described = repository.describe(lineage);
-    Optional<RetentionPolicy> keep = cluster.backupConfig().keep();
+    BackupVerdict verdict = repository.audit(lineage, cluster.clock()).run();
+    // Nothing expires while the newest point is damaged or missing.
+    Optional<RetentionPolicy> keep =
+        cluster
+            .backupConfig()
+            .keep()
+            .filter(
+                any ->
+                    verdict.restorable().isPresent()
+                        && !verdict.has(BackupVerdict.Kind.NEWEST_DAMAGED));
     Optional<ExpiryPlan> expiry =
         keep.isPresent()
             ? Optional.of(repository.planExpiry(lineage, keep.get(), now))
             : Optional.empty();
     return new Backup(
         lineage,
-        described.ranges().stream().map(Span::of).toList(),
+        verdict,
+        repository.restorable(verdict).stream().map(Span::of).toList(),
         described.gaps().stream()
             .map(
                 gap -> new Span(gap.firstRevision(), gap.lastRevision(), gap.after(), gap.before()))

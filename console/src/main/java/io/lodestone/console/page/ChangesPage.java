@@ -43,7 +43,7 @@ public record ChangesPage(
     if (from.isEmpty()) {
       return new ChangesPage(prefix, Optional.empty(), Optional.empty(), 0, 0, 0, List.of(), false);
     }
-    Moment to = Moment.orNewest(request.cluster(), request.parameters(), "to");
+    Moment to = from.get().laterOrNewest(request.cluster(), request.parameters(), "to");
     Multiset<KeyChange.Kind> counts = EnumMultiset.create(KeyChange.Kind.class);
     List<Change> first = new ArrayList<>();
     request

@@ -69,6 +69,18 @@ public final class ConsoleRequest {
     return moment;
   }
 
+  /**
+   * The moment to restore, which is the newest one unless the parameter {@code at} names another.
+   */
+  Moment momentToRestore() throws IOException {
+    Moment chosen = Moment.toRestore(cluster(), parameters);
+    if (parameters.text("at").isPresent()
+        || !chosen.lineage().equals(cluster().lineage(parameters))) {
+      moment = Optional.of(chosen);
+    }
+    return chosen;
+  }
+
   /** The moment that the page has asked for, if any. */
   public Optional<Moment> resolvedMoment() {
     return moment;

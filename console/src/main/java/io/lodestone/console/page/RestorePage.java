@@ -56,8 +56,8 @@ public record RestorePage(
   public static RestorePage load(ConsoleRequest request) throws IOException {
     Cluster cluster = request.cluster();
     Parameters parameters = request.parameters();
-    Moment newest = Moment.newest(cluster, parameters);
-    Moment moment = request.moment().orElse(newest);
+    Moment moment = request.momentToRestore();
+    Moment newest = Moment.newest(cluster, moment.lineage());
     RestorePlan plan = cluster.repository().source(moment.lineage()).at(moment.revision()).plan();
     Target target =
         parameters

@@ -1,10 +1,9 @@
 package io.lodestone.console.text;
 
-import java.util.regex.Pattern;
+import io.lodestone.api.ShellWords;
 
 /** Builds a command that people paste into a POSIX shell. Every argument stays one word. */
 public final class ShellCommand {
-  private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_@%+=:,./-]+");
 
   private final StringBuilder text;
 
@@ -18,7 +17,7 @@ public final class ShellCommand {
   /** Adds words to the present line. */
   public ShellCommand words(String... words) {
     for (String word : words) {
-      text.append(' ').append(quoted(word));
+      text.append(' ').append(ShellWords.quote(word));
     }
     return this;
   }
@@ -28,10 +27,6 @@ public final class ShellCommand {
     text.append(" \\\n   ");
     String word = value.toString();
     return word.isEmpty() ? words(name + "=") : words(name, word);
-  }
-
-  private static String quoted(String word) {
-    return PLAIN.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 
   @Override

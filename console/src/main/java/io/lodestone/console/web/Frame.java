@@ -101,8 +101,20 @@ public final class Frame {
   /** A page of this cluster, of the same lineage. The overview has an empty name. */
   public Link to(String page) {
     String cluster = "/clusters/" + request.orElseThrow().cluster().name();
-    return Link.to(page.isEmpty() ? cluster : cluster + "/" + page)
-        .with("lineage", parameter("lineage"));
+    return Link.to(page.isEmpty() ? cluster : cluster + "/" + page).with("lineage", lineage());
+  }
+
+  /**
+   * The lineage that was named, or that a moment has led to; empty for the cluster's present one.
+   */
+  private String lineage() {
+    Optional<Lineage> present =
+        request.flatMap(known -> known.cluster().backupHealth()).flatMap(BackupHealth::lineage);
+    return moment()
+        .map(Moment::lineage)
+        .filter(found -> !present.equals(Optional.of(found)))
+        .map(Lineage::toString)
+        .orElse(parameter("lineage"));
   }
 
   /** The same at the chosen moment. */
@@ -120,18 +132,17 @@ public final class Frame {
   public Optional<Timeline> timeline() {
     Optional<BackupHealth> backup = request.flatMap(known -> known.cluster().backupHealth());
     if (backup.isEmpty()
-        || parameter("lineage").isEmpty()
-        || backup
-            .get()
-            .lineage()
-            .map(Lineage::toString)
-            .equals(Optional.of(parameter("lineage")))) {
+        || lineage().isEmpty()
+        || backup.get().lineage().map(Lineage::toString).equals(Optional.of(lineage()))) {
       return backup.flatMap(known -> Timeline.of(known.restorable()));
     }
     try {
       Cluster cluster = request.orElseThrow().cluster();
-      return Timeline.of(
-          cluster.repository().restorable(cluster.lineage(request.get().parameters())));
+      Lineage shown =
+          moment().isPresent()
+              ? moment().get().lineage()
+              : cluster.lineage(request.get().parameters());
+      return Timeline.of(cluster.repository().restorable(shown));
     } catch (IOException | LodestoneException e) {
       LOG.atDebug().setCause(e).log("no slider for this lineage; the page itself reports why");
       return Optional.empty();
