@@ -1,5 +1,6 @@
 package io.lodestone.operator.backup;
 
+import com.google.common.base.CaseFormat;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.config.ClusterSettings;
@@ -15,6 +16,7 @@ import io.lodestone.operator.crd.BackupResource;
 import io.lodestone.operator.crd.ClusterResource;
 import io.lodestone.operator.crd.EtcdBackupStatus;
 import io.lodestone.operator.crd.ResourceStatus;
+import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Lineage;
 import java.io.IOException;
 import java.time.Duration;
@@ -35,6 +37,7 @@ import java.util.stream.Collectors;
 public final class BackupReconciler extends ResourceReconciler<BackupResource> {
   private static final String ACCEPTED = "Accepted";
   private static final String TASKS = "TasksSucceeded";
+  private static final String RESTORABLE = "Restorable";
   private static final String JOBS = "JobsCanStart";
 
   /** After this, a backup is behind, and the status of a silent writer is outdated. */
@@ -67,6 +70,9 @@ public final class BackupReconciler extends ResourceReconciler<BackupResource> {
       return STEADY.dividedBy(3);
     }
     resource.getStatus().secondsBehind = Optional.empty();
+    if (backup != null) {
+      showDamage(resource, backup.state());
+    }
     resource.setReady(backup == null ? accepted : notWriting(backup.state()));
     return SOON;
   }
@@ -115,7 +121,7 @@ public final class BackupReconciler extends ResourceReconciler<BackupResource> {
     Assessment ready =
         durableAt.isEmpty()
             ? Assessment.no("Starting", "stores its first changes, or a base")
-            : freshness(resource, backup, durableAt.get());
+            : problem(state).orElseGet(() -> freshness(resource, backup, durableAt.get()));
     boolean due =
         !isObservedWithin(status, STEADY.dividedBy(2))
             || isReportedByAnother(status)
@@ -125,6 +131,7 @@ public final class BackupReconciler extends ResourceReconciler<BackupResource> {
                 .isEmpty();
     resource.setReady(ready);
     resource.setCondition(TASKS, tasks(state));
+    state.verdict().ifPresent(verdict -> resource.setCondition(RESTORABLE, restorable(verdict)));
     if (due) {
       status.writer = Optional.of(operator.identity());
       status.observedTime = Optional.of(ResourceStatus.time(Instant.now()));
@@ -151,6 +158,49 @@ public final class BackupReconciler extends ResourceReconciler<BackupResource> {
         .value()
         .ifPresent(history -> history.showIn(status));
     return true;
+  }
+
+  /** While an agent fails because of damage, the status must not promise what was lost. */
+  private static void showDamage(BackupResource resource, ClusterMetrics state) {
+    state
+        .verdict()
+        .filter(verdict -> verdict.has(BackupVerdict.Kind.NEWEST_DAMAGED))
+        .ifPresent(
+            verdict -> {
+              resource.setCondition(RESTORABLE, restorable(verdict));
+              resource.getStatus().restorableTo =
+                  verdict
+                      .restorable()
+                      .map(point -> EtcdBackupStatus.Point.of(point.revision(), point.at()));
+            });
+  }
+
+  private static Optional<Assessment> problem(ClusterMetrics state) {
+    return state
+        .problem()
+        .map(
+            text ->
+                state
+                    .verdict()
+                    .filter(verdict -> verdict.problem().isPresent())
+                    .map(BackupReconciler::restorable)
+                    .orElse(Assessment.no("NotChecked", text)));
+  }
+
+  /** Has no revision or time in it, so that the condition changes only with the findings. */
+  private static Assessment restorable(BackupVerdict verdict) {
+    return verdict.findings().stream()
+        .findFirst()
+        .map(
+            found -> {
+              String reason =
+                  CaseFormat.UPPER_UNDERSCORE.to(CaseFormat.UPPER_CAMEL, found.kind().name());
+              String message = found.text() + "; " + found.hint();
+              return found.kind().isProblem()
+                  ? Assessment.no(reason, message)
+                  : Assessment.yes(reason, message);
+            })
+        .orElse(Assessment.yes("Intact", "no object is known to be damaged or missing"));
   }
 
   private Assessment freshness(BackupResource resource, RunningBackup backup, Instant durableAt) {

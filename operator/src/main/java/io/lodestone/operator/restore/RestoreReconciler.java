@@ -38,7 +38,7 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
   /** A dry run has a Job of its own, so that its report is never taken for the real run's. */
   private static final String DRY_RUN = "dry-run";
 
-  private final BackgroundCalls<RestorePoint> points = backgroundCalls("PlanningFailed");
+  private final BackgroundCalls<RestorePoints.Found> points = backgroundCalls("PlanningFailed");
   private final BackgroundCalls<HashCheck> checks = backgroundCalls("Starting");
 
   public RestoreReconciler(OperatorContext operator) {
@@ -66,7 +66,12 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
     AccessSettings access = repository(resource);
     RepositorySettings repository =
         access.toRepository(operator.references(resource).secrets().root());
-    var reply = points.latest(resource, access, point -> ENDED, () -> wanted.find(repository));
+    var reply =
+        points.latest(
+            resource,
+            access,
+            point -> ENDED,
+            () -> wanted.find(repository, resource.getSpec().keys().isEmpty()));
     resource.setReady(
         reply
             .failure()
@@ -74,7 +79,8 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
     if (reply.value().isEmpty()) {
       return STEADY.dividedBy(2);
     }
-    resource.getStatus().point = reply.value();
+    resource.getStatus().point = reply.value().map(RestorePoints.Found::point);
+    resource.setCondition("PointIsPlain", reply.value().get().certainty());
     return AT_ONCE;
   }
 
