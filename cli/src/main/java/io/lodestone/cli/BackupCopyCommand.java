@@ -1,10 +1,13 @@
 package io.lodestone.cli;
 
+import io.lodestone.api.KeyText;
+import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryCopyReport;
 import io.lodestone.repository.RepositoryCopySettings;
 import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.ObjectStores;
@@ -80,11 +83,14 @@ final class BackupCopyCommand implements Callable<Integer> {
               + RepositoryCopySettings.MAX_PARALLEL);
     }
     ContentCipher cipher = keyset.cipher();
-    try (Repository source = Repository.open(ObjectStores.open(from), cipher);
+    try (Repository source =
+            Repository.open(ObjectStores.open(from), cipher)
+                .warningTo(RepositoryOption.warningsOf(command));
         Repository copy = Repository.openOrCreate(ObjectStores.open(to), cipher);
         ProgressDisplay progress = ProgressDisplay.of("copied", " MiB", 1 << 20)) {
       Report report = new Report().list("lineages");
       AtomicLong before = new AtomicLong();
+      int code = ExitCodes.DONE;
       for (Lineage chosen : chosen(source)) {
         RepositoryCopySettings settings =
             new RepositoryCopySettings(
@@ -92,7 +98,27 @@ final class BackupCopyCommand implements Callable<Integer> {
                 parallel,
                 compression.applyTo(WriterSettings.DEFAULT),
                 bytes -> progress.at(before.get() + bytes));
-        RepositoryCopyReport done = source.copyTo(copy, chosen, settings);
+        RepositoryCopyReport done;
+        try {
+          done = source.copyTo(copy, chosen, settings);
+        } catch (LodestoneException e) {
+          // Damage in one lineage must not keep the others from being copied.
+          String damage = Damage.orRethrow(e).message();
+          command
+              .commandLine()
+              .getErr()
+              .println(
+                  "error: lineage "
+                      + chosen
+                      + " is copied only up to its damage: "
+                      + KeyText.visible(damage));
+          command.commandLine().getErr().println("hint:  " + e.hint());
+          code = ExitCodes.DAMAGE;
+          continue;
+        }
+        if (done.entries() > 0) {
+          source.recordCopy(chosen, to);
+        }
         long unused = before.addAndGet(done.bytes());
         report.row(
             "lineages",
@@ -112,16 +138,15 @@ final class BackupCopyCommand implements Callable<Integer> {
             done.revision());
       }
       output.print(report);
-      return ExitCodes.DONE;
+      return code;
     }
   }
 
-  /** All timelines of a cluster, the older ones first. */
+  /** All lineages of a cluster and of its predecessors, the older ones first. */
   private List<Lineage> chosen(Repository source) throws IOException {
     if (all) {
       return source.lineages();
     }
-    long cluster = lineage.choose(source).clusterId();
-    return source.lineages().stream().filter(known -> known.clusterId() == cluster).toList();
+    return lineage.in(source).ofCluster(lineage.choose(source).clusterId()).lineages();
   }
 }

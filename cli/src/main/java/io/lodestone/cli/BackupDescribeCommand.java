@@ -1,5 +1,6 @@
 package io.lodestone.cli;
 
+import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.DrillProof;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Mark;
@@ -8,6 +9,7 @@ import io.lodestone.repository.RepositoryDescription.LineageDescription;
 import io.lodestone.repository.RepositoryDescription.Range;
 import io.lodestone.repository.SourceHash;
 import java.io.IOException;
+import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -22,7 +24,7 @@ import picocli.CommandLine.Mixin;
     name = "describe",
     mixinStandardHelpOptions = true,
     description =
-        "Says what can be restored, by revision and by time, which revisions are missing, and who writes.",
+        "Says whether the backup can be restored, up to when, which revisions are missing, and who writes.",
     footerHeading = "%nExample:%n",
     footer = "  lodestone backup describe --repository file:/backups/prod")
 final class BackupDescribeCommand implements Callable<Integer> {
@@ -37,19 +39,47 @@ final class BackupDescribeCommand implements Callable<Integer> {
       List<Mark> marks = opened.marks(chosen);
       Optional<DrillProof> proof = opened.lastProof(chosen);
       Optional<SourceHash> hash = opened.newestSourceHash(chosen);
-      opened.describe().lineages().stream()
-          .filter(described -> described.lineage().equals(chosen))
-          .forEach(described -> output.print(report(described, marks, proof, hash)));
+      BackupVerdict verdict = opened.audit(chosen, Clock.systemUTC()).run();
+      Report report =
+          report(opened.describe(chosen), opened.restorable(verdict), marks, proof, hash);
+      addVerdict(report, verdict);
+      report.list("otherLineages");
+      for (Lineage other : opened.lineages()) {
+        if (!other.equals(chosen)) {
+          report.row("otherLineages", "otherLineage", other);
+        }
+      }
+      output.print(report);
       return ExitCodes.DONE;
     }
   }
 
+  private static void addVerdict(Report report, BackupVerdict verdict) {
+    report
+        .fact("fine", verdict.problem().isEmpty())
+        .fact("verdict", verdict.summary())
+        .list("findings");
+    verdict
+        .findings()
+        .forEach(
+            found ->
+                report.row(
+                    "findings",
+                    "kind",
+                    found.kind().label(),
+                    "finding",
+                    found.text(),
+                    "hint",
+                    found.hint()));
+  }
+
   private static Report report(
       LineageDescription lineage,
+      List<Range> ranges,
       List<Mark> marks,
       Optional<DrillProof> proof,
       Optional<SourceHash> hash) {
-    List<Range> ranges = lineage.ranges();
+
     Report report = new Report().fact("lineage", lineage.lineage());
     lineage
         .prefix()
@@ -81,27 +111,29 @@ final class BackupDescribeCommand implements Callable<Integer> {
             report
                 .fact("lastProvedRevision", known.revision())
                 .fact("lastProvedAt", known.provedAt()));
-    addLists(report, lineage);
+    addLists(report, lineage, ranges);
     report.list("marks");
     marks.forEach(
         mark -> report.row("marks", "revision", mark.revision(), "markedAt", mark.markedAt()));
     return report;
   }
 
-  private static void addLists(Report report, LineageDescription lineage) {
+  static void addRestorable(Report report, Range range) {
+    report.row(
+        "restorable",
+        "firstRevision",
+        range.firstRevision(),
+        "lastRevision",
+        range.lastRevision(),
+        "fromTime",
+        range.from(),
+        "toTime",
+        range.to());
+  }
+
+  private static void addLists(Report report, LineageDescription lineage, List<Range> ranges) {
     report.list("restorable").list("gaps").list("bases");
-    for (Range range : lineage.ranges()) {
-      report.row(
-          "restorable",
-          "firstRevision",
-          range.firstRevision(),
-          "lastRevision",
-          range.lastRevision(),
-          "fromTime",
-          range.from(),
-          "toTime",
-          range.to());
-    }
+    ranges.forEach(range -> addRestorable(report, range));
     lineage
         .gaps()
         .forEach(

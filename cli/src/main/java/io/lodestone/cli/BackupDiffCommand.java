@@ -9,10 +9,9 @@ import io.lodestone.kubernetes.backup.KubernetesBackup;
 import io.lodestone.kubernetes.diff.ClusterDiff;
 import io.lodestone.kubernetes.resource.ObjectRef;
 import io.lodestone.repository.BackupContents;
+import io.lodestone.repository.BackupState;
 import io.lodestone.repository.KeyChange;
 import io.lodestone.repository.KeyVersion;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.Repository;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
@@ -99,16 +98,16 @@ final class BackupDiffCommand implements Callable<Integer> {
       throw new ParameterException(
           command.commandLine(), "--prefix selects keys; select objects by type, -n and -l");
     }
-    return query.ask(ofObjects ? this::showObjects : this::show);
+    return query.ask(from.target(), ofObjects ? this::showObjects : this::show);
   }
 
-  private int showObjects(Repository repository, Lineage lineage, BackupContents contents)
-      throws IOException {
+  private int showObjects(RepositoryQueryOptions.Chosen chosen) throws IOException {
+    BackupContents contents = chosen.contents();
     KubernetesBackup backup = storage.backup(contents);
     ObjectProblems problems = new ObjectProblems(command.commandLine().getErr());
     PrintWriter out = command.commandLine().getOut();
-    try (ClusterObjects before = backup.at(contents.at(from.revision(repository, lineage)));
-        ClusterObjects after = backup.at(PointInTime.state(to, repository, lineage, contents))) {
+    try (ClusterObjects before = backup.at(chosen.state());
+        ClusterObjects after = backup.at(secondState(chosen))) {
       ClusterDiff diff =
           new ClusterDiff(contents, before, after, objects.query(arguments), showNoise);
       ObjectChangePrinter printer =
@@ -143,16 +142,28 @@ final class BackupDiffCommand implements Callable<Integer> {
     return problems.exitCode();
   }
 
-  private int show(Repository repository, Lineage lineage, BackupContents contents)
-      throws IOException {
-    long first = from.revision(repository, lineage);
-    long second =
-        to.isPresent() ? to.get().revision(repository, lineage) : contents.newestRevision();
-    contents.diff(
-        KeyRange.prefix(prefix),
-        first,
-        second,
-        change -> output.printItem(json(change), text(change)));
+  /** Revisions of two lineages cannot be compared, so the second point is in that of the first. */
+  private BackupState secondState(RepositoryQueryOptions.Chosen chosen) throws IOException {
+    if (chosen.repository().hasNextTimeline(chosen.point().lineage())) {
+      RepositoryOption.warningsOf(command)
+          .accept(
+              "this compares within lineage "
+                  + chosen.point().lineage()
+                  + ", which has ended; 'lodestone backup list' shows the later ones");
+    }
+    return chosen.stateAt(PointInTime.target(to));
+  }
+
+  private int show(RepositoryQueryOptions.Chosen chosen) throws IOException {
+    long first = chosen.state().revision();
+    long second = secondState(chosen).revision();
+    chosen
+        .contents()
+        .diff(
+            KeyRange.prefix(prefix),
+            first,
+            second,
+            change -> output.printItem(json(change), text(change)));
     return ExitCodes.DONE;
   }
 

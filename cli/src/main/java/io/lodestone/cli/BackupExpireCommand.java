@@ -24,6 +24,7 @@ import picocli.CommandLine.Option;
     description = {
       "Deletes what is older than what is to be kept. The agent may go on writing meanwhile.",
       "The newest base and everything after it are kept in any case, and so are marked revisions.",
+      "Old entries are deleted only after the base and the log that replace them were read and found intact.",
       "Times are in UTC and counted back from now, or from the end of the log if that is earlier."
     },
     footerHeading = "%nExamples:%n",
@@ -63,7 +64,12 @@ final class BackupExpireCommand implements Callable<Integer> {
       Report report = report(done.plan());
       add(report, done);
       output.print(report);
-      return report.isTrue("complete") ? ExitCodes.DONE : ExitCodes.FAILED;
+      if (report.isTrue("complete")) {
+        return ExitCodes.DONE;
+      }
+      return opened.verdict(done.plan().lineage()).damage().isEmpty()
+          ? ExitCodes.FAILED
+          : ExitCodes.DAMAGE;
     }
   }
 

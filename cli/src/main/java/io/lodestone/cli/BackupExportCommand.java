@@ -3,9 +3,6 @@ package io.lodestone.cli;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.kubernetes.backup.ClusterObjects;
-import io.lodestone.repository.BackupContents;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.Repository;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -44,13 +41,11 @@ final class BackupExportCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    return query.ask(this::export);
+    return query.ask(point.target(), this::export);
   }
 
-  private int export(Repository repository, Lineage lineage, BackupContents contents)
-      throws IOException {
-    try (ClusterObjects cluster =
-        storage.backup(contents).at(point.state(repository, lineage, contents))) {
+  private int export(RepositoryQueryOptions.Chosen backup) throws IOException {
+    try (ClusterObjects cluster = storage.backup(backup.contents()).at(backup.state())) {
       KeyPrinter printer =
           new KeyPrinter(
               cluster, values, output, new ObjectProblems(command.commandLine().getErr()));

@@ -88,9 +88,10 @@ final class BackupGetCommand implements Callable<Integer> {
                 .findFirst()
                 .map(typed -> UsageErrors.in("KEY", () -> KeyText.parse(typed)));
     return query.ask(
-        (repository, lineage, contents) -> {
-          try (ClusterObjects cluster =
-              storage.backup(contents).at(point.state(repository, lineage, contents))) {
+        point.target(),
+        backup -> {
+          BackupContents contents = backup.contents();
+          try (ClusterObjects cluster = storage.backup(contents).at(backup.state())) {
             if (prefix.isPresent()) {
               return showPrefix(contents, cluster, prefix.get());
             }

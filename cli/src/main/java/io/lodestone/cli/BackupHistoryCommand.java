@@ -12,7 +12,9 @@ import io.lodestone.kubernetes.backup.KubernetesBackup;
 import io.lodestone.kubernetes.resource.LabelSelector;
 import io.lodestone.kubernetes.resource.ObjectQuery;
 import io.lodestone.kubernetes.resource.ObjectSelection;
+import io.lodestone.repository.BackupContents;
 import io.lodestone.repository.KeyVersion;
+import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.time.Instant;
@@ -69,7 +71,9 @@ final class BackupHistoryCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     ByteString key = UsageErrors.in("KEY", () -> KeyText.parse(arguments.get(0)));
     return query.ask(
-        (repository, lineage, contents) -> {
+        RecoveryTarget.NEWEST,
+        chosen -> {
+          BackupContents contents = chosen.contents();
           KubernetesBackup backup = storage.backup(contents);
           try (ClusterObjects present = backup.at(contents.newest())) {
             return show(backup, present, key);

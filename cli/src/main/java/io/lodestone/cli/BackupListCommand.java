@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
 
 /**
  * Implements {@code backup list}, which lists the clusters whose backups a repository holds, and
@@ -20,6 +22,8 @@ import picocli.CommandLine.Mixin;
     footerHeading = "%nExample:%n",
     footer = "  lodestone backup list --repository file:/backups/prod --output json")
 final class BackupListCommand implements Callable<Integer> {
+  @Spec private CommandSpec command;
+
   @Mixin private final OutputOption output = new OutputOption();
 
   @Mixin private final RepositoryOption repository = new RepositoryOption();
@@ -31,6 +35,13 @@ final class BackupListCommand implements Callable<Integer> {
       Report report = new Report().fact("repository", description.location()).list("bases");
       for (LineageDescription lineage : description.lineages()) {
         lineage.bases().forEach(base -> add(report, lineage, base));
+        opened
+            .verdict(lineage.lineage())
+            .findings()
+            .forEach(
+                found ->
+                    RepositoryOption.warningsOf(command)
+                        .accept("lineage " + lineage.lineage() + ": " + found.text()));
       }
       output.print(report);
       return ExitCodes.DONE;

@@ -3,6 +3,7 @@ package io.lodestone.cli;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Mark;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.Optional;
@@ -39,8 +40,9 @@ final class BackupMarkCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     try (Repository opened = repository.open()) {
-      Lineage chosen = lineage.choose(opened);
-      long revision = point.revision(opened, chosen);
+      RepositorySource kept = lineage.in(opened).toRead(point.target());
+      Lineage chosen = kept.lineage();
+      long revision = kept.until().orElseThrow();
       Mark mark = opened.mark(chosen, revision, Clock.systemUTC());
       output.print(
           new Report()

@@ -64,7 +64,9 @@ final class Commands {
               BackupExpireCommand.class,
               BackupKeygenCommand.class,
               BackupMarkCommand.class,
-              BackupUnmarkCommand.class),
+              BackupUnmarkCommand.class,
+              BackupAcceptCommand.class,
+              BackupDropCommand.class),
           RestoreCommand.class,
           List.of(
               RestoreKeysCommand.class,

@@ -24,8 +24,8 @@ import io.lodestone.inspect.LiveWriteInspection;
 import io.lodestone.inspect.ProxyTrafficInspection;
 import io.lodestone.inspect.WriteInspection;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LogTail;
 import io.lodestone.repository.Repository;
-import io.lodestone.repository.ResumePosition;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.revisions.files.ScratchDirectory;
@@ -318,7 +318,7 @@ final class InspectCommand implements Callable<Integer> {
     runIfWanted(
         findings,
         new BackupInspection(opened, lineage, maxBackupAge, maxProofAge, Clock.systemUTC()));
-    Optional<ResumePosition.End> end = opened.lastPosition(lineage).flatMap(ResumePosition::end);
+    Optional<LogTail> end = opened.tail(lineage);
     if (end.isPresent()) {
       runIfWanted(
           findings, new WriteInspection(opened.source(lineage), end.get().revision(), revisions));

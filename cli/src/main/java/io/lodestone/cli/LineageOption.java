@@ -1,59 +1,30 @@
 package io.lodestone.cli;
 
-import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.Repository;
 import java.io.IOException;
-import java.util.List;
+import java.time.Clock;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
 /** The option {@code --lineage}: selects one cluster's history in a repository. */
 final class LineageOption {
+
   @Option(
       names = "--lineage",
       paramLabel = "ID",
       description =
-          "which history, as 'backup list' names it; default: the newest, if the repository has but one cluster")
-  private Optional<String> named;
+          "which history, as 'backup list' names it; default: the one that has the point, or the cluster's newest")
+  private Optional<String> named = Optional.empty();
 
-  LineageOption() {
-    this(Optional.empty());
+  /** Decides which lineage and point are meant. */
+  LineageResolver in(Repository repository) {
+    return repository.resolver(Clock.systemUTC()).naming(named);
   }
 
-  LineageOption(Optional<String> named) {
-    this.named = named;
-  }
-
-  /**
-   * The lineage that was named, or else the newest one. Fails if the repository has several
-   * clusters and no lineage was named.
-   */
+  /** The lineage that was named, or else the one to which backups go now. */
   Lineage choose(Repository repository) throws IOException {
-    List<Lineage> all = repository.lineages();
-    if (named.isPresent()) {
-      return all.stream()
-          .filter(known -> known.toString().equals(named.get()))
-          .findFirst()
-          .orElseThrow(
-              () ->
-                  new LodestoneException(
-                      "the repository has no lineage " + named.get(), "it has " + names(all)));
-    }
-    if (all.isEmpty()) {
-      throw new LodestoneException(
-          "the repository is empty", "run 'lodestone backup run' first, or check the address");
-    }
-    if (all.stream().map(Lineage::clusterId).distinct().count() > 1) {
-      throw new LodestoneException(
-          "the repository has the histories of several clusters",
-          "choose one with --lineage: " + names(all));
-    }
-    return all.get(all.size() - 1);
-  }
-
-  private static String names(List<Lineage> lineages) {
-    return lineages.stream().map(Lineage::toString).collect(Collectors.joining(", "));
+    return in(repository).current();
   }
 }

@@ -2,6 +2,7 @@ package io.lodestone.cli;
 
 import io.lodestone.migrate.ColdMigration;
 import io.lodestone.migrate.ColdMigration.Moved;
+import io.lodestone.revisions.RevisionStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -65,7 +66,7 @@ final class MigrateColdCommand implements Callable<Integer> {
     try (MigrationProgress progress = new MigrationProgress()) {
       moved =
           new ColdMigration(destination.toClientOptions(), directory.path(), timeout, progress)
-              .run(source.describe(), () -> source.open(lineage, keyset).stream());
+              .run(source.describe(), this::open);
     }
     output.print(
         new Report()
@@ -74,5 +75,13 @@ final class MigrateColdCommand implements Callable<Integer> {
             .fact("leases", moved.leases())
             .fact("provedMembers", moved.members()));
     return ExitCodes.DONE;
+  }
+
+  private RevisionStream open() throws IOException, InterruptedException {
+    RestoreSourceOptions.Opened opened = source.open(command, lineage, keyset);
+    // The stream is closed before the destination is complete, and an agent may follow that at
+    // once.
+    opened.onClusterMade().run();
+    return opened.stream();
   }
 }

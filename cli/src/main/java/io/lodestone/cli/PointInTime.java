@@ -1,13 +1,8 @@
 package io.lodestone.cli;
 
-import io.lodestone.repository.BackupContents;
-import io.lodestone.repository.BackupState;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.Repository;
-import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.settings.Numbers;
-import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Function;
@@ -34,27 +29,12 @@ record PointInTime(long revision, Optional<Instant> time) {
         : new PointInTime(0, Optional.of(times.apply(text)));
   }
 
-  /** The revision of this point in the history of {@code lineage}. */
-  long revision(Repository repository, Lineage lineage) throws IOException {
-    return time.isPresent()
-        ? cut(repository.source(lineage), time.get()).until().orElseThrow()
-        : revision;
+  RecoveryTarget target() {
+    return time.map(RecoveryTarget::of).orElseGet(() -> RecoveryTarget.of(revision));
   }
 
-  /** The state at a point, or else the newest one. */
-  static BackupState state(
-      Optional<PointInTime> point, Repository repository, Lineage lineage, BackupContents contents)
-      throws IOException {
-    return point.isPresent()
-        ? contents.at(point.get().revision(repository, lineage))
-        : contents.newest();
-  }
-
-  /**
-   * Cuts the history at a time. An agent that has recorded later times than this machine's clock
-   * shows now had a wrong clock.
-   */
-  static RepositorySource cut(RepositorySource history, Instant time) throws IOException {
-    return history.at(time, Instant.now());
+  /** The point, or else the newest state. */
+  static RecoveryTarget target(Optional<PointInTime> point) {
+    return point.map(PointInTime::target).orElse(RecoveryTarget.NEWEST);
   }
 }

@@ -1,10 +1,6 @@
 package io.lodestone.cli;
 
-import io.lodestone.repository.BackupContents;
-import io.lodestone.repository.BackupState;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.Repository;
-import java.io.IOException;
+import io.lodestone.repository.RecoveryTarget;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
@@ -16,8 +12,7 @@ final class PointOption {
       description = "the state at this revision or time; default: the newest")
   private Optional<PointInTime> point = Optional.empty();
 
-  BackupState state(Repository repository, Lineage lineage, BackupContents contents)
-      throws IOException {
-    return PointInTime.state(point, repository, lineage, contents);
+  RecoveryTarget target() {
+    return PointInTime.target(point);
   }
 }

@@ -185,6 +185,7 @@ final class ReplicaCommand implements Callable<Integer> {
     return repository
         .newest(clusterId)
         .map(repository::source)
+        .map(RepositorySource::withoutDetours)
         .orElseThrow(
             () ->
                 new LodestoneException(

@@ -1,10 +1,15 @@
 package io.lodestone.cli;
 
+import io.lodestone.api.KeyText;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.objects.ObjectStores;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.function.Consumer;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The option {@code --repository}, for commands that cannot do without a repository. */
 final class RepositoryOption {
@@ -21,20 +26,23 @@ final class RepositoryOption {
       description = HELP)
   private String uri;
 
-  @Mixin private final KeysetOption keyset;
+  @Mixin private final KeysetOption keyset = new KeysetOption();
 
-  RepositoryOption() {
-    this("", new KeysetOption());
-  }
-
-  RepositoryOption(String uri, KeysetOption keyset) {
-    this.uri = uri;
-    this.keyset = keyset;
-  }
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command;
 
   /** Opens the repository. Fails with a hint if there is none. */
   Repository open() throws IOException {
-    return Repository.open(ObjectStores.open(uri), keyset.cipher());
+    return Repository.open(ObjectStores.open(uri), keyset.cipher()).warningTo(warningsOf(command));
+  }
+
+  /** Prints a repository's warnings on the command's standard error. */
+  static Consumer<String> warningsOf(CommandSpec command) {
+    PrintWriter err = command.commandLine().getErr();
+    return warning -> {
+      err.println("warning: " + KeyText.visible(warning));
+      err.flush();
+    };
   }
 
   Repository openOrCreate() throws IOException {

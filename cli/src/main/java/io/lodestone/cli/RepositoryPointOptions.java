@@ -1,5 +1,6 @@
 package io.lodestone.cli;
 
+import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
 import java.io.IOException;
@@ -29,13 +30,15 @@ final class RepositoryPointOptions {
     return repository.open();
   }
 
-  /** Whether a point was named. */
-  boolean isChosen() {
-    return point.isChosen();
+  /** The history and the point that a restore would take. */
+  RepositorySource toRestore(Repository opened) throws IOException {
+    return lineage.in(opened).toRestore(point.target());
   }
 
-  /** The chosen history, up to the chosen point. */
-  RepositorySource source(Repository opened) throws IOException {
-    return point.cut(opened.source(lineage.choose(opened)));
+  /** The same for a check, which by default concerns the lineage to which backups go now. */
+  RepositorySource toCheck(Repository opened) throws IOException {
+    return point.target().equals(RecoveryTarget.NEWEST)
+        ? opened.source(lineage.choose(opened))
+        : lineage.in(opened).toRead(point.target());
   }
 }

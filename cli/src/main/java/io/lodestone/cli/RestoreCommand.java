@@ -1,5 +1,6 @@
 package io.lodestone.cli;
 
+import io.lodestone.api.KeyText;
 import io.lodestone.cli.RestoreSourceOptions.Opened;
 import io.lodestone.restore.StreamTransfer;
 import io.lodestone.restore.TransferReport;
@@ -27,6 +28,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Restores a cluster to any revision or time in the backup, into data directories for stock etcd, a store, or a snapshot file.",
+      "It takes another way if an object is damaged, and asks for --lineage if the cluster has lost its data.",
       "The target becomes complete in one step, even if it is a mounted volume; one that is not empty is refused."
     },
     footerHeading = "%nExamples:%n",
@@ -73,7 +75,7 @@ final class RestoreCommand implements Callable<Integer> {
     try (TargetParentFolders folders = new TargetParentFolders()) {
       Optional<Path> downloads =
           source.isRemote() ? Optional.of(target.downloads(folders)) : Optional.empty();
-      return restore(source.open(lineage, keyset, downloads), folders);
+      return restore(source.open(command, lineage, keyset, downloads), folders);
     }
   }
 
@@ -87,10 +89,12 @@ final class RestoreCommand implements Callable<Integer> {
         TransferReport report =
             new StreamTransfer(rows -> show(progress, opened, rows)).run(stream, sink);
         folders.keep();
+        opened.onClusterMade().run();
         if (opened.kept().isPresent()) {
           opened.kept().get().drop();
         }
         output.print(describe(report, bump, opened.leftOut()));
+        showNextSteps(bump, opened.leftOut());
         return ExitCodes.DONE;
       }
     }
@@ -122,6 +126,17 @@ final class RestoreCommand implements Callable<Integer> {
       err.println(
           "hint:  if clients that saw the later ones live on, such as Kubernetes' API servers, add"
               + " --bump-revision auto");
+    }
+  }
+
+  /** Says how to start what was restored: etcd comes up empty if it is given another directory. */
+  private void showNextSteps(long bump, long leftOut) {
+    PrintWriter err = command.commandLine().getErr();
+    target.nextSteps().forEach(line -> err.println(KeyText.visible(line)));
+    if (bump == 0 && leftOut == 0) {
+      err.println(
+          "hint:  if clients of the old cluster keep running, they may have seen later revisions:"
+              + " restore with --bump-revision then");
     }
   }
 

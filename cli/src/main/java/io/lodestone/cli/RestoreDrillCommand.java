@@ -26,10 +26,9 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description = {
       "Restores a point into a scratch store and a scratch etcd member directory, and compares the two.",
-      "They are compared by HashKV and key by key, and with the HashKV that the source told when that point was",
-      "captured; by default the newest point of the last day of which it did, else the newest of all. With",
-      "--compare-source the newest of all, and with the running source's hash as well.",
-      "Keeps the proof in the repository. Exit code 3 where anything differs."
+      "By default it restores the newest point. The two are compared by HashKV and key by key, and with the last",
+      "HashKV that the source reported up to that point; with --compare-source also with the running source's hash.",
+      "Records the result in the repository. Exit code 3 where anything differs or is damaged."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -64,10 +63,9 @@ final class RestoreDrillCommand implements Callable<Integer> {
             : Optional.empty();
     try (Repository repository = point.openRepository();
         ProgressDisplay progress = ProgressDisplay.of("restored", " rows", 1)) {
-      RepositorySource source = point.source(repository);
+      RepositorySource source = point.toCheck(repository);
       RepositoryDrill drill = new RepositoryDrill(repository, parent, liveCluster, progress::at);
-      Outcome outcome =
-          point.isChosen() || compareSource ? drill.run(source) : drill.run(source.lineage());
+      Outcome outcome = drill.run(source);
       output.print(describe(source, outcome.report(), outcome.bytes()));
       return outcome.report().proved() ? ExitCodes.DONE : ExitCodes.DAMAGE;
     } finally {
@@ -87,6 +85,8 @@ final class RestoreDrillCommand implements Callable<Integer> {
             .fact("memberHashKv", Integer.toUnsignedLong(drill.memberHash().hash()))
             .fact("sideStateEqual", drill.sideStateEqual())
             .fact("captured", drill.captured().map(RestoreDrillCommand::spoken).orElse("not told"))
+            .fact(
+                "capturedRevision", drill.captured().map(told -> told.hash().revision()).orElse(0L))
             .fact("source", drill.source().map(RestoreDrillCommand::spoken).orElse("not asked"))
             .fact("rows", drill.transfer().records())
             .fact("bytes", new Report.Size(bytes))

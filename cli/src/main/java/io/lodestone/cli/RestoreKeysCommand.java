@@ -142,7 +142,8 @@ final class RestoreKeysCommand implements Callable<Integer> {
 
   private SelectedKeys select(Path directory) throws IOException, InterruptedException {
     KeySelection selection = new KeySelection(keys, prefixes, renames);
-    try (RevisionStream stream = PrefetchedStream.of(source.open(lineage, keyset).stream());
+    try (RevisionStream stream =
+            PrefetchedStream.of(source.open(command, lineage, keyset).stream());
         ProgressDisplay progress = ProgressDisplay.of("read", " rows", 1)) {
       return SelectedKeys.read(stream, selection, directory, progress::at);
     }

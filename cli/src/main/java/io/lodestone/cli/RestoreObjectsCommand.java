@@ -109,12 +109,10 @@ final class RestoreObjectsCommand implements Callable<Integer> {
         Kubeconfig.read(
             kubeconfigFile.map(List::of).orElseGet(() -> Kubeconfig.defaultFiles(System.getenv())),
             context);
-    return query.ask(
-        (repository, lineage, contents) -> {
-          try (ClusterObjects cluster =
-              storage
-                  .backup(contents)
-                  .at(PointInTime.state(point, repository, lineage, contents))) {
+    return query.askToRestore(
+        PointInTime.target(point),
+        chosen -> {
+          try (ClusterObjects cluster = storage.backup(chosen.contents()).at(chosen.state())) {
             return restore(cluster, wanted.resolve(cluster.customTypes()), kubeconfig);
           }
         });

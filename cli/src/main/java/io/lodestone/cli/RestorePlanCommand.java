@@ -1,14 +1,18 @@
 package io.lodestone.cli;
 
+import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.DrillProof;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.RestorePlan;
 import java.io.IOException;
+import java.time.Clock;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
 
 /**
  * Implements {@code restore plan}, which shows what a restore from a repository will read, and how
@@ -26,14 +30,30 @@ import picocli.CommandLine.Mixin;
     footer =
         "  lodestone restore plan --repository s3://backups/prod --to-time 2026-11-01T12:00:00Z --output json")
 final class RestorePlanCommand implements Callable<Integer> {
+  @Spec private CommandSpec command;
+
   @Mixin private final RepositoryPointOptions point = new RepositoryPointOptions();
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
   public Integer call() throws IOException {
     try (Repository repository = point.openRepository()) {
-      RepositorySource source = point.source(repository);
-      output.print(report(source.plan(), repository.lastProof(source.lineage())));
+      RepositorySource source = point.toRestore(repository);
+      RestorePlan plan = source.plan();
+      BackupVerdict verdict = repository.audit(source.lineage(), Clock.systemUTC()).run();
+      boolean intact =
+          repository.restorable(verdict).stream()
+              .anyMatch(
+                  range ->
+                      range.firstRevision() <= plan.revision()
+                          && plan.revision() <= range.lastRevision());
+      if (!intact) {
+        RepositoryOption.warningsOf(command)
+            .accept(
+                "this point needs a damaged object; a restore looks for another way to it, and may fail. The backup "
+                    + verdict.summary());
+      }
+      output.print(report(plan, repository.lastProof(source.lineage())).fact("intact", intact));
       return ExitCodes.DONE;
     }
   }

@@ -1,12 +1,13 @@
 package io.lodestone.cli;
 
-import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.restore.gardener.GardenerSource;
 import io.lodestone.revisions.RevisionLimitStream;
 import io.lodestone.revisions.RevisionStream;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
@@ -28,6 +29,12 @@ final class RestorePointOptions {
   private Optional<Instant> time = Optional.empty();
 
   @Option(
+      names = "--at",
+      paramLabel = "REV|TIME",
+      description = "a revision or a time, as for 'backup get'")
+  private Optional<PointInTime> at = Optional.empty();
+
+  @Option(
       names = "--latest",
       description = "the newest state, which is also taken where no point is named")
   private boolean latest;
@@ -35,47 +42,47 @@ final class RestorePointOptions {
   /** What is wrong with the options, if anything. */
   Optional<String> misuse() {
     long named =
-        Stream.of(revision.isPresent(), time.isPresent(), latest).filter(one -> one).count();
+        Stream.of(revision.isPresent(), time.isPresent(), at.isPresent(), latest)
+            .filter(one -> one)
+            .count();
     return named > 1
-        ? Optional.of("--to-revision, --to-time and --latest exclude each other: give one of them")
+        ? Optional.of(
+            "--to-revision, --to-time, --at and --latest exclude each other: give one of them")
         : Optional.empty();
   }
 
-  /** Whether a point was named. */
-  boolean isChosen() {
-    return revision.isPresent() || time.isPresent() || latest;
+  RecoveryTarget target() {
+    return revision
+        .map(RecoveryTarget::of)
+        .or(() -> time.map(RecoveryTarget::of))
+        .orElse(PointInTime.target(at));
   }
 
   boolean isTime() {
-    return time.isPresent();
-  }
-
-  /** The history, up to the chosen point. */
-  RepositorySource cut(RepositorySource history) throws IOException {
-    if (revision.isPresent()) {
-      return history.at(revision.get());
-    }
-    return time.isPresent() ? PointInTime.cut(history, time.get()) : history;
+    return target().time().isPresent();
   }
 
   /** The chain, up to the chosen point. */
   GardenerSource cut(GardenerSource chain) throws IOException {
-    if (revision.isPresent()) {
-      return chain.at(revision.get());
+    RecoveryTarget target = target();
+    if (target.time().isPresent()) {
+      RecoveryTarget.requirePast(target.time().get(), Instant.now());
+      return chain.at(target.time().get());
     }
-    return time.isPresent() ? chain.at(time.get()) : chain;
+    return target.revision().isPresent() ? chain.at(target.revision().getAsLong()) : chain;
   }
 
   /** The stream up to the chosen revision. For sources that have no times. */
   RevisionStream cut(RevisionStream stream) {
-    return revision.isPresent() ? new RevisionLimitStream(stream, revision.get()) : stream;
+    OptionalLong until = target().revision();
+    return until.isPresent() ? new RevisionLimitStream(stream, until.getAsLong()) : stream;
   }
 
-  /** A phrase to follow the name of a lineage, such as "up to revision 7"; empty for its end. */
+  /** A phrase to follow the name of a lineage, such as "at revision 7"; empty for its end. */
   String describe() {
-    return revision
-        .map(at -> " at revision " + at)
-        .or(() -> time.map(at -> " at " + at))
-        .orElse("");
+    RecoveryTarget target = target();
+    return target.revision().isPresent()
+        ? " at revision " + target.revision().getAsLong()
+        : target.time().map(moment -> " at " + moment).orElse("");
   }
 }

@@ -8,8 +8,6 @@ import io.lodestone.repository.DownloadCache;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryCopySettings;
 import io.lodestone.repository.RepositorySource;
-import io.lodestone.repository.ResumePosition;
-import io.lodestone.repository.ResumePosition.End;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.repository.objects.ReadCountingStore;
@@ -23,12 +21,15 @@ import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /** The options for what to restore: the kind of source, and the revision or time in its history. */
@@ -105,6 +106,9 @@ final class RestoreSourceOptions {
   @ArgGroup(validate = false)
   private final RestorePointOptions point = new RestorePointOptions();
 
+  @ArgGroup(validate = false)
+  private final SecondRepositoryOption second = new SecondRepositoryOption();
+
   @Option(
       names = "--parallel",
       paramLabel = "N",
@@ -166,12 +170,14 @@ final class RestoreSourceOptions {
    * @param loss what is missing after that point, if known
    * @param volume how much is to be read, for a progress display, if known
    * @param kept where downloaded files stay for the next attempt
+   * @param onClusterMade to be run before the stream is closed, once a cluster was made of it
    */
   record Opened(
       RevisionStream stream,
       Optional<MissingRevisions> loss,
       Optional<Volume> volume,
-      Optional<DownloadCache> kept) {
+      Optional<DownloadCache> kept,
+      Runnable onClusterMade) {
 
     /** Revisions that the source has after that point; 0 if unknown. */
     long leftOut() {
@@ -192,25 +198,32 @@ final class RestoreSourceOptions {
     return repository.filter(ObjectStores::isRemote).isPresent();
   }
 
-  Opened open(LineageOption lineage, KeysetOption keyset) throws IOException, InterruptedException {
-    return open(lineage, keyset, Optional.empty());
+  Opened open(CommandSpec command, LineageOption lineage, KeysetOption keyset)
+      throws IOException, InterruptedException {
+    return open(command, lineage, keyset, Optional.empty());
   }
 
   /**
    * @param downloads the folder that keeps downloaded files until the restore is complete; none if
    *     empty
    */
-  Opened open(LineageOption lineage, KeysetOption keyset, Optional<Path> downloads)
+  Opened open(
+      CommandSpec command, LineageOption lineage, KeysetOption keyset, Optional<Path> downloads)
       throws IOException, InterruptedException {
     if (repository.isPresent()) {
-      return openRepository(repository.get(), lineage, keyset, downloads);
+      return openRepository(
+          repository.get(), lineage, keyset, downloads, RepositoryOption.warningsOf(command));
     }
     RevisionStream stream = gardener.isPresent() ? openGardener(gardener.get()) : openFile();
-    return new Opened(stream, Optional.empty(), Optional.empty(), Optional.empty());
+    return new Opened(stream, Optional.empty(), Optional.empty(), Optional.empty(), () -> {});
   }
 
   private Opened openRepository(
-      String uri, LineageOption lineage, KeysetOption keyset, Optional<Path> downloads)
+      String uri,
+      LineageOption lineage,
+      KeysetOption keyset,
+      Optional<Path> downloads,
+      Consumer<String> warnings)
       throws IOException {
     ObjectStore store = ObjectStores.open(uri);
     Optional<DownloadCache> kept =
@@ -218,16 +231,24 @@ final class RestoreSourceOptions {
     ReadCountingStore reads =
         new ReadCountingStore(kept.map(ObjectStore.class::cast).orElse(store));
     try {
-      Repository opened = Repository.open(reads, keyset.cipher());
+      Repository opened = Repository.open(reads, keyset.cipher()).warningTo(warnings);
+      second.addTo(opened);
       RepositorySource history =
-          point.cut(opened.source(lineage.choose(opened)).readingAhead(parallel));
+          lineage.in(opened).toRestore(point.target()).readingAhead(parallel);
       Optional<MissingRevisions> loss = loss(opened, history);
       RevisionStream stream = history.openAtBase(Reason.INITIAL);
       Optional<Volume> volume =
           ProgressDisplay.isShown()
               ? Optional.of(new Volume(history.plan().bytes(), reads::bytes))
               : Optional.empty();
-      return new Opened(new SourceOwningStream(stream, opened::close), loss, volume, kept);
+      Runnable record =
+          () ->
+              loss.filter(later -> later.leftOutRevisions() > 0)
+                  .ifPresent(
+                      later ->
+                          opened.recordRestore(
+                              history.lineage(), later.revision(), Clock.systemUTC()));
+      return new Opened(new SourceOwningStream(stream, opened::close), loss, volume, kept, record);
     } catch (IOException | RuntimeException e) {
       reads.close();
       throw e;
@@ -256,11 +277,14 @@ final class RestoreSourceOptions {
 
   private static Optional<MissingRevisions> loss(Repository opened, RepositorySource history)
       throws IOException {
-    Optional<End> end = opened.lastPosition(history.lineage()).flatMap(ResumePosition::end);
-    return end.map(
-        newest ->
-            new MissingRevisions(
-                history.until().orElse(newest.revision()), newest.revision(), newest.at()));
+    return opened
+        .tail(history.lineage())
+        .map(
+            newest ->
+                new MissingRevisions(
+                    history.until().orElse(newest.revision()),
+                    Math.max(newest.revision(), history.until().orElse(0)),
+                    newest.at()));
   }
 
   private RevisionStream openFile() throws IOException, InterruptedException {

@@ -1,5 +1,6 @@
 package io.lodestone.cli;
 
+import io.lodestone.api.ShellWords;
 import io.lodestone.etcdfile.db.SnapshotFileSink;
 import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.etcdfile.member.MemberDirectorySink;
@@ -15,10 +16,12 @@ import io.lodestone.settings.Numbers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -183,6 +186,56 @@ final class RestoreTargetOptions {
       return Map.of("-", nameless.get());
     }
     return ofMembers(dataDir.orElseThrow());
+  }
+
+  /** Lines that tell a person how to start a cluster from what was written. */
+  List<String> nextSteps() {
+    if (storeDir.isPresent()) {
+      return List.of(
+          "next:  start the store:", "  lodestone store --data-dir " + quoted(storeDir.get()));
+    }
+    if (outputFile.isPresent()) {
+      return List.of(
+          "next:  make the members' data directories of it:",
+          "  lodestone restore --from-snapshot-file "
+              + quoted(outputFile.get())
+              + " --data-dir DIR --initial-cluster NAME=URL,...");
+    }
+    List<String> lines =
+        new ArrayList<>(
+            List.of(
+                "next:  start each member on exactly this directory, with its usual client and TLS flags:"));
+    Map<String, Path> directories = written();
+    for (MemberSpec member : cluster().members()) {
+      if (directories.containsKey(member.name())) {
+        String urls = ShellWords.quote(String.join(",", member.peerUrls()));
+        lines.add(
+            "  etcd --name "
+                + ShellWords.quote(member.name())
+                + " --data-dir "
+                + quoted(directories.get(member.name()))
+                + Optional.ofNullable(logs().get(member.name()))
+                    .map(log -> " --wal-dir " + quoted(log))
+                    .orElse("")
+                + " --initial-advertise-peer-urls "
+                + urls
+                + " --listen-peer-urls "
+                + ShellWords.quote(listenUrls(member)));
+      }
+    }
+    return lines;
+  }
+
+  /** etcd listens on addresses, not on names. */
+  private static String listenUrls(MemberSpec member) {
+    return member.peerUrls().stream()
+        .map(url -> url.replaceFirst("://(?![0-9.]+:|\\[|localhost:)[^/:]+", "://0.0.0.0"))
+        .distinct()
+        .collect(Collectors.joining(","));
+  }
+
+  private static String quoted(Path path) {
+    return ShellWords.quote(path.toAbsolutePath().normalize().toString());
   }
 
   /** Where the members' logs go, by name; empty if they go into their data directories. */

@@ -8,8 +8,10 @@ import io.lodestone.peers.FreePorts;
 import io.lodestone.peers.S3Server;
 import io.lodestone.peers.SmallDisk;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.revisions.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -210,11 +212,40 @@ final class OperatedCluster implements AutoCloseable {
 
   /** Opened by a way of its own, without any trouble. */
   Repository repository() throws IOException {
-    return Repository.open(
-        s3.isPresent()
-            ? ObjectStores.open(
-                address(), new ObjectStoreCredentials(s3.get().accessKey(), s3.get().secretKey()))
-            : ObjectStores.open(address()));
+    return Repository.open(store());
+  }
+
+  /** The objects of the repository, by the same way. */
+  ObjectStore store() {
+    return s3.isPresent()
+        ? ObjectStores.open(
+            address(), new ObjectStoreCredentials(s3.get().accessKey(), s3.get().secretKey()))
+        : ObjectStores.open(address());
+  }
+
+  /**
+   * The object store takes only a new secret key from now on, which is put into the agents' file.
+   */
+  void rotateSecrets(String secret) throws IOException, InterruptedException {
+    if (s3.isPresent()) {
+      s3.get().rotateSecretKey(secret);
+      Files.writeString(folder.resolve("secret"), secret);
+    }
+  }
+
+  /**
+   * All members lose their volumes and are started as before. The replica ends, and loses its copy.
+   */
+  void comeBackEmpty() throws IOException {
+    replica.kill();
+    DurableFiles.deleteTree(folder.resolve("copy-of-all"));
+    for (int member = 0; member < MEMBERS; member++) {
+      members.kill(member);
+      DurableFiles.deleteTree(members.dataDirectory(member));
+    }
+    for (int member = 0; member < MEMBERS; member++) {
+      members.start(member);
+    }
   }
 
   /** What the agents keep beside it. */

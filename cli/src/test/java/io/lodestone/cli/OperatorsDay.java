@@ -31,6 +31,8 @@ final class OperatorsDay {
   private final OperatedCluster cluster;
   private final OperatorsPromises promises;
   private final OperatorsRequests requests;
+  private final OperatorsDamage damage;
+  private final Workloads workload;
   private final Random random;
 
   /** Keys in one revision. */
@@ -48,7 +50,22 @@ final class OperatorsDay {
 
   private record Lasting(int until, End end) {}
 
-  OperatorsDay(OperatedCluster cluster, OperatorsPromises promises, Random random, int many) {
+  /** The clients, which end with the cluster and begin again. */
+  interface Workloads {
+    void stop();
+
+    void start();
+  }
+
+  OperatorsDay(
+      OperatedCluster cluster,
+      OperatorsPromises promises,
+      OperatorsDamage damage,
+      Workloads workload,
+      Random random,
+      int many) {
+    this.damage = damage;
+    this.workload = workload;
     this.cluster = cluster;
     this.promises = promises;
     this.requests = new OperatorsRequests(cluster.channels(), random);
@@ -154,6 +171,34 @@ final class OperatorsDay {
       case LARGE_VALUES_PUT -> requests.putLargeValues();
       case ALL_LISTED -> requests.listAll();
       case USER_ADDED -> requests.addUser("user-" + number);
+      case OBJECT_FLIPPED -> harm(() -> damage.harmOne(event));
+      case OBJECT_CUT, OBJECT_DELETED -> lose(() -> damage.harmOne(event));
+      case BUCKET_EMPTIED -> lose(damage::emptyBucket);
+      case CLUSTER_BACK_EMPTY -> {
+        endThoseUntil(Integer.MAX_VALUE);
+        workload.stop();
+        promises.assertLossOfDataIsReported(
+            cluster::comeBackEmpty, () -> requests.put("back/" + number));
+        workload.start();
+      }
+      case SECRETS_ROTATED -> cluster.rotateSecrets("rotated-secret-" + number);
+    }
+  }
+
+  /** A full disk has no room for a changed object. */
+  private void harm(OperatorsPromises.Harm harm) throws Exception {
+    end("repository");
+    harm.run();
+  }
+
+  /** In the midst of whatever lasts, or while all is well, when the agents have to report it. */
+  private void lose(OperatorsPromises.Harm harm) throws Exception {
+    if (random.nextBoolean()) {
+      harm(harm);
+    } else {
+      endThoseUntil(Integer.MAX_VALUE);
+      promises.check();
+      promises.assertLossIsReported(harm);
     }
   }
 
@@ -186,12 +231,14 @@ final class OperatorsDay {
 
   private void inRepository(Work work) throws Exception {
     try (Repository repository = cluster.repository()) {
-      work.in(repository, repository.lineages().get(0));
+      work.in(repository, repository.resolver(Clock.systemUTC()).current());
     } catch (IOException | LodestoneException e) {
-      if (!lasting.containsKey("repository")) {
+      if (!lasting.containsKey("repository")
+          && !(e instanceof LodestoneException && damage.times() > 0)) {
         throw e;
       }
-      System.out.printf("refused, since the repository has no room: %s%n", e.getMessage());
+      System.out.printf(
+          "refused, since the repository has no room or is damaged: %s%n", e.getMessage());
     }
   }
 }

@@ -57,16 +57,47 @@ final class OperatorsDaysTest {
         seed, kind, inObjectStore ? "in an object store" : "on a disk");
     Path day = Files.createDirectory(folder.resolve("day-" + seed));
     try (OperatedCluster cluster = OperatedCluster.start(day, kind, inObjectStore, seed)) {
-      OperatorsPromises promises = new OperatorsPromises(cluster, day, random, kind.equals("3.4"));
-      OperatorsDay events = new OperatorsDay(cluster, promises, random, KEYS);
+      OperatorsDamage damage = new OperatorsDamage(cluster, random);
+      OperatorsPromises promises =
+          new OperatorsPromises(cluster, damage, day, random, kind.equals("3.4"));
       promises.check();
-      try (Workload workload = Workload.start(seed, 20, false, cluster.channels().subList(0, 2))) {
+      try (Clients clients = new Clients(cluster, random)) {
+        OperatorsDay events = new OperatorsDay(cluster, promises, damage, clients, random, KEYS);
         for (int i = 0; i < EVENTS; i += EVENTS_BETWEEN_CHECKS) {
           events.pass(Math.min(EVENTS_BETWEEN_CHECKS, EVENTS - i));
           promises.check();
         }
-        System.out.printf("%d writes%n", workload.writes());
       }
+    }
+  }
+
+  /** The workload of a day. It runs from the moment it is made. */
+  private static final class Clients implements OperatorsDay.Workloads, AutoCloseable {
+
+    private final OperatedCluster cluster;
+    private final Random random;
+    private Workload workload;
+
+    Clients(OperatedCluster cluster, Random random) {
+      this.cluster = cluster;
+      this.random = random;
+      start();
+    }
+
+    @Override
+    public void start() {
+      workload = Workload.start(random.nextLong(), 20, false, cluster.channels().subList(0, 2));
+    }
+
+    @Override
+    public void stop() {
+      System.out.printf("%d writes%n", workload.writes());
+      workload.close();
+    }
+
+    @Override
+    public void close() {
+      stop();
     }
   }
 }

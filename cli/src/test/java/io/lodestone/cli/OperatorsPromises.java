@@ -1,10 +1,14 @@
 package io.lodestone.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.RangeSet;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
+import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.HashKVRequest;
@@ -16,12 +20,21 @@ import io.lodestone.etcdfile.db.EtcdDatabase;
 import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.etcdfile.member.MemberDirectorySink;
 import io.lodestone.etcdfile.member.MemberSpec;
+import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LineageChoiceException;
+import io.lodestone.repository.LineageResolver;
+import io.lodestone.repository.LogTail;
+import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositoryDescription;
 import io.lodestone.repository.RepositorySource;
-import io.lodestone.repository.ResumePosition;
 import io.lodestone.repository.RetentionPolicy;
 import io.lodestone.repository.VerifyReport;
+import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.format.ContentCipher;
+import io.lodestone.repository.format.EntryHeader;
+import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.restore.StreamTransfer;
 import io.lodestone.restore.TransferReport;
 import io.lodestone.revisions.RevisionStream;
@@ -36,10 +49,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -60,10 +76,17 @@ final class OperatorsPromises {
   private static final int RESTORES = 4;
 
   private final OperatedCluster cluster;
+  private final OperatorsDamage damage;
   private final Path folder;
   private final Random random;
   private final boolean hashedBefore3516;
   private final List<Sample> samples = new ArrayList<>();
+
+  /** The lineages from before the cluster last came back empty. */
+  private final Set<Lineage> former = new HashSet<>();
+
+  /** How often the cluster came back empty. */
+  private int losses;
 
   /** What was ever said to be durable. */
   private long durable;
@@ -80,8 +103,14 @@ final class OperatorsPromises {
    * @param folder for restores
    * @param hashedBefore3516 how these members compute HashKV
    */
-  OperatorsPromises(OperatedCluster cluster, Path folder, Random random, boolean hashedBefore3516) {
+  OperatorsPromises(
+      OperatedCluster cluster,
+      OperatorsDamage damage,
+      Path folder,
+      Random random,
+      boolean hashedBefore3516) {
     this.cluster = cluster;
+    this.damage = damage;
     this.folder = folder;
     this.random = random;
     this.hashedBefore3516 = hashedBefore3516;
@@ -124,22 +153,136 @@ final class OperatorsPromises {
     repository.mark(log, Math.max(1, durable), Clock.systemUTC());
   }
 
-  /** The last revision that is in the log, whoever has written it; 0 where there is none yet. */
+  /** The last revision that is in a log, whoever has written it; 0 where there is none. */
   private long durable() throws IOException {
     try (Repository repository = cluster.repository()) {
       long last = 0;
-      for (Lineage log : repository.lineages()) {
-        last =
-            repository
-                .lastPosition(log)
-                .flatMap(ResumePosition::end)
-                .map(ResumePosition.End::revision)
-                .orElse(last);
+      for (Lineage log : present(repository)) {
+        last = Math.max(last, repository.tail(log).map(LogTail::revision).orElse(0L));
       }
       return last;
+    } catch (CorruptDataException e) {
+      assertThat(e).hasMessageContaining("repository.json"); // and nothing else is there yet
+      return 0;
     } catch (LodestoneException e) {
       assertThat(e).hasMessageContaining("there is no backup repository");
       return 0;
+    }
+  }
+
+  /** The lineages of the cluster's present history. */
+  private List<Lineage> present(Repository repository) throws IOException {
+    return repository.lineages().stream().filter(log -> !former.contains(log)).toList();
+  }
+
+  /** Work on a repository. */
+  interface Harm {
+    void run() throws IOException;
+  }
+
+  /**
+   * Harms a repository whose agents are well. If the newest point then lacks an object, an agent
+   * has to say so within a minute.
+   */
+  void assertLossIsReported(Harm harm) throws Exception {
+    Lineage written = awaitRestorable(durable());
+    long before = complaints();
+    harm.run();
+    long began = System.nanoTime();
+    await("an agent says that lineage " + written + " is damaged")
+        .atMost(Duration.ofMinutes(1))
+        .pollInterval(POLL)
+        .until(() -> complaints() > before || isRestorable(written));
+    System.out.printf(
+        "    reported or harmless after %d ms%n",
+        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began));
+  }
+
+  private long complaints() throws IOException {
+    long count = 0;
+    for (int agent = 0; agent < 2; agent++) {
+      count +=
+          cluster
+              .agent(agent)
+              .output()
+              .lines()
+              .filter(
+                  line -> line.contains("needs a damaged object") || line.contains(" is damaged"))
+              .count();
+    }
+    return count;
+  }
+
+  /** Whether the objects suffice for the last revision that a lineage has. */
+  private boolean isRestorable(Lineage lineage) throws IOException {
+    try (ObjectStore store = cluster.store()) {
+      EntryLog log = new EntryLog(store, ContentCipher.NONE, lineage.toString());
+      Optional<EntryHeader> last =
+          log.lastKnownSeq().isEmpty()
+              ? Optional.empty()
+              : log.readableHeader(log.lastKnownSeq().getAsLong());
+      return last.isPresent()
+          && IntactRevisions.of(store, lineage).contains(last.get().state().revision());
+    }
+  }
+
+  /** Waits until the verdict calls a revision restorable, and returns its lineage. */
+  private Lineage awaitRestorable(long revision) {
+    return await("revision " + revision + " is backed up")
+        .atMost(TIMEOUT)
+        .pollInterval(POLL)
+        .until(() -> restorable(revision), Optional::isPresent)
+        .orElseThrow();
+  }
+
+  private Optional<Lineage> restorable(long revision) throws IOException {
+    if (durable() < Math.max(1, revision)) {
+      return Optional.empty();
+    }
+    try (Repository repository = cluster.repository()) {
+      Lineage newest = Iterables.getLast(present(repository));
+      BackupVerdict verdict = repository.audit(newest, Clock.systemUTC()).run();
+      return verdict
+          .restorable()
+          .filter(
+              point ->
+                  point.revision() >= revision && !verdict.has(BackupVerdict.Kind.NEWEST_DAMAGED))
+          .map(point -> newest);
+    }
+  }
+
+  /** Lets the cluster come back empty. That must be a problem until a person has settled it. */
+  void assertLossOfDataIsReported(Harm loss, Callable<?> write) throws Exception {
+    check();
+    Sample before = Iterables.getLast(samples);
+    Lineage lost = awaitRestorable(before.revision());
+    try (Repository repository = cluster.repository()) {
+      former.addAll(repository.lineages());
+      samples.clear();
+      durable = 0;
+      losses++;
+      loss.run();
+      Object unused = write.call();
+      cluster.replica().start(); // Without a copy, it needs its source at once.
+      Lineage empty = awaitRestorable(2);
+      await("the verdict reports the loss")
+          .atMost(TIMEOUT)
+          .until(() -> repository.verdict(empty).has(BackupVerdict.Kind.DATA_LOST));
+
+      LineageResolver resolver = repository.resolver(Clock.systemUTC());
+      assertThatThrownBy(() -> resolver.toRestore(RecoveryTarget.NEWEST))
+          .isInstanceOf(LineageChoiceException.class);
+      assertRestored(resolver.toRestore(RecoveryTarget.of(before.revision())), before);
+
+      await("the agent has recorded the origin")
+          .atMost(TIMEOUT)
+          .until(() -> !repository.verdict(empty).isStale(Instant.now()));
+      if (random.nextBoolean() && repository.marks(lost).isEmpty()) {
+        assertThat(repository.drop(lost, Clock.systemUTC())).isPositive();
+      } else {
+        repository.accept(empty);
+      }
+      assertThat(resolver.toRestore(RecoveryTarget.NEWEST).lineage()).isEqualTo(empty);
     }
   }
 
@@ -171,10 +314,7 @@ final class OperatorsPromises {
             .orElseThrow();
     samples.add(now);
     long began = System.nanoTime();
-    await("revision " + now.revision() + " is backed up")
-        .atMost(TIMEOUT)
-        .pollInterval(POLL)
-        .until(() -> durable() >= now.revision());
+    Lineage unused = awaitRestorable(now.revision());
     long backedUp = System.nanoTime();
     awaitReplica(now.revision());
     System.out.printf(
@@ -203,18 +343,68 @@ final class OperatorsPromises {
 
   private void assertBackups(Sample now) throws Exception {
     try (Repository repository = cluster.repository()) {
-      assertThat(repository.lineages()).hasSize(1);
-      Lineage log = repository.lineages().get(0);
+      // Only reading every object finds a flipped bit. The agent then has to begin again.
+      for (Lineage log : present(repository)) {
+        List<VerifyReport.Problem> problems =
+            repository.verify(log, VerifyReport.Progress.NONE).problems();
+        if (!damage.hasHarmed(log)) {
+          assertThat(problems)
+              .allMatch(
+                  problem -> problem.object().equals("repository.json") && damage.times() > 0);
+          assertThat(repository.describe(log).gaps()).isEmpty();
+        }
+      }
+      Lineage newest = awaitRestorable(now.revision());
+      assertThat(newest.timeline()).isLessThanOrEqualTo(1 + losses + damage.times());
       assertThat(durable()).isGreaterThanOrEqualTo(durable);
-      assertThat(repository.verify(log, VerifyReport.Progress.NONE).problems()).isEmpty();
-      assertThat(repository.describe().lineages().get(0).gaps()).isEmpty();
+      assertThat(repository.resolver(Clock.systemUTC()).toRestore(RecoveryTarget.NEWEST).lineage())
+          .isEqualTo(newest);
+
       Instant oldest = now.at().minus(KEPT.anyPoint());
       List<Sample> kept =
           new ArrayList<>(samples.stream().filter(one -> one.at().isAfter(oldest)).toList());
       Collections.shuffle(kept, random);
       kept.add(0, now);
-      for (Sample sample : kept.subList(0, Math.min(RESTORES, kept.size()))) {
+      for (Lineage log : present(repository)) {
+        assertRestores(repository, log, kept.subList(0, Math.min(RESTORES, kept.size())));
+      }
+    }
+  }
+
+  /**
+   * Intact objects suffice for what is called restorable; what they suffice for is restored; and
+   * whatever is restored equals the source.
+   */
+  private void assertRestores(Repository repository, Lineage log, List<Sample> points)
+      throws Exception {
+    if (damage.times() == 0) {
+      for (Sample sample : points) {
+        assertRestored(repository.source(log).withoutDetours(), sample);
+      }
+      return;
+    }
+    List<RepositoryDescription.Range> promised =
+        repository.restorable(repository.audit(log, Clock.systemUTC()).run());
+    RangeSet<Long> possible;
+    try (ObjectStore store = cluster.store()) {
+      possible = IntactRevisions.of(store, log);
+    }
+    for (Sample sample : points) {
+      if (promised.stream()
+          .anyMatch(
+              range ->
+                  range.firstRevision() <= sample.revision()
+                      && sample.revision() <= range.lastRevision())) {
+        assertThat(possible.contains(sample.revision()))
+            .as("%s of %s is in %s", sample, log, possible)
+            .isTrue();
+      }
+      try {
         assertRestored(repository.source(log), sample);
+      } catch (LodestoneException e) {
+        assertThat(possible.contains(sample.revision()))
+            .as("%s of %s: %s", sample, log, e.getMessage())
+            .isFalse();
       }
     }
   }

@@ -85,6 +85,12 @@ final class OperatorsRequests {
     }
   }
 
+  /** Returns the revision of the write. */
+  long put(String key) throws InterruptedException {
+    PutRequest request = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
+    return send(member -> kv(member).put(request)).getHeader().getRevision();
+  }
+
   void putLargeValues() throws InterruptedException {
     for (int i = 0; i < LARGE_VALUES; i++) {
       byte[] value = new byte[random.nextInt(LARGE_BYTES)];

@@ -39,6 +39,8 @@ interface SourceMembers extends AutoCloseable {
   /** Starts a killed one again; returns before it answers. */
   void start(int member) throws IOException;
 
+  Path dataDirectory(int member);
+
   @Override
   void close();
 
@@ -73,6 +75,11 @@ interface SourceMembers extends AutoCloseable {
     @Override
     public void start(int member) throws IOException {
       cluster.member(member).start();
+    }
+
+    @Override
+    public Path dataDirectory(int member) {
+      return cluster.member(member).dataDir();
     }
 
     @Override
@@ -111,6 +118,11 @@ interface SourceMembers extends AutoCloseable {
     }
 
     @Override
+    public Path dataDirectory(int member) {
+      return folder.resolve("m" + member);
+    }
+
+    @Override
     public void start(int member) throws IOException {
       String client = "http://" + endpoints().get(member);
       String peer = "http://" + peers().get(member);
@@ -119,7 +131,7 @@ interface SourceMembers extends AutoCloseable {
               .mapToObj(i -> "m" + i + "=http://" + peers().get(i))
               .collect(Collectors.joining(","));
       List<String> command = new ArrayList<>(List.of("store", "--name", "m" + member));
-      command.addAll(List.of("--data-dir", folder.resolve("m" + member).toString()));
+      command.addAll(List.of("--data-dir", dataDirectory(member).toString()));
       command.addAll(List.of("--listen-client-urls", client, "--advertise-client-urls", client));
       command.addAll(List.of("--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer));
       command.addAll(List.of("--initial-cluster", all, "--snapshot-count", "500"));

@@ -23,12 +23,20 @@ public final class S3Server implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final long ASK_EVERY_MILLIS = 100;
 
-  private final ChildProcess process;
+  private final S3Product product;
+  private final Path directory;
+  private final String address;
   private final String endpoint;
 
-  private S3Server(ChildProcess process, String endpoint) {
+  private volatile ChildProcess process;
+  private volatile String secretKey = SECRET_KEY;
+
+  private S3Server(S3Product product, Path directory, String address, ChildProcess process) {
+    this.product = product;
+    this.directory = directory;
+    this.address = address;
+    this.endpoint = "http://" + address;
     this.process = process;
-    this.endpoint = endpoint;
   }
 
   /** Starts {@link S3Product#S3PROXY}; returns when it answers. */
@@ -42,7 +50,7 @@ public final class S3Server implements AutoCloseable {
     String address = "127.0.0.1:" + FreePorts.take();
     S3Settings settings = new S3Settings(directory, address, ACCESS_KEY, SECRET_KEY);
     Files.createDirectories(settings.buckets().resolve(BUCKET));
-    S3Server server = new S3Server(product.start(settings), "http://" + address);
+    S3Server server = new S3Server(product, directory, address, product.start(settings));
     boolean up = false;
     try {
       server.awaitAnswer();
@@ -53,6 +61,14 @@ public final class S3Server implements AutoCloseable {
         server.close();
       }
     }
+  }
+
+  /** Starts the server again with another secret key. It refuses the old one from then on. */
+  public void rotateSecretKey(String next) throws IOException, InterruptedException {
+    process.kill();
+    secretKey = next;
+    process = product.start(new S3Settings(directory, address, ACCESS_KEY, next));
+    awaitAnswer();
   }
 
   private void awaitAnswer() throws IOException, InterruptedException {
@@ -87,7 +103,7 @@ public final class S3Server implements AutoCloseable {
   }
 
   public String secretKey() {
-    return SECRET_KEY;
+    return secretKey;
   }
 
   /** The bucket that exists from the start. */

@@ -1,6 +1,7 @@
 package io.lodestone.ctl.view;
 
 import io.lodestone.repository.BackupContents;
+import io.lodestone.repository.Lineage;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Optional;
@@ -10,12 +11,16 @@ public interface BackupOpener {
   /** The values of {@code --repository}, {@code --keyset} and {@code --lineage}. Immutable. */
   record Location(String repository, Optional<String> keyset, Optional<String> lineage) {}
 
+  /** A revision of one lineage. Immutable. */
+  record Point(Lineage lineage, long revision) {}
+
   /** One cluster's history in an open repository. */
   interface History extends Closeable {
-    BackupContents contents();
 
-    /** The revision that {@code moment} names: itself, or that of a time. */
-    long revision(String moment) throws IOException;
+    BackupContents contents(Lineage lineage);
+
+    /** The point that {@code moment} names: a revision, or a time. */
+    Point point(String moment) throws IOException;
   }
 
   History open(Location location) throws IOException;

@@ -11,6 +11,7 @@ public final class BackupViews implements AutoCloseable {
   private final BackupOpener opener;
   private Optional<Opened> opened = Optional.empty();
   private Optional<BackupView> view = Optional.empty();
+  private Optional<BackupOpener.Point> viewed = Optional.empty();
 
   private record Opened(
       BackupOpener.Location location, KubernetesStorage storage, BackupOpener.History history) {}
@@ -28,10 +29,12 @@ public final class BackupViews implements AutoCloseable {
       opened = Optional.of(new Opened(location, storage, opener.open(location)));
     }
     BackupOpener.History history = opened.orElseThrow().history();
-    long revision = history.revision(moment);
-    if (view.filter(last -> last.revision() == revision).isEmpty()) {
+    BackupOpener.Point point = history.point(moment);
+    if (view.isEmpty() || !viewed.equals(Optional.of(point))) {
       closeView();
-      view = Optional.of(new BackupView(history.contents(), revision, storage));
+      viewed = Optional.of(point);
+      view =
+          Optional.of(new BackupView(history.contents(point.lineage()), point.revision(), storage));
     }
     return view.orElseThrow();
   }
