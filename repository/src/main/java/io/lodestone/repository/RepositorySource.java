@@ -80,7 +80,7 @@ public final class RepositorySource implements RevisionSource {
 
   /**
    * Like {@link #at(Instant)}, if the present time is {@code now}: an agent that has recorded later
-   * times had a wrong clock. Fails if {@code time} is in the future.
+   * times had a wrong clock.
    */
   public RepositorySource at(Instant time, Instant now) throws IOException {
     return at(time, now, warning -> {});
@@ -90,7 +90,7 @@ public final class RepositorySource implements RevisionSource {
    * @param warnings is told if the backup ends long before that time
    */
   RepositorySource at(Instant time, Instant now, Consumer<String> warnings) throws IOException {
-    RecoveryTarget.requirePast(time, now);
+
     RecoveryPointIndex recoveryPoints = RecoveryPointIndex.read(log());
     long revision = recoveryPoints.revisionAt(time, now.plus(CLOCKS_APART));
     LogState end = recoveryPoints.newest().orElseThrow().end();

@@ -64,9 +64,18 @@ final class HostileObjectTest {
   }
 
   @Test
-  void aNewerVersionIsUnsupportedAndNotCorrupt() {
+  void aNewerVersionIsUnsupportedAndADamagedOneIsCorrupt() {
     byte[] bytes = sealed(frames(someItems())).toByteArray();
     ByteBuffer.wrap(bytes).putInt(8, SealedObject.NEWEST_VERSION + 1);
+    assertThatThrownBy(() -> items(ByteString.copyFrom(bytes)))
+        .isInstanceOf(CorruptDataException.class)
+        .hasMessageContaining("its format version is damaged");
+
+    int end = SealedObject.PREFIX_LENGTH + ByteBuffer.wrap(bytes).getInt(12);
+    CRC32C crc = new CRC32C();
+    crc.update(bytes, 0, end);
+    ByteBuffer.wrap(bytes).putInt(end, (int) crc.getValue());
+
     assertThatThrownBy(() -> items(ByteString.copyFrom(bytes)))
         .isInstanceOf(UnsupportedFormatException.class)
         .hasMessageContaining("has format version " + (SealedObject.NEWEST_VERSION + 1));
