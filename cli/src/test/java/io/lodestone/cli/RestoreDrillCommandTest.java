@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -190,11 +189,13 @@ final class RestoreDrillCommandTest {
         .isEqualTo(1);
     JsonNode proof = Cli.report(drill());
     assertThat(proof.path("captured").asText()).isEqualTo("agrees");
-    assertThat(proof.path("revision").asLong()).isEqualTo(14);
+    assertThat(proof.path("capturedRevision").asLong()).isEqualTo(14);
+    assertThat(proof.path("revision").asLong()).isEqualTo(16);
     JsonNode base = Cli.report(drill("--to-revision", "7"));
     assertThat(base.path("captured").asText()).isEqualTo("agrees");
-    JsonNode newest = Cli.report(drill("--to-revision", "16"));
-    assertThat(newest.path("captured").asText()).isEqualTo("not told");
+    JsonNode early = Cli.report(drill("--to-revision", "6"));
+    assertThat(early.path("captured").asText()).isEqualTo("not told");
+    JsonNode unused = Cli.report(drill());
     assertThat(
             Cli.report("backup", "describe", "--repository", repository())
                 .path("lastProvedRevision")
@@ -203,7 +204,7 @@ final class RestoreDrillCommandTest {
   }
 
   @Test
-  void aLargeSourceIsNotAskedAndWhatItOnceSaidIsForgottenAfterADay() throws Exception {
+  void aLargeSourceIsNotAskedAndItsNewestPointIsDrilledAllTheSame() throws Exception {
     try (EtcdCluster cluster = cluster("3.5", "etcd")) {
       write(cluster, 6);
       backUp(cluster);
@@ -215,13 +216,9 @@ final class RestoreDrillCommandTest {
                 .path("sourceHashRevision")
                 .asLong())
         .isEqualTo(7);
-    assertThat(Cli.report(drill()).path("revision").asLong()).isEqualTo(7);
-
-    Path hash = storedHash();
-    String day = Instant.now().toString().substring(0, 10);
-    assertThat(Files.readString(hash)).contains(day);
-    Files.writeString(hash, Files.readString(hash).replace(day, "2020-02-02"));
-    assertThat(Cli.report(drill()).path("revision").asLong()).isEqualTo(9);
+    JsonNode proof = Cli.report(drill());
+    assertThat(proof.path("revision").asLong()).isEqualTo(9);
+    assertThat(proof.path("capturedRevision").asLong()).isEqualTo(7);
   }
 
   private Path storedHash() throws IOException {
