@@ -18,7 +18,7 @@
     @endif
   </div>
   @if(page.backup().isPresent())
-    !{var verdict = page.backup().get().verdict();}
+    !{var verdict = page.backup().get().backupVerdict();}
     @for(var finding : verdict.findings())
       <p class="notice ${finding.kind().isProblem() ? "problem" : "warning"}"><b>${Formats.sentence(finding.text())}</b> <span>${Formats.sentence(finding.hint())}</span></p>
     @endfor
@@ -32,7 +32,7 @@
     </div>
   @elseif(page.backup().filter(known -> !known.restorable().isEmpty()).isEmpty())
     <div class="card empty">
-      <h2>${page.backup().filter(known -> !known.verdict().damage().isEmpty()).isPresent() ? "Nothing of this lineage can be restored" : "The repository has nothing of this cluster yet"}</h2>
+      <h2>${page.backup().filter(known -> !known.backupVerdict().damage().isEmpty()).isPresent() ? "Nothing of this lineage can be restored" : "The repository has nothing of this cluster yet"}</h2>
       <p>Start <code>lodestone backup agent</code> with the same settings. If the cluster was lost or replaced, its backup is one of the lineages below.</p>
     </div>
   @else
@@ -69,7 +69,7 @@
               !{var retention = backup.retention().get();}
               <p>Keeps <b>${retention.keep().isEmpty() ? "the newest base" : retention.keep()}</b>.</p>
               <p>${retention.objects() == 0 ? "The next expiry has nothing to delete." : "The next expiry deletes " + Formats.count(retention.objects(), "object") + " with " + Formats.bytes((double) retention.bytes()) + "."}</p>
-            @elseif(backup.verdict().has(BackupVerdict.Kind.NEWEST_DAMAGED))
+            @elseif(backup.backupVerdict().has(BackupVerdict.Kind.NEWEST_DAMAGED))
               <p>Nothing expires while the newest point is damaged.</p>
             @else
               <p>Everything is kept. To delete old states, write <code>keep</code> and a schedule for <code>expire</code> into the agent's settings.</p>

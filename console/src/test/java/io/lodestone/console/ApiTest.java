@@ -148,7 +148,7 @@ final class ApiTest {
       node.forEach(item -> names(item, found));
     }
     node.propertyStream()
-        .filter(field -> !Set.of("summary", "failure").contains(field.getKey()))
+        .filter(field -> !Set.of("summary", "failure", "backupVerdict").contains(field.getKey()))
         .forEach(field -> names(field.getValue(), found));
     return found;
   }

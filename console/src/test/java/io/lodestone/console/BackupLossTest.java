@@ -91,12 +91,15 @@ final class BackupLossTest {
       Files.write(part, new byte[intact.length]);
       stage.console();
       Script api = Script.loggedIn(stage.link());
-      awaitSummary(api, summary -> summary.at("/backup/restorable/revision").asLong() == 2);
+      awaitSummary(api, summary -> summary.at("/backupVerdict/restorable/revision").asLong() == 2);
 
       api.post("/api/v1/clusters/prod/actions/verify", Map.of());
 
       awaitSummary(api, summary -> summary.path("verdict").asText().equals("problem"));
-      assertThat(api.json("/clusters/prod/backups").at("/backup/verdict/findings/0/kind").asText())
+      assertThat(
+              api.json("/clusters/prod/backups")
+                  .at("/backup/backupVerdict/findings/0/kind")
+                  .asText())
           .isEqualTo("newest-damaged");
       assertThat(api.get("/clusters/prod/backups").body()).contains("needs a damaged object");
 
@@ -106,7 +109,8 @@ final class BackupLossTest {
           .untilAsserted(
               () -> {
                 api.post("/api/v1/clusters/prod/actions/verify", Map.of());
-                assertThat(api.json("/clusters/prod").at("/summary/backup/findings")).isEmpty();
+                assertThat(api.json("/clusters/prod").at("/summary/backupVerdict/findings"))
+                    .isEmpty();
               });
     }
   }

@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param fenced whether its migration has stopped its writes, as a rule by the alarm CORRUPT
  * @param recoveryPointSeconds the seconds of writes that would be lost now, at most
  * @param provedAt when a restore was last proved
- * @param backup the verdict on its backup
+ * @param backupVerdict empty if it has no backup
  * @param migration the phase or the outcome of its migration
  */
 public record ClusterSummary(
@@ -34,7 +34,7 @@ public record ClusterSummary(
     boolean fenced,
     Optional<Double> recoveryPointSeconds,
     Optional<Instant> provedAt,
-    Optional<BackupVerdict> backup,
+    Optional<BackupVerdict> backupVerdict,
     Optional<String> migration) {
 
   static ClusterSummary of(Cluster cluster) {
@@ -68,7 +68,7 @@ public record ClusterSummary(
 
   /** The time of the newest state that a drill has restored, or else that of the drill. */
   public Optional<Instant> provedUpTo() {
-    return backup
+    return backupVerdict
         .flatMap(BackupVerdict::proved)
         .flatMap(BackupVerdict.Proof::stateAt)
         .or(() -> provedAt);

@@ -46,7 +46,7 @@ public record BackupsPage(
    */
   public record Backup(
       Lineage lineage,
-      BackupVerdict verdict,
+      BackupVerdict backupVerdict,
       List<Span> restorable,
       List<Span> gaps,
       List<Span> expired,
