@@ -39,19 +39,26 @@ final class PresenceCheck {
   /** The most entries that one round lists of a range. The next round continues after them. */
   private static final int WINDOW = 10_000;
 
-  /** The most entries whose size is remembered. Of others, only their existence is checked. */
-  private static final int MOST_KNOWN = 10_000;
+  /** Beyond so many, the oldest entries without parts are forgotten, and checked only to exist. */
+  private static final int MOST_KNOWN = 2_000;
 
   /** The most suspects that one round looks at. */
   private static final int MOST_CONFIRMED = 20;
 
   /** An entry or a span as a listing shows it. */
-  private record Listed(String name, long firstSeq, long lastSeq, long sizeBytes) {}
+  private record Listed(String name, long firstSeq, long lastSeq, long sizeBytes) {
+    boolean isSpan() {
+      return firstSeq < lastSeq;
+    }
+  }
 
   /** An entry or a span as it was read, with the size of each part by its name. */
   private record Known(String name, long sizeBytes, Map<String, Long> parts) {}
 
   private final NavigableMap<Long, Known> knownByFirstSeq = new TreeMap<>();
+
+  /** Entries up to here are not read again. Spans are. */
+  private long forgottenUpTo;
 
   /** Where the next window of the newest range begins. */
   private long cursor;
@@ -168,10 +175,7 @@ final class PresenceCheck {
     List<Listed> unknown =
         Lists.reverse(window).stream()
             .filter(listed -> known(listed).isEmpty())
-            .filter(
-                listed ->
-                    knownByFirstSeq.size() < MOST_KNOWN
-                        || listed.lastSeq() >= knownByFirstSeq.firstKey())
+            .filter(listed -> listed.lastSeq() > forgottenUpTo || listed.isSpan())
             .limit(reads)
             .toList();
     for (Listed listed : unknown) {
@@ -186,8 +190,18 @@ final class PresenceCheck {
         suspects.add(listed.firstSeq());
       }
     }
-    while (knownByFirstSeq.size() > MOST_KNOWN) {
-      knownByFirstSeq.pollFirstEntry();
+    forgetOldest(log);
+  }
+
+  private void forgetOldest(EntryLog log) {
+    Iterator<Map.Entry<Long, Known>> oldest = knownByFirstSeq.entrySet().iterator();
+    while (knownByFirstSeq.size() > MOST_KNOWN && oldest.hasNext()) {
+      Map.Entry<Long, Known> entry = oldest.next();
+      if (entry.getValue().parts().isEmpty()
+          && entry.getValue().name().startsWith(log.names().entries())) {
+        forgottenUpTo = Math.max(forgottenUpTo, entry.getKey());
+        oldest.remove();
+      }
     }
   }
 

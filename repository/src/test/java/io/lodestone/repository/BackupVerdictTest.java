@@ -2,6 +2,7 @@ package io.lodestone.repository;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.objects.ForwardingStore;
@@ -72,7 +73,7 @@ final class BackupVerdictTest {
 
   @Test
   void theRequestsOfARoundDoNotGrowWithTheLog() throws Exception {
-    List<List<StreamItem>> commits = Stream.generate(cluster::idle).limit(400).toList();
+    List<List<StreamItem>> commits = Stream.generate(cluster::idle).limit(2_100).toList();
     cluster.backUp(store, commits);
     AtomicLong reads = new AtomicLong();
     ObjectStore counting =
@@ -85,14 +86,16 @@ final class BackupVerdictTest {
         };
     BackupAudit audit = Repository.open(counting).audit(LINEAGE, CLOCK);
     List<Long> rounds = new ArrayList<>();
-    for (int i = 0; i < 4; i++) {
+    for (int i = 0; i < 14; i++) {
       reads.set(0);
       assertThat(audit.run().findings()).isEmpty();
       rounds.add(reads.get());
     }
 
     assertThat(rounds).allMatch(count -> count < 220);
-    assertThat(rounds.get(3)).isLessThan(15);
+    assertThat(Iterables.getLast(rounds)).isLessThan(15);
+    store.delete(NAMES.entry(20));
+    assertThat(audit.run().has(BackupVerdict.Kind.NEWEST_DAMAGED)).isTrue();
   }
 
   @Test

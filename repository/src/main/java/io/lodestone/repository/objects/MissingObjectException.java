@@ -11,7 +11,7 @@ public final class MissingObjectException extends LodestoneException {
   public MissingObjectException(String location, String name) {
     super(
         "object " + name + " is missing from " + location,
-        "check the location; if it is right, copy the object back or restore from an older base");
+        "check the location. 'lodestone backup describe' shows what can still be restored; a second repository or an older version in the bucket may have the object");
     this.name = name;
   }
 
