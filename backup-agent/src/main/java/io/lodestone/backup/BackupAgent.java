@@ -1,17 +1,8 @@
 package io.lodestone.backup;
 
 import com.google.protobuf.ByteString;
-import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.api.etcdserverpb.AlarmRequest;
-import io.lodestone.api.etcdserverpb.AlarmRequest.AlarmAction;
-import io.lodestone.api.etcdserverpb.AlarmType;
-import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
-import io.lodestone.api.etcdserverpb.StatusRequest;
-import io.lodestone.client.DivergenceProbe;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.client.UnavailableException;
-import io.lodestone.client.UserGrants;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryWriter;
@@ -22,18 +13,12 @@ import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.UnreachableStoreException;
-import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.RevisionStream;
-import io.lodestone.revisions.StreamItem;
-import io.lodestone.revisions.StreamItem.BaseStart;
-import io.lodestone.revisions.StreamItem.LeaseState;
 import io.lodestone.revisions.StreamItem.Reason;
-import io.lodestone.revisions.StreamItem.SideState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -72,6 +57,7 @@ public final class BackupAgent {
   private final RevisionSource cluster;
   private final Optional<ByteString> prefix;
   private final Repository repository;
+  private final BaseReasons reasons;
   private final WriterIdentity holder;
   private final TakeoverTimeout timeout;
   private final FlushPolicy policy;
@@ -131,6 +117,7 @@ public final class BackupAgent {
     this.cluster = cluster;
     this.prefix = prefix;
     this.repository = repository;
+    this.reasons = new BaseReasons(connection, repository, prefix);
     this.holder = holder;
     this.timeout = timeout;
     this.policy = policy;
@@ -283,7 +270,7 @@ public final class BackupAgent {
 
   private void runSession(StopCondition stopCondition, BackupProgress progress)
       throws IOException, InterruptedException {
-    long target = stopCondition == StopCondition.CATCH_UP ? head() : Long.MAX_VALUE;
+    long target = stopCondition == StopCondition.CATCH_UP ? reasons.head() : Long.MAX_VALUE;
     WriterOpener opener =
         new WriterOpener(repository, connection.clusterId(), prefix, holder, writing);
     try (RepositoryWriter writer = opener.open(timeout);
@@ -310,26 +297,10 @@ public final class BackupAgent {
   private BackupMonitor newMonitor(StopCondition stopCondition) {
     List<String> endpoints = connection.endpoints().stream().map(String::valueOf).sorted().toList();
     // A base is also taken from a cluster without a majority, which cannot list its alarms.
-    BooleanSupplier isFenced = () -> stopCondition != StopCondition.BASE && hasCorruptAlarm();
+    BooleanSupplier isFenced =
+        stopCondition == StopCondition.BASE ? () -> false : CorruptAlarm.of(connection, prefix);
     return new BackupMonitor(
         repository, isFenced, holder.host() + " " + endpoints, writing.clock(), listener);
-  }
-
-  /**
-   * A list of alarms goes through Raft's log, so it is requested only by who may not ask for the
-   * status.
-   */
-  private boolean hasCorruptAlarm() {
-    if (prefix.isEmpty()) {
-      return connection
-          .read(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
-          .getErrorsList()
-          .stream()
-          .anyMatch(error -> error.contains(AlarmType.CORRUPT.name()));
-    }
-    AlarmRequest list = AlarmRequest.newBuilder().setAction(AlarmAction.GET).build();
-    return connection.read(MaintenanceGrpc.getAlarmMethod(), list).getAlarmsList().stream()
-        .anyMatch(alarm -> alarm.getAlarm() == AlarmType.CORRUPT);
   }
 
   private boolean mustEnd(RepositoryWriter writer) {
@@ -352,7 +323,7 @@ public final class BackupAgent {
       Optional<Reason> firstBase =
           end.isEmpty()
               ? Optional.of(Reason.INITIAL)
-              : baseToBeginWith(stopCondition, writer.lineage(), revision);
+              : reasons.toBeginWith(stopCondition, writer.lineage(), revision);
       try (RevisionStream stream =
           firstBase.isPresent()
               ? cluster.openAtBase(firstBase.get())
@@ -362,7 +333,7 @@ public final class BackupAgent {
       }
       while (isBaseDue(session, stopCondition) && !mustEnd(writer)) {
         try (RevisionStream stream =
-            cluster.openAtBase(reasonOfRequestedBase(writer.lineage(), progress.durable()))) {
+            cluster.openAtBase(reasons.ofRequested(writer.lineage(), progress.durable()))) {
           session = session(stream, writer, progress, hashScheduler).awaitBase();
           session.run(stopCondition, target);
         }
@@ -378,12 +349,6 @@ public final class BackupAgent {
       LOG.atWarn().log("the clock was set back, or was ahead before; taking a base");
     }
     return before.needsBase() || (base.isAsked() && stopCondition == StopCondition.FOLLOW);
-  }
-
-  private long head() {
-    return prefix.isEmpty()
-        ? connection.revision()
-        : connection.revision(KeyRange.prefix(prefix.get()));
   }
 
   /**
@@ -416,78 +381,6 @@ public final class BackupAgent {
         () -> mustEnd(writer),
         base::isAsked,
         chore(writer));
-  }
-
-  /** Why a log that ends at {@code revision} needs a base first; empty if changes can follow. */
-  private Optional<Reason> baseToBeginWith(
-      StopCondition stopCondition, Lineage lineage, long revision)
-      throws IOException, InterruptedException {
-    if (stopCondition == StopCondition.BASE) {
-      return Optional.of(reasonOfRequestedBase(lineage, revision));
-    }
-    if (hasDiverged(lineage, revision)) {
-      return Optional.of(Reason.DIVERGED);
-    }
-    return prefix.isEmpty() && UserGrants.haveChanged(connection, sideStateOfBase(lineage))
-        ? Optional.of(Reason.AUTH_CHANGED)
-        : Optional.empty();
-  }
-
-  /** A base of a cluster that has gone back meanwhile has to begin a new timeline. */
-  private Reason reasonOfRequestedBase(Lineage lineage, long revision) {
-    try {
-      return hasDiverged(lineage, revision) ? Reason.DIVERGED : Reason.REQUESTED;
-    } catch (LodestoneException e) {
-      if (!UnavailableException.isAbsence(e)) {
-        throw e;
-      }
-      // A cluster without a majority answers no read, but still gives a snapshot.
-      LOG.atWarn()
-          .addKeyValue("reason", e.getMessage())
-          .log("cannot compare the log's last change with the cluster");
-      return Reason.REQUESTED;
-    }
-  }
-
-  /** Whether the cluster has not made the last change that the backup has. */
-  private boolean hasDiverged(Lineage lineage, long revision) {
-    if (head() < revision) {
-      return true;
-    }
-    if (prefix.isPresent() || revision == 0) {
-      return false;
-    }
-    Optional<RevisionRecord> last;
-    try {
-      last = repository.lastChange(lineage, revision);
-    } catch (IOException | LodestoneException e) {
-      // A damaged log must not keep the agent from taking the base that heals it.
-      LOG.atWarn()
-          .addKeyValue("reason", e.getMessage())
-          .log("cannot compare the log's last change with the cluster");
-      return false;
-    }
-    return last.filter(new DivergenceProbe(connection)::contradicts).isPresent();
-  }
-
-  /**
-   * Reads users and roles from the base. They were still the same when the last agent ended, since
-   * an agent takes a new base after each change of them.
-   */
-  private List<SideState> sideStateOfBase(Lineage lineage)
-      throws IOException, InterruptedException {
-    List<SideState> known = new ArrayList<>();
-    try (RevisionStream base =
-        repository.source(lineage).withoutDetours().openAtBase(Reason.INITIAL)) {
-      StreamItem item = base.next();
-      while (item instanceof BaseStart || item instanceof SideState) {
-        if (item instanceof SideState state && !(state instanceof LeaseState)) {
-          known.add(state);
-        }
-        item = base.next();
-      }
-    }
-    return known;
   }
 
   /**

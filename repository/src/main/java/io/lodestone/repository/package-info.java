@@ -4,7 +4,8 @@
  *
  * <p>Start at {@link Repository}. {@link RepositoryWriter} is the sink of a backup, {@link
  * RepositorySource} the source of a restore, {@link BackupContents} reads keys without a restore.
- * Writers and streams are confined to one thread at a time, everything else here is immutable or
- * thread-safe.
+ * {@link LineageResolver} decides which history and point a person means, and {@link BackupVerdict}
+ * says whether a backup can be relied on. Writers and streams are confined to one thread at a time,
+ * everything else here is immutable or thread-safe.
  */
 package io.lodestone.repository;

@@ -1,0 +1,113 @@
+package io.lodestone.backup;
+
+import com.google.protobuf.ByteString;
+import io.lodestone.api.KeyRange;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.client.DivergenceProbe;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.UnavailableException;
+import io.lodestone.client.UserGrants;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Repository;
+import io.lodestone.revisions.RevisionRecord;
+import io.lodestone.revisions.RevisionStream;
+import io.lodestone.revisions.StreamItem;
+import io.lodestone.revisions.StreamItem.BaseStart;
+import io.lodestone.revisions.StreamItem.LeaseState;
+import io.lodestone.revisions.StreamItem.Reason;
+import io.lodestone.revisions.StreamItem.SideState;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares a cluster with the end of its backup, to find out whether a base is needed, and why.
+ * Immutable.
+ *
+ * @param prefix the prefix of all keys that are backed up; empty for a complete cluster
+ */
+record BaseReasons(EtcdConnection connection, Repository repository, Optional<ByteString> prefix) {
+
+  private static final Logger LOG = LoggerFactory.getLogger(BaseReasons.class);
+
+  /** The cluster's newest revision. */
+  long head() {
+    return prefix.isEmpty()
+        ? connection.revision()
+        : connection.revision(KeyRange.prefix(prefix.get()));
+  }
+
+  /** Why a log that ends at {@code revision} needs a base first; empty if changes can follow. */
+  Optional<Reason> toBeginWith(StopCondition stopCondition, Lineage lineage, long revision)
+      throws IOException, InterruptedException {
+    if (stopCondition == StopCondition.BASE) {
+      return Optional.of(ofRequested(lineage, revision));
+    }
+    if (hasDiverged(lineage, revision)) {
+      return Optional.of(Reason.DIVERGED);
+    }
+    return prefix.isEmpty() && UserGrants.haveChanged(connection, sideStateOfBase(lineage))
+        ? Optional.of(Reason.AUTH_CHANGED)
+        : Optional.empty();
+  }
+
+  /** A base of a cluster that has gone back meanwhile has to begin a new timeline. */
+  Reason ofRequested(Lineage lineage, long revision) {
+    try {
+      return hasDiverged(lineage, revision) ? Reason.DIVERGED : Reason.REQUESTED;
+    } catch (LodestoneException e) {
+      if (!UnavailableException.isAbsence(e)) {
+        throw e;
+      }
+      // A cluster without a majority answers no read, but still gives a snapshot.
+      LOG.atWarn()
+          .addKeyValue("reason", e.getMessage())
+          .log("cannot compare the log's last change with the cluster");
+      return Reason.REQUESTED;
+    }
+  }
+
+  /** Whether the cluster has not made the last change that the backup has. */
+  private boolean hasDiverged(Lineage lineage, long revision) {
+    if (head() < revision) {
+      return true;
+    }
+    if (prefix.isPresent() || revision == 0) {
+      return false;
+    }
+    Optional<RevisionRecord> last;
+    try {
+      last = repository.lastChange(lineage, revision);
+    } catch (IOException | LodestoneException e) {
+      // A damaged log must not keep the agent from taking the base that heals it.
+      LOG.atWarn()
+          .addKeyValue("reason", e.getMessage())
+          .log("cannot compare the log's last change with the cluster");
+      return false;
+    }
+    return last.filter(new DivergenceProbe(connection)::contradicts).isPresent();
+  }
+
+  /**
+   * Reads users and roles from the base. They were still the same when the last agent ended, since
+   * an agent takes a new base after each change of them.
+   */
+  private List<SideState> sideStateOfBase(Lineage lineage)
+      throws IOException, InterruptedException {
+    List<SideState> known = new ArrayList<>();
+    try (RevisionStream base =
+        repository.source(lineage).withoutDetours().openAtBase(Reason.INITIAL)) {
+      StreamItem item = base.next();
+      while (item instanceof BaseStart || item instanceof SideState) {
+        if (item instanceof SideState state && !(state instanceof LeaseState)) {
+          known.add(state);
+        }
+        item = base.next();
+      }
+    }
+    return known;
+  }
+}

@@ -1,0 +1,46 @@
+package io.lodestone.backup;
+
+import com.google.common.base.Suppliers;
+import com.google.protobuf.ByteString;
+import io.lodestone.api.etcdserverpb.AlarmRequest;
+import io.lodestone.api.etcdserverpb.AlarmRequest.AlarmAction;
+import io.lodestone.api.etcdserverpb.AlarmType;
+import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
+import io.lodestone.api.etcdserverpb.StatusRequest;
+import io.lodestone.client.EtcdConnection;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/** Asks whether a cluster has a CORRUPT alarm, by which a migration also fences its source. */
+final class CorruptAlarm {
+
+  private static final Duration LIST_EVERY = Duration.ofMinutes(1);
+
+  private CorruptAlarm() {}
+
+  /**
+   * The status of a member shows the alarm at no cost. A user with only a prefix may not read that,
+   * and lists the alarms instead. That goes through Raft's log, so it is done less often.
+   */
+  static BooleanSupplier of(EtcdConnection connection, Optional<ByteString> prefix) {
+    if (prefix.isEmpty()) {
+      return () -> isInStatus(connection);
+    }
+    return Suppliers.memoizeWithExpiration(() -> isListed(connection), LIST_EVERY)::get;
+  }
+
+  private static boolean isInStatus(EtcdConnection connection) {
+    return connection
+        .read(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
+        .getErrorsList()
+        .stream()
+        .anyMatch(error -> error.contains(AlarmType.CORRUPT.name()));
+  }
+
+  private static boolean isListed(EtcdConnection connection) {
+    AlarmRequest list = AlarmRequest.newBuilder().setAction(AlarmAction.GET).build();
+    return connection.read(MaintenanceGrpc.getAlarmMethod(), list).getAlarmsList().stream()
+        .anyMatch(alarm -> alarm.getAlarm() == AlarmType.CORRUPT);
+  }
+}
