@@ -74,6 +74,7 @@ final class OperatorsPromises {
   private static final Duration POLL = Duration.ofMillis(500);
 
   private static final int RESTORES = 4;
+  private static final int MORE_THAN_THE_EMPTY_CLUSTER_GETS = 5;
 
   private final OperatedCluster cluster;
   private final OperatorsDamage damage;
@@ -253,6 +254,9 @@ final class OperatorsPromises {
 
   /** Lets the cluster come back empty. That must be a problem until a person has settled it. */
   void assertLossOfDataIsReported(Harm loss, Callable<?> write) throws Exception {
+    for (int i = 0; i < MORE_THAN_THE_EMPTY_CLUSTER_GETS; i++) {
+      Object unused = write.call();
+    }
     check();
     Sample before = Iterables.getLast(samples);
     Lineage lost = awaitRestorable(before.revision());
