@@ -431,7 +431,14 @@ class AgentDaemonTest {
             new RunningDaemon(folder, "other", "clusters:", "  prod: " + cluster(source, ""))) {
           other.awaitState("prod", "standby");
           assertThat(other.get("/health").statusCode()).isEqualTo(200);
-          assertThat(one.get("/health").body()).isEqualTo("prod writing\n");
+          one.awaitMetric(
+              "lodestone_agent_restorable_revision{cluster=\"prod\"}", (double) revision);
+          one.awaitState("prod", "writing");
+          assertThat(one.get("/health").body())
+              .startsWith(
+                  alarm.equals("CORRUPT")
+                      ? "prod problem: the cluster refuses writes"
+                      : "prod writing\n");
         }
       }
     }
