@@ -36,7 +36,7 @@ record VerifyAction(Cluster cluster, Lineage lineage) implements Action {
                 + " with "
                 + Formats.bytes((double) backup.storedBytes())
                 + " from the repository, and checks their hashes and their chain.",
-            "Records the result in the repository. The cluster is not asked.")
+            "Records the result in the repository, and asks the cluster nothing.")
         .withCommand(CommandLines.onRepository("backup verify", cluster));
   }
 
