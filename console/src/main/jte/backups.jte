@@ -22,7 +22,7 @@
     @for(var finding : verdict.findings())
       <p class="notice ${finding.kind().isProblem() ? "problem" : "warning"}"><b>${Formats.sentence(finding.text())}</b> <span>${Formats.sentence(finding.hint())}</span></p>
     @endfor
-    <p id="verdict">The backup ${verdict.summary()}.</p>
+    <p class="notice" id="verdict">The backup ${verdict.summary()}.</p>
   @endif
   @if(page.repository().isEmpty())
     <div class="card empty">
