@@ -15,14 +15,14 @@
   <modules>
     <module>peers/s3proxy</module>
     <module>peers</module>
-    <module>store/api</module>
+    <module>core/api</module>
     <module>store/workload</module>
-    <module>store/settings</module>
-    <module>store/tls</module>
-    <module>store/revisions</module>
-    <module>store/auth</module>
-    <module>store/etcdfile</module>
-    <module>store/client</module>
+    <module>core/settings</module>
+    <module>core/tls</module>
+    <module>core/revisions</module>
+    <module>core/auth</module>
+    <module>core/etcdfile</module>
+    <module>core/client</module>
     <module>store/raft</module>
     <module>store/mvcc</module>
     <module>store/server</module>

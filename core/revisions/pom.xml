@@ -11,31 +11,15 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>lodestone-tls</artifactId>
-  <name>Lodestone store/tls</name>
-  <description>Certificates and keys, as files hold them now.</description>
+  <artifactId>lodestone-revisions</artifactId>
+  <name>Lodestone core/revisions</name>
+  <description>The stream of revisions, its contract, its digest.</description>
 
   <dependencies>
     <dependency>
       <groupId>io.lodestone</groupId>
-      <artifactId>lodestone-settings</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.lodestone</groupId>
       <artifactId>lodestone-api</artifactId>
       <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.lodestone</groupId>
-      <artifactId>lodestone-peers</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <!-- Private keys as PKCS#1 and SEC1, the forms openssl writes by default. -->
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcpkix-jdk18on</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -56,10 +40,22 @@
       <artifactId>assertj-core</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The contract suite, which every source and sink runs. -->
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -12,7 +12,7 @@
   </parent>
 
   <artifactId>lodestone-client</artifactId>
-  <name>Lodestone store/client</name>
+  <name>Lodestone core/client</name>
   <description>A living etcd cluster as a source of revisions.</description>
 
   <dependencies>

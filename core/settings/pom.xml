@@ -12,7 +12,7 @@
   </parent>
 
   <artifactId>lodestone-settings</artifactId>
-  <name>Lodestone store/settings</name>
+  <name>Lodestone core/settings</name>
   <description>What people write: settings files and single values, and what is wrong with them.</description>
 
   <dependencies>

@@ -12,7 +12,7 @@
   </parent>
 
   <artifactId>lodestone-api</artifactId>
-  <name>Lodestone store/api</name>
+  <name>Lodestone core/api</name>
   <description>etcd v3 protos, the error catalogue, small value types.</description>
 
   <properties>

@@ -11,26 +11,20 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>lodestone-etcdfile</artifactId>
-  <name>Lodestone store/etcdfile</name>
-  <description>etcd's files: bbolt, WAL, snap, the member directory.</description>
+  <artifactId>lodestone-tls</artifactId>
+  <name>Lodestone core/tls</name>
+  <description>Certificates and keys, as files hold them now.</description>
 
   <dependencies>
     <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
-    </dependency>
-    <dependency>
       <groupId>io.lodestone</groupId>
-      <artifactId>lodestone-revisions</artifactId>
+      <artifactId>lodestone-settings</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.lodestone</groupId>
-      <artifactId>lodestone-revisions</artifactId>
+      <artifactId>lodestone-api</artifactId>
       <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.lodestone</groupId>
@@ -39,19 +33,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>io.lodestone</groupId>
-      <artifactId>lodestone-workload</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
+      <!-- Private keys as PKCS#1 and SEC1, the forms openssl writes by default. -->
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.google.protobuf</groupId>
-      <artifactId>protobuf-java-util</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.lodestone</groupId>
-      <artifactId>lodestone-auth</artifactId>
-      <version>${project.version}</version>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.errorprone</groupId>
@@ -66,11 +54,6 @@
     <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
