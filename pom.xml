@@ -13,10 +13,10 @@
 
   <!-- The order is the house, from the ground up; a module may only use modules above its own line. -->
   <modules>
-    <module>peers/s3proxy</module>
-    <module>peers</module>
     <module>core/api</module>
-    <module>store/workload</module>
+    <module>sandbox</module>
+    <module>testkit/s3proxy</module>
+    <module>testkit</module>
     <module>core/settings</module>
     <module>core/tls</module>
     <module>core/revisions</module>
@@ -42,6 +42,8 @@
     <module>cli</module>
     <module>operator/e2e</module>
     <module>bench</module>
+    <module>testkit/relocated/peers</module>
+    <module>testkit/relocated/workload</module>
   </modules>
 
   <properties>

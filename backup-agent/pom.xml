@@ -64,13 +64,7 @@
     </dependency>
     <dependency>
       <groupId>io.lodestone</groupId>
-      <artifactId>lodestone-peers</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.lodestone</groupId>
-      <artifactId>lodestone-workload</artifactId>
+      <artifactId>lodestone-testkit</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>

@@ -73,13 +73,14 @@
     </dependency>
     <dependency>
       <groupId>io.lodestone</groupId>
-      <artifactId>lodestone-peers</artifactId>
+      <artifactId>lodestone-sandbox</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.lodestone</groupId>
-      <artifactId>lodestone-workload</artifactId>
+      <artifactId>lodestone-testkit</artifactId>
       <version>${project.version}</version>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.lodestone</groupId>

@@ -18,6 +18,12 @@
   <dependencies>
     <dependency>
       <groupId>io.lodestone</groupId>
+      <artifactId>lodestone-testkit</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.lodestone</groupId>
       <artifactId>lodestone-cli</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

@@ -45,10 +45,10 @@ final class ArchitectureTest {
         .definedBy("io.lodestone.repository..")
         .layer("kubernetes")
         .definedBy("io.lodestone.kubernetes..")
-        .layer("peers")
-        .definedBy("io.lodestone.peers..")
-        .layer("workload")
-        .definedBy("io.lodestone.workload..")
+        .layer("sandbox")
+        .definedBy("io.lodestone.sandbox..")
+        .layer("testkit")
+        .definedBy("io.lodestone.testkit..")
         .layer("restore")
         .definedBy("io.lodestone.restore..")
         .layer("auth")
@@ -79,12 +79,10 @@ final class ArchitectureTest {
         .definedBy("io.lodestone.cli..")
         .whereLayer("cli")
         .mayNotBeAccessedByAnyLayer()
-        .whereLayer("peers")
-        .mayOnlyBeAccessedByLayers("cli")
-        .whereLayer("peers")
-        .mayNotAccessAnyLayer()
-        .whereLayer("workload")
-        .mayOnlyBeAccessedByLayers("cli")
+        .whereLayer("sandbox")
+        .mayOnlyBeAccessedByLayers("testkit", "cli")
+        .whereLayer("testkit")
+        .mayNotBeAccessedByAnyLayer()
         .whereLayer("proxy")
         .mayOnlyBeAccessedByLayers("cli")
         .whereLayer("console")
@@ -199,12 +197,12 @@ final class ArchitectureTest {
   }
 
   @Test
-  void networkChannelsStayInTheClientAndThePeers() {
+  void networkChannelsStayInTheClientAndTheServers() {
     noClasses()
         .that()
         .resideOutsideOfPackages(
             "io.lodestone.client..",
-            "io.lodestone.peers..",
+            "io.lodestone.sandbox..",
             "io.lodestone.server..",
             "io.lodestone.proxy",
             "io.lodestone.proxy.upstream")

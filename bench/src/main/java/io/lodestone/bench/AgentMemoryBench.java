@@ -1,11 +1,11 @@
 package io.lodestone.bench;
 
-import io.lodestone.peers.ChildProcess;
-import io.lodestone.peers.EtcdCluster;
-import io.lodestone.peers.EtcdRelease;
-import io.lodestone.peers.FreePorts;
-import io.lodestone.peers.S3Product;
-import io.lodestone.peers.S3Server;
+import io.lodestone.sandbox.ChildProcess;
+import io.lodestone.sandbox.EtcdCluster;
+import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.sandbox.FreePorts;
+import io.lodestone.sandbox.S3Product;
+import io.lodestone.sandbox.S3Server;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URI;

@@ -1,9 +1,9 @@
 package io.lodestone.bench;
 
-import io.lodestone.peers.ChildProcess;
-import io.lodestone.peers.EtcdCluster;
-import io.lodestone.peers.EtcdRelease;
-import io.lodestone.peers.ProgramRunner;
+import io.lodestone.sandbox.ChildProcess;
+import io.lodestone.sandbox.EtcdCluster;
+import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.sandbox.ProgramRunner;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;

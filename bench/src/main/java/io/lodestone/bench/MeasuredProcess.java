@@ -1,7 +1,7 @@
 package io.lodestone.bench;
 
-import io.lodestone.peers.ChildProcess;
-import io.lodestone.peers.ProgramRunner;
+import io.lodestone.sandbox.ChildProcess;
+import io.lodestone.sandbox.ProgramRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

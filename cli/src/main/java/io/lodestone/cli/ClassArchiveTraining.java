@@ -11,7 +11,7 @@ import io.lodestone.ctl.Ctl;
 import io.lodestone.ctl.ProcessHost;
 import io.lodestone.ctl.StreamHost;
 import io.lodestone.ctl.command.CtlHost;
-import io.lodestone.peers.FreePorts;
+import io.lodestone.sandbox.FreePorts;
 import io.lodestone.server.EmbeddedCluster;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.lodestone.cli;
 
-import io.lodestone.peers.EtcdRelease;
+import io.lodestone.sandbox.EtcdRelease;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Optional;

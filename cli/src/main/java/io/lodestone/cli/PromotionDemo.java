@@ -2,9 +2,9 @@ package io.lodestone.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.peers.ChildProcess;
-import io.lodestone.peers.FreePorts;
-import io.lodestone.workload.Workload;
+import io.lodestone.sandbox.ChildProcess;
+import io.lodestone.sandbox.FreePorts;
+import io.lodestone.sandbox.Workload;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

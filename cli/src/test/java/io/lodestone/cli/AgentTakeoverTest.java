@@ -5,13 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lodestone.cli.SourceSampler.Sample;
-import io.lodestone.peers.ChildProcess;
-import io.lodestone.peers.EtcdCluster;
-import io.lodestone.peers.EtcdRelease;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.ResumePosition;
 import io.lodestone.repository.objects.ObjectStores;
-import io.lodestone.workload.Workload;
+import io.lodestone.sandbox.ChildProcess;
+import io.lodestone.sandbox.EtcdCluster;
+import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.sandbox.Workload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

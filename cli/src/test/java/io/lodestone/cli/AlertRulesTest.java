@@ -2,11 +2,11 @@ package io.lodestone.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lodestone.peers.EtcdCluster;
-import io.lodestone.peers.EtcdRelease;
-import io.lodestone.peers.MetricNames;
-import io.lodestone.peers.Promtool;
+import io.lodestone.sandbox.EtcdCluster;
+import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.server.EmbeddedStore;
+import io.lodestone.testkit.MetricNames;
+import io.lodestone.testkit.Promtool;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -71,7 +71,7 @@ final class AlertRulesTest {
   @ParameterizedTest
   @ValueSource(strings = {"agent", "cluster", "migrate", "replica"})
   @EnabledIf(
-      value = "io.lodestone.peers.Promtool#isInstalled",
+      value = "io.lodestone.testkit.Promtool#isInstalled",
       disabledReason = "promtool is missing: ./check unpacks it from Debian's package prometheus")
   void prometheusAgrees(String subject) throws Exception {
     Path shipped = EXAMPLES.resolve(subject).resolve("alerts.yaml");

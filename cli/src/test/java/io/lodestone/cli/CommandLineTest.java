@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.client.Credentials;
 import io.lodestone.etcdfile.member.MemberSpec;
-import io.lodestone.peers.ChildProcess;
-import io.lodestone.peers.JavaProgram;
+import io.lodestone.sandbox.ChildProcess;
+import io.lodestone.sandbox.JavaProgram;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.lodestone.peers.InstalledShells;
+import io.lodestone.testkit.InstalledShells;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.lodestone.peers.ChildProcess;
-import io.lodestone.peers.EtcdRelease;
+import io.lodestone.sandbox.ChildProcess;
+import io.lodestone.sandbox.EtcdRelease;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Objects of every type, read from a backup, against kubectl at each installed release. */
 @Tag("once")
-@EnabledIf("io.lodestone.peers.Kubernetes#isInstalled")
+@EnabledIf("io.lodestone.testkit.Kubernetes#isInstalled")
 final class KubectlEqualityTest {
   private static final Pattern MANIFEST =
       Pattern.compile("apiVersion: (.*)\nkind: (.*)\n((?s:.*?))(?:---\n|\\z)");
@@ -52,7 +52,7 @@ final class KubectlEqualityTest {
   private record KubectlOutput(String arguments, long revision, String text) {}
 
   @ParameterizedTest
-  @MethodSource("io.lodestone.peers.Kubernetes#apiServers")
+  @MethodSource("io.lodestone.testkit.Kubernetes#apiServers")
   void everyObjectIsShownByteForByteAsKubectlShowsIt(Path apiServer) throws Exception {
     try (BackedUpKubernetes cluster =
         new BackedUpKubernetes(folder, apiServer, BackedUpKubernetes.ENCRYPTION)) {

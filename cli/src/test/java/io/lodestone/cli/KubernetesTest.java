@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.RangeRequest;
-import io.lodestone.peers.ChildProcess;
-import io.lodestone.peers.EtcdCluster;
-import io.lodestone.peers.EtcdRelease;
-import io.lodestone.peers.Kubernetes;
+import io.lodestone.sandbox.ChildProcess;
+import io.lodestone.sandbox.EtcdCluster;
+import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.testkit.Kubernetes;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What the documentation says of restoring the etcd of a Kubernetes cluster. */
 @Tag("once")
-@EnabledIf("io.lodestone.peers.Kubernetes#isInstalled")
+@EnabledIf("io.lodestone.testkit.Kubernetes#isInstalled")
 final class KubernetesTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

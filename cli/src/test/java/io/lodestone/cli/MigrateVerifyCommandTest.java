@@ -3,8 +3,8 @@ package io.lodestone.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.lodestone.peers.EtcdCluster;
-import io.lodestone.peers.EtcdRelease;
+import io.lodestone.sandbox.EtcdCluster;
+import io.lodestone.sandbox.EtcdRelease;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;

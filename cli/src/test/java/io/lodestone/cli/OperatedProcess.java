@@ -1,8 +1,8 @@
 package io.lodestone.cli;
 
-import io.lodestone.peers.ChildProcess;
-import io.lodestone.peers.JavaProgram;
-import io.lodestone.peers.WallClocks;
+import io.lodestone.sandbox.ChildProcess;
+import io.lodestone.sandbox.JavaProgram;
+import io.lodestone.testkit.WallClocks;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package io.lodestone.cli;
 
 import io.lodestone.api.LodestoneException;
-import io.lodestone.peers.FlakyTcpProxy;
 import io.lodestone.repository.CompactionLevels;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.WriterSettings;
+import io.lodestone.testkit.FlakyTcpProxy;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.lodestone.cli;
 
-import io.lodestone.workload.Workload;
+import io.lodestone.sandbox.Workload;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.lodestone.peers.CertificateAuthority;
-import io.lodestone.peers.ChildProcess;
-import io.lodestone.peers.EtcdCluster;
-import io.lodestone.peers.EtcdRelease;
-import io.lodestone.peers.FreePorts;
-import io.lodestone.peers.ProgramRunner;
+import io.lodestone.sandbox.ChildProcess;
+import io.lodestone.sandbox.EtcdCluster;
+import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.sandbox.FreePorts;
+import io.lodestone.sandbox.ProgramRunner;
+import io.lodestone.testkit.CertificateAuthority;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;

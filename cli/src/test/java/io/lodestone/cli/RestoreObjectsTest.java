@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.lodestone.peers.CertificateAuthority;
-import io.lodestone.peers.Kubernetes;
+import io.lodestone.testkit.CertificateAuthority;
+import io.lodestone.testkit.Kubernetes;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Mistakes in a real control plane with its controllers, found in the backup and undone. */
 @Tag("once")
-@EnabledIf("io.lodestone.peers.Kubernetes#isInstalled")
+@EnabledIf("io.lodestone.testkit.Kubernetes#isInstalled")
 final class RestoreObjectsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
 

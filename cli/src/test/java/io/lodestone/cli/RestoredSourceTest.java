@@ -2,9 +2,9 @@ package io.lodestone.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lodestone.peers.EtcdCluster;
-import io.lodestone.peers.EtcdRelease;
 import io.lodestone.revisions.files.DurableFiles;
+import io.lodestone.sandbox.EtcdCluster;
+import io.lodestone.sandbox.EtcdRelease;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;

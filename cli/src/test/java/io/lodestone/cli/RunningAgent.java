@@ -2,8 +2,8 @@ package io.lodestone.cli;
 
 import static org.awaitility.Awaitility.await;
 
-import io.lodestone.peers.ChildProcess;
-import io.lodestone.peers.ProgramRunner;
+import io.lodestone.sandbox.ChildProcess;
+import io.lodestone.sandbox.ProgramRunner;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package io.lodestone.cli;
 
-import io.lodestone.peers.ChildProcess;
-import io.lodestone.peers.EtcdCluster;
-import io.lodestone.peers.EtcdMember;
-import io.lodestone.peers.EtcdRelease;
-import io.lodestone.peers.FreePorts;
+import io.lodestone.sandbox.ChildProcess;
+import io.lodestone.sandbox.EtcdCluster;
+import io.lodestone.sandbox.EtcdMember;
+import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.sandbox.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

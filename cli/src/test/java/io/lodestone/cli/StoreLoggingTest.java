@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.lodestone.peers.ChildProcess;
-import io.lodestone.peers.FreePorts;
+import io.lodestone.sandbox.ChildProcess;
+import io.lodestone.sandbox.FreePorts;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;

@@ -12,7 +12,7 @@ import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.peers.ChildProcess;
+import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.server.EmbeddedStore;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,6 @@
 package io.lodestone.cli;
 
-import io.lodestone.peers.EtcdCluster;
+import io.lodestone.sandbox.EtcdCluster;
 
 /** Users of a cluster under test. */
 final class TestUsers {

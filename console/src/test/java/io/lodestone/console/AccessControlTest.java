@@ -3,8 +3,8 @@ package io.lodestone.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.console.auth.PasswordLogin;
-import io.lodestone.peers.CertificateAuthority;
-import io.lodestone.peers.CertificateAuthority.Identity;
+import io.lodestone.testkit.CertificateAuthority;
+import io.lodestone.testkit.CertificateAuthority.Identity;
 import io.lodestone.tls.ReloadingTrustManager;
 import io.lodestone.tls.TlsContexts;
 import java.io.IOException;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.lodestone.peers.EtcdCluster;
-import io.lodestone.peers.FlakyTcpProxy;
+import io.lodestone.sandbox.EtcdCluster;
+import io.lodestone.testkit.FlakyTcpProxy;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;

@@ -11,7 +11,7 @@ import io.lodestone.backup.daemon.AgentDaemon;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.MetricsScraper;
-import io.lodestone.peers.FreePorts;
+import io.lodestone.sandbox.FreePorts;
 import io.lodestone.server.EmbeddedStore;
 import java.io.IOException;
 import java.nio.file.Files;

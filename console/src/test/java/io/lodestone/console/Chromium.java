@@ -4,7 +4,7 @@ import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.BrowserType;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
-import io.lodestone.peers.ProgramFolders;
+import io.lodestone.sandbox.ProgramFolders;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;

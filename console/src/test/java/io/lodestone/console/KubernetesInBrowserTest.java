@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.console.audit.AuditEntry;
-import io.lodestone.peers.Kubernetes;
+import io.lodestone.testkit.Kubernetes;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;

@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.lodestone.console.auth.OidcLogin;
 import io.lodestone.console.auth.PasswordLogin;
-import io.lodestone.peers.ChildProcess;
-import io.lodestone.peers.FreePorts;
-import io.lodestone.peers.ProgramFolders;
+import io.lodestone.sandbox.ChildProcess;
+import io.lodestone.sandbox.FreePorts;
+import io.lodestone.sandbox.ProgramFolders;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
-import io.lodestone.peers.ChildProcess;
+import io.lodestone.sandbox.ChildProcess;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -9,7 +9,7 @@ import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.peers.FreePorts;
+import io.lodestone.sandbox.FreePorts;
 import io.lodestone.server.config.StoreConfig;
 import java.io.IOException;
 import java.nio.file.Path;

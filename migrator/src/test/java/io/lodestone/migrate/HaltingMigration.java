@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
 import io.lodestone.migrate.journal.Phase;
-import io.lodestone.peers.ChildProcess;
-import io.lodestone.peers.JavaProgram;
+import io.lodestone.sandbox.ChildProcess;
+import io.lodestone.sandbox.JavaProgram;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

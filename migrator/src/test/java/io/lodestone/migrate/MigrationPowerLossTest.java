@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 import io.lodestone.api.authpb.Role;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.migrate.journal.Phase;
-import io.lodestone.peers.CrashDisk;
+import io.lodestone.testkit.CrashDisk;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -3,8 +3,8 @@ package io.lodestone.migrate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.migrate.journal.Phase;
-import io.lodestone.peers.EtcdCluster;
-import io.lodestone.peers.EtcdRelease;
+import io.lodestone.sandbox.EtcdCluster;
+import io.lodestone.sandbox.EtcdRelease;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

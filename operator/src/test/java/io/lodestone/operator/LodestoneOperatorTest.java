@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.lodestone.peers.ChildProcess;
-import io.lodestone.peers.S3Server;
+import io.lodestone.sandbox.ChildProcess;
+import io.lodestone.sandbox.S3Server;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.lodestone.proxy;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lodestone.peers.EtcdCluster;
+import io.lodestone.sandbox.EtcdCluster;
 import java.nio.file.Path;
 import org.assertj.core.api.ThrowableAssert;
 import org.junit.jupiter.api.AfterAll;

@@ -1,9 +1,9 @@
 package io.lodestone.backup.daemon;
 
-import io.lodestone.peers.ChildProcess;
-import io.lodestone.peers.FlakyHttpProxy;
-import io.lodestone.peers.FlakyTcpProxy;
-import io.lodestone.peers.JavaProgram;
+import io.lodestone.sandbox.ChildProcess;
+import io.lodestone.sandbox.JavaProgram;
+import io.lodestone.testkit.FlakyHttpProxy;
+import io.lodestone.testkit.FlakyTcpProxy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import com.google.common.util.concurrent.MoreExecutors;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.api.etcdserverpb.PutResponse;
-import io.lodestone.peers.EtcdCluster;
+import io.lodestone.sandbox.EtcdCluster;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;

@@ -2,8 +2,8 @@ package io.lodestone.bench.migrate;
 
 import io.lodestone.bench.migrate.MovingWriters.Waits;
 import io.lodestone.migrate.journal.Phase;
-import io.lodestone.peers.EtcdCluster;
-import io.lodestone.peers.EtcdRelease;
+import io.lodestone.sandbox.EtcdCluster;
+import io.lodestone.sandbox.EtcdRelease;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.lodestone.bench.migrate;
 
 import io.lodestone.bench.migrate.MovingWriters.Waits;
-import io.lodestone.peers.EtcdCluster;
-import io.lodestone.peers.EtcdRelease;
+import io.lodestone.sandbox.EtcdCluster;
+import io.lodestone.sandbox.EtcdRelease;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;

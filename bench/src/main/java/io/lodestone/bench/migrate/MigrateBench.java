@@ -1,6 +1,6 @@
 package io.lodestone.bench.migrate;
 
-import io.lodestone.peers.FreePorts;
+import io.lodestone.sandbox.FreePorts;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.lodestone.bench.store;
 import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.lodestone.api.etcdserverpb.PutRequest;
-import io.lodestone.peers.EtcdRelease;
+import io.lodestone.sandbox.EtcdRelease;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package io.lodestone.bench.store;
 
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
-import io.lodestone.peers.ChildProcess;
-import io.lodestone.peers.EtcdRelease;
-import io.lodestone.peers.FreePorts;
+import io.lodestone.sandbox.ChildProcess;
+import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.sandbox.FreePorts;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URI;

@@ -8,7 +8,7 @@ import io.lodestone.api.etcdserverpb.PutResponse;
 import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.api.etcdserverpb.RangeResponse;
 import io.lodestone.bench.MeasuredProcess;
-import io.lodestone.peers.EtcdRelease;
+import io.lodestone.sandbox.EtcdRelease;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.lodestone.bench.store;
 
 import com.google.common.io.MoreFiles;
-import io.lodestone.peers.EtcdRelease;
+import io.lodestone.sandbox.EtcdRelease;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.lodestone.console.audit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.lodestone.peers.CrashDisk;
+import io.lodestone.testkit.CrashDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

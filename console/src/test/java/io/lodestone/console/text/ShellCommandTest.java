@@ -2,7 +2,7 @@ package io.lodestone.console.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lodestone.peers.ProgramRunner;
+import io.lodestone.sandbox.ProgramRunner;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;

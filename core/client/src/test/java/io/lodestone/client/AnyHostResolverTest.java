@@ -2,10 +2,10 @@ package io.lodestone.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lodestone.peers.ChildProcess;
-import io.lodestone.peers.EtcdCluster;
-import io.lodestone.peers.EtcdRelease;
-import io.lodestone.peers.JavaProgram;
+import io.lodestone.sandbox.ChildProcess;
+import io.lodestone.sandbox.EtcdCluster;
+import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.sandbox.JavaProgram;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.etcdserverpb.AuthGrpc;
 import io.lodestone.api.etcdserverpb.AuthUserAddRequest;
-import io.lodestone.peers.EtcdRelease;
+import io.lodestone.sandbox.EtcdRelease;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;

@@ -13,7 +13,7 @@ import io.lodestone.api.etcdserverpb.HashKVResponse;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.etcdserverpb.PutRequest;
-import io.lodestone.peers.EtcdRelease;
+import io.lodestone.sandbox.EtcdRelease;
 import java.net.ServerSocket;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.StoreException;
-import io.lodestone.peers.EtcdRelease;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem.Reason;
+import io.lodestone.sandbox.EtcdRelease;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;

@@ -10,7 +10,7 @@ import io.lodestone.api.etcdserverpb.RangeResponse;
 import io.lodestone.api.etcdserverpb.RequestOp;
 import io.lodestone.api.etcdserverpb.TxnRequest;
 import io.lodestone.api.mvccpb.KeyValue;
-import io.lodestone.peers.EtcdRelease;
+import io.lodestone.sandbox.EtcdRelease;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

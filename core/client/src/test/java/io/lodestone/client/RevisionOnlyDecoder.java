@@ -1,7 +1,5 @@
 package io.lodestone.client;
 
-import io.lodestone.peers.EtcdRelease;
-import io.lodestone.peers.ProgramRunner;
 import io.lodestone.revisions.MemoryStream;
 import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.RevisionStream;
@@ -10,6 +8,8 @@ import io.lodestone.revisions.StreamItem.Compaction;
 import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.revisions.StreamOrigin;
+import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.sandbox.ProgramRunner;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

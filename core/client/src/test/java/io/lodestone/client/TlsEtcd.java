@@ -1,8 +1,8 @@
 package io.lodestone.client;
 
-import io.lodestone.peers.CertificateAuthority;
-import io.lodestone.peers.ChildProcess;
-import io.lodestone.peers.EtcdRelease;
+import io.lodestone.sandbox.ChildProcess;
+import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.testkit.CertificateAuthority;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;

@@ -6,7 +6,7 @@ import io.lodestone.api.authpb.UserAddOptions;
 import io.lodestone.api.etcdserverpb.AuthGrpc;
 import io.lodestone.api.etcdserverpb.AuthUserAddRequest;
 import io.lodestone.api.etcdserverpb.AuthUserDeleteRequest;
-import io.lodestone.peers.EtcdRelease;
+import io.lodestone.sandbox.EtcdRelease;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

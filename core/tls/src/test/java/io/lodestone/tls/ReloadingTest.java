@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lodestone.api.LodestoneException;
-import io.lodestone.peers.CertificateAuthority;
-import io.lodestone.peers.CertificateAuthority.Identity;
+import io.lodestone.testkit.CertificateAuthority;
+import io.lodestone.testkit.CertificateAuthority.Identity;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lodestone.kubernetes.TestJson;
-import io.lodestone.peers.Kubernetes;
+import io.lodestone.testkit.Kubernetes;
 import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Generated documents, printed here and by the real kubectl, which needs no server for it. */
 @Tag("once")
-@EnabledIf("io.lodestone.peers.Kubernetes#isInstalled")
+@EnabledIf("io.lodestone.testkit.Kubernetes#isInstalled")
 final class KubectlFormatsTest {
   private static final List<String> PIECES =
       List.of(

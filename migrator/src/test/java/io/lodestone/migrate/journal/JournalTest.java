@@ -8,7 +8,7 @@ import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.UnsupportedFormatException;
 import io.lodestone.migrate.journal.JournalEntry.Event;
-import io.lodestone.peers.CrashDisk;
+import io.lodestone.testkit.CrashDisk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

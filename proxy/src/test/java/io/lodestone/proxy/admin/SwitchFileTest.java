@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.google.common.collect.Lists;
 import com.google.common.io.Resources;
 import io.lodestone.client.Endpoint;
-import io.lodestone.peers.CrashDisk;
+import io.lodestone.testkit.CrashDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.lodestone.repository.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lodestone.peers.JavaProgram;
-import io.lodestone.peers.ProgramRunner;
+import io.lodestone.sandbox.JavaProgram;
+import io.lodestone.sandbox.ProgramRunner;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

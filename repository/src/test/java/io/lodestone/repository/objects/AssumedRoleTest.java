@@ -3,10 +3,10 @@ package io.lodestone.repository.objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.lodestone.peers.ChildProcess;
-import io.lodestone.peers.JavaProgram;
-import io.lodestone.peers.S3Product;
-import io.lodestone.peers.S3Server;
+import io.lodestone.sandbox.ChildProcess;
+import io.lodestone.sandbox.JavaProgram;
+import io.lodestone.sandbox.S3Product;
+import io.lodestone.sandbox.S3Server;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.lodestone.repository.objects;
 
-import io.lodestone.peers.S3Product;
+import io.lodestone.sandbox.S3Product;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpServer;
-import io.lodestone.peers.ChildProcess;
-import io.lodestone.peers.JavaProgram;
+import io.lodestone.sandbox.ChildProcess;
+import io.lodestone.sandbox.JavaProgram;
 import io.lodestone.tls.ReloadingSecret;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lodestone.api.LodestoneException;
-import io.lodestone.peers.FreePorts;
 import io.lodestone.repository.objects.SharedS3Server.Running;
+import io.lodestone.sandbox.FreePorts;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 

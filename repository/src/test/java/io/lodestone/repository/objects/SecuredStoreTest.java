@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.lodestone.peers.CertificateAuthority;
-import io.lodestone.peers.CertificateAuthority.Identity;
-import io.lodestone.peers.FlakyTcpProxy;
-import io.lodestone.peers.S3Server;
 import io.lodestone.repository.objects.SharedS3Server.Running;
+import io.lodestone.sandbox.S3Server;
+import io.lodestone.testkit.CertificateAuthority;
+import io.lodestone.testkit.CertificateAuthority.Identity;
+import io.lodestone.testkit.FlakyTcpProxy;
 import io.lodestone.tls.ReloadingKeyManager;
 import java.net.InetAddress;
 import java.nio.file.Path;

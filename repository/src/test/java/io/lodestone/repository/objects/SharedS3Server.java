@@ -1,7 +1,7 @@
 package io.lodestone.repository.objects;
 
-import io.lodestone.peers.S3Product;
-import io.lodestone.peers.S3Server;
+import io.lodestone.sandbox.S3Product;
+import io.lodestone.sandbox.S3Server;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -2,8 +2,8 @@ package io.lodestone.repository.objects;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lodestone.peers.ChildProcess;
-import io.lodestone.peers.JavaProgram;
+import io.lodestone.sandbox.ChildProcess;
+import io.lodestone.sandbox.JavaProgram;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.net.InetAddress;

@@ -1,7 +1,7 @@
 package io.lodestone.conformance;
 
 import com.google.errorprone.annotations.Immutable;
-import io.lodestone.peers.EtcdRelease;
+import io.lodestone.sandbox.EtcdRelease;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.lodestone.conformance;
 
-import io.lodestone.peers.EtcdCluster;
-import io.lodestone.peers.EtcdMember;
-import io.lodestone.peers.EtcdRelease;
+import io.lodestone.sandbox.EtcdCluster;
+import io.lodestone.sandbox.EtcdMember;
+import io.lodestone.sandbox.EtcdRelease;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

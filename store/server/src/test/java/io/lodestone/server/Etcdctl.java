@@ -1,7 +1,7 @@
 package io.lodestone.server;
 
-import io.lodestone.peers.EtcdRelease;
-import io.lodestone.peers.ProgramRunner;
+import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.sandbox.ProgramRunner;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

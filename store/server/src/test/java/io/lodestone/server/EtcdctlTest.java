@@ -3,8 +3,8 @@ package io.lodestone.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lodestone.peers.EtcdRelease;
-import io.lodestone.peers.ProgramRunner;
+import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.sandbox.ProgramRunner;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

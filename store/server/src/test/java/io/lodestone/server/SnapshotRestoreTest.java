@@ -2,9 +2,9 @@ package io.lodestone.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lodestone.peers.EtcdCluster;
-import io.lodestone.peers.EtcdRelease;
-import io.lodestone.peers.ProgramRunner;
+import io.lodestone.sandbox.EtcdCluster;
+import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.sandbox.ProgramRunner;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

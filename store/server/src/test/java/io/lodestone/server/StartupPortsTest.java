@@ -10,7 +10,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.RangeRequest;
-import io.lodestone.peers.FreePorts;
+import io.lodestone.sandbox.FreePorts;
 import io.lodestone.server.config.StoreConfig;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.etcdserverpb.KVGrpc;
-import io.lodestone.peers.EtcdCluster;
-import io.lodestone.peers.EtcdRelease;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
+import io.lodestone.sandbox.EtcdCluster;
+import io.lodestone.sandbox.EtcdRelease;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;

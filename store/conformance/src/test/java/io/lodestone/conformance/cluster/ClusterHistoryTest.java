@@ -10,7 +10,7 @@ import io.lodestone.api.etcdserverpb.HashKVRequest;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
 import io.lodestone.api.etcdserverpb.RangeRequest;
-import io.lodestone.peers.EtcdRelease;
+import io.lodestone.sandbox.EtcdRelease;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.lodestone.conformance.cluster;
 
-import io.lodestone.peers.EtcdRelease;
+import io.lodestone.sandbox.EtcdRelease;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -1,11 +1,11 @@
 package io.lodestone.conformance.cluster;
 
 import io.lodestone.conformance.StoreProcess;
-import io.lodestone.peers.ChildProcess;
-import io.lodestone.peers.CrashDisk;
-import io.lodestone.peers.EtcdRelease;
-import io.lodestone.peers.FreePorts;
-import io.lodestone.peers.JavaProgram;
+import io.lodestone.sandbox.ChildProcess;
+import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.sandbox.FreePorts;
+import io.lodestone.sandbox.JavaProgram;
+import io.lodestone.testkit.CrashDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,10 +2,10 @@ package io.lodestone.conformance.cluster;
 
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import io.lodestone.peers.CrashDisk;
-import io.lodestone.peers.MemberNetworks;
-import io.lodestone.peers.SmallDisk;
-import io.lodestone.peers.WallClocks;
+import io.lodestone.testkit.CrashDisk;
+import io.lodestone.testkit.MemberNetworks;
+import io.lodestone.testkit.SmallDisk;
+import io.lodestone.testkit.WallClocks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.conformance.Contestant;
 import io.lodestone.conformance.Contestants;
-import io.lodestone.peers.ChildProcess;
-import io.lodestone.peers.EtcdRelease;
-import io.lodestone.peers.ProgramRunner;
+import io.lodestone.sandbox.ChildProcess;
+import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.sandbox.ProgramRunner;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,8 +4,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.conformance.Contestant;
-import io.lodestone.peers.EtcdRelease;
-import io.lodestone.peers.FreePorts;
+import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.sandbox.FreePorts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

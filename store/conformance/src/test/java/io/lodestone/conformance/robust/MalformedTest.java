@@ -18,7 +18,7 @@ import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.conformance.Contestant;
 import io.lodestone.conformance.Contestants;
-import io.lodestone.peers.ProgramRunner;
+import io.lodestone.sandbox.ProgramRunner;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

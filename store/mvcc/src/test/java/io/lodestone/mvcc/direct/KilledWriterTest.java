@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.lodestone.api.etcdserverpb.RangeResponse;
 import io.lodestone.mvcc.TestEngine;
-import io.lodestone.peers.ChildProcess;
-import io.lodestone.peers.JavaProgram;
 import io.lodestone.revisions.digest.HashKv;
+import io.lodestone.sandbox.ChildProcess;
+import io.lodestone.sandbox.JavaProgram;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.google.common.collect.MoreCollectors;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.TruncatedDataException;
-import io.lodestone.peers.CrashDisk;
+import io.lodestone.testkit.CrashDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

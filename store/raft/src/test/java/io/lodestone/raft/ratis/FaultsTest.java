@@ -3,8 +3,8 @@ package io.lodestone.raft.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.lodestone.peers.MemberNetworks;
 import io.lodestone.raft.RegisterHistory;
+import io.lodestone.testkit.MemberNetworks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.lodestone.peers.CrashDisk;
 import io.lodestone.raft.Peer;
 import io.lodestone.raft.RaftConfig.Start;
 import io.lodestone.raft.ratis.TestCluster.Member;
+import io.lodestone.testkit.CrashDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -3,11 +3,11 @@ package io.lodestone.raft.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lodestone.peers.CertificateAuthority;
 import io.lodestone.raft.ConsensusException;
 import io.lodestone.raft.PeerTls;
 import io.lodestone.raft.RegisterFile;
 import io.lodestone.raft.ratis.TestCluster.Member;
+import io.lodestone.testkit.CertificateAuthority;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.lodestone.raft.ratis;
 
-import io.lodestone.peers.JavaProgram;
+import io.lodestone.sandbox.JavaProgram;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;

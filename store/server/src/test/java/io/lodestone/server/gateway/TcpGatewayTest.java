@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.lodestone.api.LodestoneException;
-import io.lodestone.peers.EtcdCluster;
-import io.lodestone.peers.EtcdMember;
-import io.lodestone.peers.EtcdRelease;
-import io.lodestone.peers.ProgramRunner;
+import io.lodestone.sandbox.EtcdCluster;
+import io.lodestone.sandbox.EtcdMember;
+import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.sandbox.ProgramRunner;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

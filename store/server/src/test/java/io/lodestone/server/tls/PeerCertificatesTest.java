@@ -2,12 +2,12 @@ package io.lodestone.server.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lodestone.peers.CertificateAuthority;
-import io.lodestone.peers.CertificateAuthority.Identity;
-import io.lodestone.peers.EtcdRelease;
-import io.lodestone.peers.FreePorts;
-import io.lodestone.peers.ProgramRunner;
+import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.sandbox.FreePorts;
+import io.lodestone.sandbox.ProgramRunner;
 import io.lodestone.server.EmbeddedStore;
+import io.lodestone.testkit.CertificateAuthority;
+import io.lodestone.testkit.CertificateAuthority.Identity;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

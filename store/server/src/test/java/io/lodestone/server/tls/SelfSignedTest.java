@@ -3,8 +3,8 @@ package io.lodestone.server.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import io.lodestone.peers.CrashDisk;
 import io.lodestone.server.tls.ServerTls.KeyFiles;
+import io.lodestone.testkit.CrashDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

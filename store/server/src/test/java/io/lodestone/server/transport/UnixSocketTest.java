@@ -2,7 +2,7 @@ package io.lodestone.server.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lodestone.peers.EtcdRelease;
+import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.server.StoreServer;
 import io.lodestone.server.config.StoreConfig;
 import java.io.IOException;

@@ -1,0 +1,96 @@
+package io.lodestone.sandbox;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Lets the JVMs that a module's tests start share parsed classes (AppCDS). The first of them list
+ * the classes that they load. An archive of those is then made in the background, and later ones
+ * start from it. Several processes may use one folder. Thread-safe.
+ */
+record ClassArchive(Path folder) {
+  /**
+   * An archive is made after so many starts: soon, and again once most kinds of program have run.
+   */
+  private static final List<Integer> AFTER_STARTS = List.of(4, 60);
+
+  /**
+   * This JVM's class path with the jars first, since an archive holds only for such a beginning.
+   */
+  static String classPath() {
+    return Stream.concat(entries(true), entries(false))
+        .collect(Collectors.joining(File.pathSeparator));
+  }
+
+  private static Stream<String> entries(boolean jars) {
+    return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+        .filter(entry -> !entry.isEmpty() && entry.endsWith(".jar") == jars);
+  }
+
+  /** The options for the next JVM. */
+  List<String> options(String java) throws IOException {
+    Path lists = Files.createDirectories(folder.resolve("loaded"));
+    List<Path> loaded;
+    try (Stream<Path> files = Files.list(lists)) {
+      loaded = files.toList();
+    }
+    List<String> options = new ArrayList<>(List.of("-Xlog:cds=off", "-XX:ArchiveRelocationMode=0"));
+    for (int starts : AFTER_STARTS) {
+      Path archive = folder.resolve(starts + ".jsa");
+      Path classes = folder.resolve(starts + ".classes");
+      if (loaded.size() < starts) {
+        options.add("-XX:DumpLoadedClassList=" + Files.createTempFile(lists, "", ""));
+        break;
+      }
+      if (Files.exists(archive)) {
+        options.add("-XX:SharedArchiveFile=" + archive); // the last one counts
+      } else if (classes.toFile().createNewFile()) {
+        dump(java, Files.write(classes, union(loaded)), archive);
+      }
+    }
+    return options;
+  }
+
+  private static Set<String> union(List<Path> lists) throws IOException {
+    Set<String> classes = new LinkedHashSet<>();
+    for (Path list : lists) {
+      String text = Files.readString(list, StandardCharsets.ISO_8859_1);
+      // A JVM that runs, or was killed, may have written half a line.
+      text.substring(0, text.lastIndexOf('\n') + 1)
+          .lines()
+          .forEach(line -> classes.add(line.replaceFirst(" id: .*", "")));
+    }
+    return classes;
+  }
+
+  /** If this fails, JVMs only start as slowly as before; a log beside the archive says why. */
+  private static void dump(String java, Path classes, Path archive) throws IOException {
+    String jars = entries(true).collect(Collectors.joining(File.pathSeparator));
+    ChildProcess unused =
+        ChildProcess.start(
+            List.of(
+                "sh",
+                "-c",
+                "\"$@\" -XX:SharedArchiveFile=\"$0.partial\" && mv \"$0.partial\" \"$0\"",
+                archive.toString(),
+                java,
+                "-Xshare:dump",
+                "-Xmx256m",
+                "-XX:+UseSerialGC",
+                "-XX:SharedClassListFile=" + classes,
+                "-cp",
+                jars),
+            Map.of(),
+            Path.of(archive + ".log"));
+  }
+}

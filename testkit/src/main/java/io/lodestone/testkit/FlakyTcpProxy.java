@@ -1,0 +1,189 @@
+package io.lodestone.testkit;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Forwards connections from clients to one server. To test network failures, it can cut the
+ * connections, delay their data, or lose the data without an error. Thread-safe.
+ */
+public final class FlakyTcpProxy implements AutoCloseable {
+  private static final int PIECE_BYTES = 8192;
+
+  private static final int BACKLOG = 50;
+
+  private final ServerSocket listening;
+  private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+  private final String server;
+  private final AtomicLong passed = new AtomicLong();
+  private final AtomicLong refused = new AtomicLong();
+  private volatile State state = State.OPEN;
+  private volatile long silentAfter = Long.MAX_VALUE;
+  private volatile long pauseMillis;
+
+  private enum State {
+    OPEN,
+    CUT,
+    SILENT
+  }
+
+  private FlakyTcpProxy(ServerSocket listening, String server) {
+    this.listening = listening;
+    this.server = server;
+  }
+
+  /** Starts a proxy for {@code server}, given as {@code host:port}. */
+  public static FlakyTcpProxy to(String server) throws IOException {
+    return open(new ServerSocket(0, BACKLOG, InetAddress.getLoopbackAddress()), server);
+  }
+
+  /** Starts a proxy on the port of the server, but at another address of this machine. */
+  public static FlakyTcpProxy at(String address, String server) throws IOException {
+    int port = Integer.parseInt(server.substring(server.lastIndexOf(':') + 1));
+    return open(new ServerSocket(port, BACKLOG, InetAddress.getByName(address)), server);
+  }
+
+  /** Starts a proxy on the caller's socket, which the proxy closes. */
+  public static FlakyTcpProxy open(ServerSocket listening, String server) {
+    FlakyTcpProxy link = new FlakyTcpProxy(listening, server);
+    start(link::accept);
+    return link;
+  }
+
+  private static void start(Runnable task) {
+    Thread thread = new Thread(task, "network-link");
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  /** {@code host:port} for the clients. */
+  public String endpoint() {
+    return listening.getInetAddress().getHostAddress() + ":" + listening.getLocalPort();
+  }
+
+  /** Ends every connection, and each new one at once. */
+  public void cut() {
+    state = State.CUT;
+    sockets.forEach(FlakyTcpProxy::end);
+  }
+
+  /**
+   * Loses all data that are sent from now on. Connections stay open, and new ones are accepted,
+   * until {@link #cut}.
+   */
+  public void silence() {
+    state = State.SILENT;
+  }
+
+  /**
+   * Delays each piece of data, of 8 KiB at most, by {@code millis} in either direction; 0 for no
+   * delay.
+   */
+  public void slowDown(long millis) {
+    pauseMillis = millis;
+  }
+
+  /**
+   * Works like {@link #silence}, but only once {@code bytes} bytes have passed, both directions
+   * together.
+   */
+  public void silenceAfter(long bytes) {
+    silentAfter = bytes;
+  }
+
+  /** How many bytes have passed since the proxy was started or healed. */
+  public long passedBytes() {
+    return passed.get();
+  }
+
+  /** How many connections were ended at once, in all, because the proxy was cut. */
+  public long refusedConnections() {
+    return refused.get();
+  }
+
+  /** Lets new connections work again. Ends the old ones first, since they may have lost data. */
+  public void heal() {
+    cut();
+    silentAfter = Long.MAX_VALUE;
+    passed.set(0);
+    state = State.OPEN;
+  }
+
+  private void accept() {
+    while (!listening.isClosed()) {
+      try {
+        connect(listening.accept());
+      } catch (IOException e) {
+        // the proxy is closed, or the server cannot be reached, which the client sees by its
+        // connection
+      }
+    }
+  }
+
+  private void connect(Socket client) throws IOException {
+    sockets.add(client);
+    if (state == State.CUT) {
+      refused.incrementAndGet();
+      end(client);
+      return;
+    }
+    String[] address = server.split(":", 2);
+    try {
+      Socket onward = new Socket(address[0], Integer.parseInt(address[1]));
+      sockets.add(onward);
+      start(() -> pass(client, onward));
+      start(() -> pass(onward, client));
+    } catch (IOException e) {
+      end(client);
+      throw e;
+    }
+  }
+
+  private void pass(Socket from, Socket to) {
+    byte[] piece = new byte[PIECE_BYTES];
+    try {
+      InputStream in = from.getInputStream();
+      OutputStream out = to.getOutputStream();
+      for (int read = in.read(piece); read >= 0; read = in.read(piece)) {
+        if (passed.get() >= silentAfter) {
+          silence();
+        }
+        TimeUnit.MILLISECONDS.sleep(pauseMillis);
+        if (state == State.OPEN) {
+          out.write(piece, 0, read);
+          passed.addAndGet(read);
+        }
+      }
+    } catch (IOException e) {
+      // a reset is an end as well
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt(); // nobody does; were it so, this connection would end
+    } finally {
+      end(from);
+      end(to);
+    }
+  }
+
+  private static void end(Socket socket) {
+    try {
+      socket.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    listening.close();
+    cut();
+  }
+}
