@@ -15,6 +15,10 @@
   <name>Lodestone backup-agent</name>
   <description>When and what to back up.</description>
 
+  <properties>
+    <module.name>io.lodestone.backup</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.lodestone</groupId>

@@ -15,6 +15,10 @@
   <name>Lodestone bench</name>
   <description>What we measure, side by side with the peers.</description>
 
+  <properties>
+    <module.name>io.lodestone.bench</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.lodestone</groupId>

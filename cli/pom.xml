@@ -15,6 +15,10 @@
   <name>Lodestone cli</name>
   <description>The lodestone program.</description>
 
+  <properties>
+    <module.name>io.lodestone.cli</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.lodestone</groupId>

@@ -16,6 +16,7 @@
   <description>Clusters, keys, backups and migrations in a browser, at any moment of their past.</description>
 
   <properties>
+    <module.name>io.lodestone.console</module.name>
     <jte.version>3.2.5</jte.version>
   </properties>
 

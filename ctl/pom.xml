@@ -15,6 +15,10 @@
   <name>Lodestone ctl</name>
   <description>etcdctl's commands, and a shell for them.</description>
 
+  <properties>
+    <module.name>io.lodestone.ctl</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.lodestone</groupId>

@@ -15,6 +15,10 @@
   <name>Lodestone inspect</name>
   <description>What is wrong with a cluster, or will be.</description>
 
+  <properties>
+    <module.name>io.lodestone.inspect</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.lodestone</groupId>

@@ -15,6 +15,10 @@
   <name>Lodestone kubernetes</name>
   <description>Kubernetes' objects in etcd: decoded, named, compared, and put back.</description>
 
+  <properties>
+    <module.name>io.lodestone.kubernetes</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.lodestone</groupId>

@@ -15,6 +15,10 @@
   <name>Lodestone learner-replica</name>
   <description>A live copy that serves.</description>
 
+  <properties>
+    <module.name>io.lodestone.replica</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.lodestone</groupId>

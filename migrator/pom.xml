@@ -15,6 +15,10 @@
   <name>Lodestone migrator</name>
   <description>Hot migration between clusters.</description>
 
+  <properties>
+    <module.name>io.lodestone.migrate</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.lodestone</groupId>

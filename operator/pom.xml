@@ -15,6 +15,10 @@
   <name>Lodestone operator</name>
   <description>Backups, restores, replicas and migrations as Kubernetes resources.</description>
 
+  <properties>
+    <module.name>io.lodestone.operator</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.lodestone</groupId>

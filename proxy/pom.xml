@@ -15,6 +15,10 @@
   <name>Lodestone proxy</name>
   <description>Stands between a cluster and its clients: shares, counts and limits their calls.</description>
 
+  <properties>
+    <module.name>io.lodestone.proxy</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.lodestone</groupId>

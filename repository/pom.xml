@@ -16,6 +16,7 @@
   <description>The backup format and the object stores under it.</description>
 
   <properties>
+    <module.name>io.lodestone.repository</module.name>
     <!-- These tests spend much of their time on SHA-256, for which only the last compiler has fast code. -->
     <test.jit>-XX:MaxInlineLevel=3 -XX:FreqInlineSize=50 -XX:Tier4InvocationThreshold=15000</test.jit>
   </properties>

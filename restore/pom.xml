@@ -15,6 +15,10 @@
   <name>Lodestone restore</name>
   <description>One-shot restore of any source into any sink.</description>
 
+  <properties>
+    <module.name>io.lodestone.restore</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.lodestone</groupId>

@@ -15,6 +15,10 @@
   <name>Lodestone sandbox</name>
   <description>Runs etcd, S3 servers and JVMs on loopback, and writes to them at random. For the demo and for tests.</description>
 
+  <properties>
+    <module.name>io.lodestone.sandbox</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.lodestone</groupId>

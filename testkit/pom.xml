@@ -15,6 +15,10 @@
   <name>Lodestone testkit</name>
   <description>Test support: faulty disks and networks, certificates, Kubernetes. Not part of the program.</description>
 
+  <properties>
+    <module.name>io.lodestone.testkit</module.name>
+  </properties>
+
   <dependencies>
     <!-- Only so that it is built first: its jars belong on the class path of another process. -->
     <dependency>

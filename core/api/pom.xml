@@ -16,6 +16,7 @@
   <description>etcd v3 protos, the error catalogue, small value types.</description>
 
   <properties>
+    <module.name>io.lodestone.api</module.name>
     <!-- Generated code is most of this module and is not written to be lint-free. -->
     <lint>none</lint>
   </properties>

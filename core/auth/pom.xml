@@ -15,6 +15,10 @@
   <name>Lodestone core/auth</name>
   <description>Users, roles and permissions as etcd keeps and checks them.</description>
 
+  <properties>
+    <module.name>io.lodestone.auth</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.lodestone</groupId>

@@ -15,6 +15,10 @@
   <name>Lodestone core/client</name>
   <description>A living etcd cluster as a source of revisions.</description>
 
+  <properties>
+    <module.name>io.lodestone.client</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.lodestone</groupId>

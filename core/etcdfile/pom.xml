@@ -15,6 +15,10 @@
   <name>Lodestone core/etcdfile</name>
   <description>etcd's files: bbolt, WAL, snap, the member directory.</description>
 
+  <properties>
+    <module.name>io.lodestone.etcdfile</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.slf4j</groupId>

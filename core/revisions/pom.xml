@@ -15,6 +15,10 @@
   <name>Lodestone core/revisions</name>
   <description>The stream of revisions, its contract, its digest.</description>
 
+  <properties>
+    <module.name>io.lodestone.revisions</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.lodestone</groupId>

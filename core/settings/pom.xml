@@ -15,6 +15,10 @@
   <name>Lodestone core/settings</name>
   <description>What people write: settings files and single values, and what is wrong with them.</description>
 
+  <properties>
+    <module.name>io.lodestone.settings</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.lodestone</groupId>

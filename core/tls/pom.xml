@@ -15,6 +15,10 @@
   <name>Lodestone core/tls</name>
   <description>Certificates and keys, as files hold them now.</description>
 
+  <properties>
+    <module.name>io.lodestone.tls</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.lodestone</groupId>

@@ -15,6 +15,10 @@
   <name>Lodestone operator/e2e</name>
   <description>Tests of the image, the chart and the operator on a Kubernetes node, with pods.</description>
 
+  <properties>
+    <module.name>io.lodestone.operator.e2e</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.lodestone</groupId>

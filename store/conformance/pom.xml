@@ -15,6 +15,10 @@
   <name>Lodestone store/conformance</name>
   <description>Compares an etcd v3 server with stock etcd 3.5 from the outside: requests, etcdctl, the gateway. Tests only.</description>
 
+  <properties>
+    <module.name>io.lodestone.conformance</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.lodestone</groupId>

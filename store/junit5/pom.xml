@@ -15,6 +15,10 @@
   <name>Lodestone store/junit5</name>
   <description>An etcd for tests on the JVM, as a JUnit extension.</description>
 
+  <properties>
+    <module.name>io.lodestone.junit5</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.lodestone</groupId>

@@ -15,6 +15,10 @@
   <name>Lodestone store/mvcc</name>
   <description>The engine: history, index, compaction, leases, watch history, hash; deterministic apply on RocksDB.</description>
 
+  <properties>
+    <module.name>io.lodestone.mvcc</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.lodestone</groupId>

@@ -15,6 +15,10 @@
   <name>Lodestone store/raft</name>
   <description>Consensus: proposals, read barriers, members and snapshots of a replicated state, by Apache Ratis.</description>
 
+  <properties>
+    <module.name>io.lodestone.raft</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.apache.ratis</groupId>

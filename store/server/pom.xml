@@ -15,6 +15,10 @@
   <name>Lodestone store/server</name>
   <description>gRPC services, JSON gateway, metrics: an etcd v3 server over the engine.</description>
 
+  <properties>
+    <module.name>io.lodestone.server</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.lodestone</groupId>

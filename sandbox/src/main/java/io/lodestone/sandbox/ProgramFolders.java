@@ -23,7 +23,7 @@ public final class ProgramFolders {
   /**
    * Every folder {@code bin} of a peer whose own folder begins with {@code prefix}, and the PATH.
    */
-  static List<Path> of(String prefix, String bin) {
+  public static List<Path> of(String prefix, String bin) {
     List<Path> folders = new ArrayList<>();
     Path peers = peers();
     if (Files.isDirectory(peers)) {
