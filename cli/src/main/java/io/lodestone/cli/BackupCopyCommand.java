@@ -112,7 +112,7 @@ final class BackupCopyCommand implements Callable<Integer> {
                       + chosen
                       + " is copied only up to its damage: "
                       + KeyText.visible(damage));
-          command.commandLine().getErr().println("hint:  " + e.hint());
+          command.commandLine().getErr().println("hint:  " + Hints.of(e));
           code = ExitCodes.DAMAGE;
           continue;
         }

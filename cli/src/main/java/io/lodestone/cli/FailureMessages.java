@@ -43,7 +43,7 @@ final class FailureMessages implements IExecutionExceptionHandler {
       return ExitCodes.NOBODY_READS;
     }
     err.println("error: " + withCauses(failure));
-    err.println("hint:  " + failure.hint());
+    err.println("hint:  " + Hints.of(failure));
     return ExitCodes.of(failure);
   }
 

@@ -37,7 +37,7 @@ final class UsageErrorMessages implements IParameterExceptionHandler {
   private static String hint(ParameterException misuse, String name) {
     for (Throwable cause = misuse.getCause(); cause != null; cause = cause.getCause()) {
       if (cause instanceof LodestoneException known) {
-        return known.hint();
+        return Hints.of(known);
       }
     }
     return "'" + name + " --help' shows the options, and examples";

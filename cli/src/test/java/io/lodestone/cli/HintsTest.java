@@ -1,0 +1,38 @@
+package io.lodestone.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.reflect.ClassPath;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Remedy;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class HintsTest {
+  @Test
+  void everyRemedyOnTheClassPathHasAText() throws IOException {
+    for (Class<? extends Remedy> type : remedyTypes()) {
+      assertThat(Hints.covers(type)).as("Hints has a table for %s", type).isTrue();
+      if (type.isEnum()) {
+        assertThat(type.getEnumConstants())
+            .allSatisfy(
+                remedy -> assertThat(Hints.of("hint", List.of(remedy))).matches("hint; .+"));
+      }
+    }
+  }
+
+  @Test
+  void aHintWithoutRemediesStaysAsItIs() {
+    assertThat(Hints.of(new LodestoneException("it failed", "try again"))).isEqualTo("try again");
+  }
+
+  private static List<Class<? extends Remedy>> remedyTypes() throws IOException {
+    return ClassPath.from(HintsTest.class.getClassLoader()).getAllClasses().stream()
+        .filter(found -> found.getName().startsWith("io.lodestone."))
+        .map(ClassPath.ClassInfo::load)
+        .filter(type -> Remedy.class.isAssignableFrom(type) && !type.isInterface())
+        .<Class<? extends Remedy>>map(type -> type.asSubclass(Remedy.class))
+        .toList();
+  }
+}
