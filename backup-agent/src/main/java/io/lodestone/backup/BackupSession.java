@@ -42,32 +42,53 @@ final class BackupSession {
   private long flushStartNanos = System.nanoTime();
   private long flushEndNanos = flushStartNanos;
 
-  /**
-   * Whether anything but the time has changed since the last Complete; the next field counts the
-   * bytes.
-   */
-  private boolean changesBegun;
+  private Phase phase = Phase.FOLLOWING;
+  private Position position = Position.START;
+  private Unflushed unflushed = Unflushed.NOTHING;
 
-  private long begunBytes;
+  /** The size of the values since the last Complete, which cannot be flushed yet. */
+  private long incompleteBytes;
 
-  /**
-   * Whether complete revisions wait for a flush; the next field counts their bytes. Incomplete ones
-   * cannot be flushed.
-   */
-  private boolean changesWait;
+  /** The size of the values in complete revisions that wait for a flush. */
+  private long unflushedBytes;
 
-  private long waitingBytes;
-  private boolean baseWaits;
-  private Optional<Complete> completeWaits = Optional.empty();
-  private boolean baseUnflushed;
   private long baseRevision;
-  private long complete;
-  private boolean betweenRevisions;
+  private long completeRevision;
+  private Instant completeAt = Instant.MIN;
 
   /** The latest time in the backup log after its newest base. */
   private Instant latest;
 
-  private boolean clockSetBack;
+  /** What the session is doing. */
+  private enum Phase {
+    /** A base has begun or is expected. Nothing is flushed until it is complete. */
+    CAPTURING_BASE,
+    /** The session stores the changes after a base. */
+    FOLLOWING,
+    /** The clock is too far behind the backup log's last time, so the session ends. */
+    CLOCK_SET_BACK
+  }
+
+  /** Where the session is in the stream. */
+  private enum Position {
+    /** No item has arrived yet. */
+    START,
+    /** Items have arrived since the last Complete. */
+    WITHIN_REVISION,
+    /** The last item was a Complete. */
+    BETWEEN_REVISIONS
+  }
+
+  /** What the next flush would make durable. */
+  private enum Unflushed {
+    NOTHING,
+    /** Only that the cluster was still unchanged at a later time. */
+    TIME,
+    /** Complete revisions. */
+    CHANGES,
+    /** A complete base, which is flushed before the next item is read. */
+    BASE
+  }
 
   /** Work on the backup log that is done between two flushes, once requested. */
   record Chore(BooleanSupplier isWanted, Work work) {
@@ -97,13 +118,13 @@ final class BackupSession {
     this.stop = stop;
     this.baseWanted = baseWanted;
     this.chore = chore;
-    this.complete = progress.durable();
+    this.completeRevision = progress.durable();
     this.latest = writer.resumeFrom().end().map(ResumePosition.End::at).orElse(Instant.MIN);
   }
 
   /** Expects the stream to begin with a base, and flushes nothing before the end of that base. */
   BackupSession awaitBase() {
-    baseWaits = true;
+    phase = Phase.CAPTURING_BASE;
     return this;
   }
 
@@ -123,24 +144,30 @@ final class BackupSession {
       if (isDue() && (item.isEmpty() || isOverdue())) {
         flush();
       }
-      if (betweenRevisions && !baseWaits && chore.isWanted().getAsBoolean()) {
+      if (position == Position.BETWEEN_REVISIONS && chore.isWanted().getAsBoolean()) {
         flushPending();
         chore.work().run();
       }
     }
-    if (!baseWaits) {
-      flushPending();
-    }
+    flushPending();
   }
 
   private void flushPending() throws IOException, InterruptedException {
-    if (completeWaits.isPresent()) {
+    if (canFlush()) {
       flush();
     }
   }
 
+  private boolean canFlush() {
+    return phase != Phase.CAPTURING_BASE && unflushed != Unflushed.NOTHING;
+  }
+
   private boolean mustRestart() {
-    return !baseWaits && !baseUnflushed && (clockSetBack || baseWanted.getAsBoolean());
+    return switch (phase) {
+      case CAPTURING_BASE -> false;
+      case FOLLOWING -> baseWanted.getAsBoolean();
+      case CLOCK_SET_BACK -> true;
+    };
   }
 
   /**
@@ -149,13 +176,13 @@ final class BackupSession {
    * times.
    */
   boolean needsBase() {
-    return clockSetBack;
+    return phase == Phase.CLOCK_SET_BACK;
   }
 
   private boolean isReached(StopCondition stopCondition, long target) {
     return switch (stopCondition) {
       case FOLLOW -> false;
-      case CATCH_UP -> !baseWaits && complete >= target;
+      case CATCH_UP -> phase != Phase.CAPTURING_BASE && completeRevision >= target;
       case BASE -> baseRevision > 0;
     };
   }
@@ -166,43 +193,55 @@ final class BackupSession {
 
   private void take(StreamItem item) throws IOException, InterruptedException {
     writer.accept(item);
-    betweenRevisions = item instanceof Complete;
+    if (item instanceof Complete mark) {
+      completed(mark);
+      return;
+    }
+    position = Position.WITHIN_REVISION;
     if (item instanceof RevisionRecord record) {
-      changesBegun = true;
-      begunBytes += record.value().size();
+      incompleteBytes += record.value().size();
       progress.captured(record);
     } else if (item instanceof BaseStart start) {
-      baseWaits = true;
+      phase = Phase.CAPTURING_BASE;
       LOG.atInfo()
           .addKeyValue("reason", start.reason())
           .addKeyValue("lineage", writer.lineage())
           .log("capturing a base");
-    } else if (item instanceof Complete mark) {
-      completed(mark);
-    } else {
-      changesBegun = true;
     }
   }
 
   private void completed(Complete mark) {
-    complete = mark.revision();
-    completeWaits = Optional.of(mark);
-    changesWait |= changesBegun;
-    waitingBytes += begunBytes;
-    changesBegun = false;
-    begunBytes = 0;
-    progress.complete(complete);
-    clockSetBack = !baseWaits && mark.at().plus(CLOCKS_APART).isBefore(latest);
-    latest = baseWaits || mark.at().isAfter(latest) ? mark.at() : latest;
-    if (baseWaits) {
-      baseWaits = false;
-      baseUnflushed = true;
-      baseRevision = complete;
-      changesWait = true;
-      waitingBytes = policy.sizeBytes();
+    completeRevision = mark.revision();
+    completeAt = mark.at();
+    progress.complete(completeRevision);
+    if (phase == Phase.CAPTURING_BASE) {
+      baseCompleted();
+    } else {
+      revisionCompleted();
     }
-    if (!changesWait) {
-      progress.unchanged(mark.at());
+    position = Position.BETWEEN_REVISIONS;
+    unflushedBytes += incompleteBytes;
+    incompleteBytes = 0;
+  }
+
+  private void baseCompleted() {
+    phase = Phase.FOLLOWING;
+    unflushed = Unflushed.BASE;
+    baseRevision = completeRevision;
+    latest = completeAt;
+  }
+
+  private void revisionCompleted() {
+    if (completeAt.plus(CLOCKS_APART).isBefore(latest)) {
+      phase = Phase.CLOCK_SET_BACK;
+    } else if (completeAt.isAfter(latest)) {
+      latest = completeAt;
+    }
+    if (position == Position.WITHIN_REVISION) {
+      unflushed = Unflushed.CHANGES;
+    } else if (unflushed != Unflushed.CHANGES) {
+      unflushed = Unflushed.TIME;
+      progress.unchanged(completeAt);
     }
   }
 
@@ -212,9 +251,7 @@ final class BackupSession {
    * the flush.
    */
   private boolean isDue() {
-    return !baseWaits
-        && completeWaits.isPresent()
-        && (waitingBytes >= policy.sizeBytes() || hasPassedSince(flushStartNanos));
+    return canFlush() && (cannotWait() || hasPassedSince(flushStartNanos));
   }
 
   /**
@@ -222,11 +259,15 @@ final class BackupSession {
    * a store whose uploads take longer than the interval would get one revision with each upload.
    */
   private boolean isOverdue() {
-    return waitingBytes >= policy.sizeBytes() || hasPassedSince(flushEndNanos);
+    return cannotWait() || hasPassedSince(flushEndNanos);
+  }
+
+  private boolean cannotWait() {
+    return unflushed == Unflushed.BASE || unflushedBytes >= policy.sizeBytes();
   }
 
   private boolean hasPassedSince(long nanos) {
-    Duration timeout = changesWait ? policy.interval() : policy.idleInterval();
+    Duration timeout = unflushed == Unflushed.CHANGES ? policy.interval() : policy.idleInterval();
     return System.nanoTime() - nanos >= timeout.toNanos();
   }
 
@@ -238,16 +279,14 @@ final class BackupSession {
     long begun = System.nanoTime();
     long durable = writer.commit();
     progress.lineage(writer.lineage());
-    progress.durable(durable, completeWaits.orElseThrow().at(), stream.waitingBytes());
-    hashScheduler.durable(writer.lineage(), durable, baseUnflushed);
-    if (baseUnflushed) {
+    progress.durable(durable, completeAt, stream.waitingBytes());
+    hashScheduler.durable(writer.lineage(), durable, unflushed == Unflushed.BASE);
+    if (unflushed == Unflushed.BASE) {
       progress.base(baseRevision);
     }
-    baseUnflushed = false;
     flushStartNanos = begun;
     flushEndNanos = System.nanoTime();
-    waitingBytes = 0;
-    changesWait = false;
-    completeWaits = Optional.empty();
+    unflushedBytes = 0;
+    unflushed = Unflushed.NOTHING;
   }
 }
