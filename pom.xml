@@ -54,7 +54,10 @@
     <test.timeout>6 m</test.timeout>
     <!-- The same for all tests of a module, in seconds, should its process itself get stuck. -->
     <surefire.timeout>2400</surefire.timeout>
+    <!-- The phase in which jars are made. -->
+    <jar.phase>package</jar.phase>
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <test.tmpdir>${java.io.tmpdir}</test.tmpdir>
     <lint>all,-processing,-serial,-classfile,-options</lint>
 
     <aws.version>2.54.13</aws.version>
@@ -348,6 +351,12 @@
               </manifestEntries>
             </archive>
           </configuration>
+          <executions>
+            <execution>
+              <id>default-jar</id>
+              <phase>${jar.phase}</phase>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -367,7 +376,7 @@
             <trimStackTrace>false</trimStackTrace>
             <!-- Most tests are over before far-reaching compilation pays off, and it shares the cores with the servers they start. What javac
                  has just made needs no verification; and one copy of RocksDB's library does for all processes of a module. -->
-            <argLine>-Xmx512m -XX:+UseSerialGC ${test.jit} -XX:+EnableDynamicAgentLoading -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Dlodestone.native=${project.build.directory}/native</argLine>
+            <argLine>-Xmx512m -XX:+UseSerialGC ${test.jit} -XX:+EnableDynamicAgentLoading -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Djava.io.tmpdir=${test.tmpdir} -Dlodestone.native=${project.build.directory}/native</argLine>
             <environmentVariables>
               <LODESTONE_WARM_UP>false</LODESTONE_WARM_UP>
             </environmentVariables>
@@ -379,6 +388,16 @@
               </configurationParameters>
             </properties>
           </configuration>
+          <executions>
+            <execution>
+              <!-- For ./check, which calls it by name. -->
+              <id>slow-tests</id>
+              <phase>none</phase>
+              <configuration>
+                <groups>slow</groups>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.xolstice.maven.plugins</groupId>
@@ -386,6 +405,7 @@
           <version>0.6.1</version>
           <configuration>
             <protocArtifact>com.google.protobuf:protoc:${protobuf.version}:exe:${os.detected.classifier}</protocArtifact>
+            <checkStaleness>true</checkStaleness>
             <pluginId>grpc-java</pluginId>
             <pluginArtifact>io.grpc:protoc-gen-grpc-java:${grpc.generator.version}:exe:${os.detected.classifier}</pluginArtifact>
             <pluginParameter>@generated=omit</pluginParameter>
@@ -507,6 +527,53 @@
                     <arg>${errorprone} -Xep:NullAway:OFF</arg>
                   </compilerArgs>
                 </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- For scripts/build: makes the jars before the phases of the tests, so that nothing is downloaded or compiled for those. -->
+      <id>program-only</id>
+      <properties>
+        <jar.phase>process-classes</jar.phase>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Adds a jar of sources and one of Javadoc to each module. -->
+      <id>sources-and-javadoc</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.3.1</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.11.2</version>
+            <configuration>
+              <doclint>reference,syntax</doclint>
+              <quiet>true</quiet>
+              <legacyMode>true</legacyMode>
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <use>false</use>
+              <additionalJOptions>-J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC</additionalJOptions>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
               </execution>
             </executions>
           </plugin>

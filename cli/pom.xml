@@ -151,7 +151,7 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <phase>package</phase>
+            <phase>${jar.phase}</phase>
             <goals>
               <goal>copy-dependencies</goal>
             </goals>
@@ -168,7 +168,7 @@
         <executions>
           <execution>
             <id>app</id>
-            <phase>package</phase>
+            <phase>${jar.phase}</phase>
             <goals>
               <goal>jar</goal>
             </goals>

@@ -40,7 +40,7 @@
         <executions>
           <execution>
             <id>lay-out-jars</id>
-            <phase>generate-resources</phase>
+            <phase>generate-test-resources</phase>
             <goals>
               <goal>copy-dependencies</goal>
             </goals>

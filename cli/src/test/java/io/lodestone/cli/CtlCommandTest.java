@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -31,16 +30,9 @@ final class CtlCommandTest {
   @TempDir static Path folder;
   @AutoClose private static EtcdCluster etcd;
 
-  /** Installs the launcher, with the classes of this test in place of its jars. */
   @BeforeAll
   static void install() throws Exception {
-    Files.copy(
-        Path.of("..", "lodestone"),
-        folder.resolve("lodestone"),
-        StandardCopyOption.COPY_ATTRIBUTES);
-    Files.createDirectory(folder.resolve("lib"));
-    Files.writeString(
-        folder.resolve("classpath"), "-cp \"" + System.getProperty("java.class.path") + "\"");
+    InstalledLauncher.in(folder);
     etcd =
         EtcdCluster.of(EtcdRelease.of("3.5"), folder)
             .flags("--unsafe-no-fsync", "--bcrypt-cost=4")

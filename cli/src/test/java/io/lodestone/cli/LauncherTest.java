@@ -1,0 +1,73 @@
+package io.lodestone.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lodestone.sandbox.ChildProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Runs the launcher with a JVM that prints its flags and exits. */
+final class LauncherTest {
+
+  @TempDir Path folder;
+  private Path launcher;
+
+  @BeforeEach
+  void install() throws IOException {
+    launcher = InstalledLauncher.in(folder.resolve("with a space"));
+  }
+
+  static List<String> profiles() throws IOException {
+    return InstalledLauncher.profiles().stream()
+        .map(file -> file.getFileName().toString().replace(".options", ""))
+        .toList();
+  }
+
+  @ParameterizedTest
+  @MethodSource("profiles")
+  void theJvmAcceptsEachProfileWithoutAWarning(String profile) throws Exception {
+    assertThat(flags("", profile)).contains("-XX:+UseSerialGC").doesNotContain("warning");
+  }
+
+  @Test
+  void aSubcommandHasItsOwnProfileOrThatOfItsCommandOrTheDefault() throws Exception {
+    assertThat(flags("", "backup", "agent")).contains(maxHeap(76));
+    assertThat(flags("", "restore", "keys")).contains(maxHeap(112), "MaxInlineLevel=6");
+    assertThat(flags("", "backup", "list")).contains(maxHeap(112)).doesNotContain("MaxInline");
+  }
+
+  @Test
+  void anArgumentIsNeverTakenForThePathOfAProfile() throws Exception {
+    assertThat(flags("", "../jvm/backup-agent")).contains(maxHeap(112));
+  }
+
+  @Test
+  void theOptionsOfTheUserWin() throws Exception {
+    assertThat(flags("-Xmx200m", "store")).contains(maxHeap(200));
+  }
+
+  private static String maxHeap(long mebibytes) {
+    return "-XX:MaxHeapSize=" + (mebibytes << 20) + " ";
+  }
+
+  private String flags(String ownOptions, String... arguments) throws Exception {
+    List<String> command = new ArrayList<>(List.of(launcher.toString()));
+    command.addAll(List.of(arguments));
+    Map<String, String> environment =
+        Map.of("LODESTONE_JAVA_OPTS", ownOptions + " -XX:+PrintCommandLineFlags -version");
+    Path log = Files.createTempFile(folder, "flags", ".log");
+    try (ChildProcess java = ChildProcess.start(command, environment, log)) {
+      assertThat(java.waitFor(60)).as(java.output()).isZero();
+      return java.output();
+    }
+  }
+}
