@@ -53,4 +53,17 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- The node's containers need a disk. -->
+          <argLine>-Xmx512m -XX:+UseSerialGC ${test.jit}</argLine>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>
