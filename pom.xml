@@ -29,9 +29,9 @@
     <module>store/junit5</module>
     <module>repository</module>
     <module>kubernetes</module>
-    <module>ctl</module>
     <module>store/conformance</module>
     <module>restore</module>
+    <module>ctl</module>
     <module>migrator</module>
     <module>learner-replica</module>
     <module>inspect</module>

@@ -102,7 +102,7 @@ final class ArchitectureTest {
         .whereLayer("backup")
         .mayOnlyBeAccessedByLayers("operator", "console", "cli")
         .whereLayer("restore")
-        .mayOnlyBeAccessedByLayers("backup", "operator", "console", "cli")
+        .mayOnlyBeAccessedByLayers("backup", "operator", "console", "ctl", "cli")
         .whereLayer("server")
         .mayOnlyBeAccessedByLayers("proxy", "replica", "operator", "cli")
         .whereLayer("raft")
@@ -115,6 +115,7 @@ final class ArchitectureTest {
             "client",
             "repository",
             "kubernetes",
+            "restore",
             "server",
             "backup",
             "replica",

@@ -2,6 +2,7 @@ package io.lodestone.cli;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Remedy;
+import io.lodestone.restore.remedy.RestoreRemedy;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -22,7 +23,7 @@ final class Hints {
   private static final List<Table<?>> TABLES =
       List.of(
           // One line for each type of remedy.
-          );
+          new Table<>(RestoreRemedy.class, RestoreRemedies::text));
 
   private Hints() {}
 

@@ -3,6 +3,7 @@ package io.lodestone.cli;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.Repository;
+import io.lodestone.restore.BackupRepository;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.Optional;
@@ -21,6 +22,11 @@ final class LineageOption {
   /** Decides which lineage and point are meant. */
   LineageResolver in(Repository repository) {
     return repository.resolver(Clock.systemUTC()).naming(named);
+  }
+
+  /** Returns the same source, with the lineage if one is named. */
+  BackupRepository in(BackupRepository source) {
+    return named.map(source::withLineage).orElse(source);
   }
 
   /** The lineage that was named, or else the one to which backups go now. */

@@ -2,7 +2,7 @@ package io.lodestone.cli;
 
 import io.lodestone.migrate.ColdMigration;
 import io.lodestone.migrate.ColdMigration.Moved;
-import io.lodestone.revisions.RevisionStream;
+import io.lodestone.restore.Restore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -62,11 +62,12 @@ final class MigrateColdCommand implements Callable<Integer> {
     if (misuse.isPresent()) {
       throw new ParameterException(command.commandLine(), misuse.get());
     }
+    Restore restore = source.toRestore(lineage, keyset).reportingTo(new RestoreDisplay(command));
     Moved moved;
     try (MigrationProgress progress = new MigrationProgress()) {
       moved =
           new ColdMigration(destination.toClientOptions(), directory.path(), timeout, progress)
-              .run(source.describe(), this::open);
+              .run(restore.describe(), restore::openForNewCluster);
     }
     output.print(
         new Report()
@@ -75,13 +76,5 @@ final class MigrateColdCommand implements Callable<Integer> {
             .fact("leases", moved.leases())
             .fact("provedMembers", moved.members()));
     return ExitCodes.DONE;
-  }
-
-  private RevisionStream open() throws IOException, InterruptedException {
-    RestoreSourceOptions.Opened opened = source.open(command, lineage, keyset);
-    // The stream is closed before the destination is complete, and an agent may follow that at
-    // once.
-    opened.onClusterMade().run();
-    return opened.stream();
   }
 }

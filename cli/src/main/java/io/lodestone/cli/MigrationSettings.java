@@ -10,6 +10,7 @@ import io.lodestone.migrate.MigrationOptions.Hooks;
 import io.lodestone.migrate.NewEtcdDirectories;
 import io.lodestone.migrate.ProxyFleet;
 import io.lodestone.migrate.metrics.MetricsServer;
+import io.lodestone.restore.InitialCluster;
 import io.lodestone.revisions.RevisionSink;
 import io.lodestone.revisions.StoreImportOptions;
 import io.lodestone.revisions.files.PrivateFiles;

@@ -1,20 +1,16 @@
 package io.lodestone.cli;
 
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.replica.ReplicaDirectorySource;
 import io.lodestone.replica.SourceAvailability;
-import io.lodestone.restore.StreamTransfer;
+import io.lodestone.restore.BackupPoint;
+import io.lodestone.restore.Restore;
+import io.lodestone.restore.RestoreResult;
+import io.lodestone.restore.RevisionBump;
 import io.lodestone.restore.TransferReport;
-import io.lodestone.revisions.LeasePolicy;
-import io.lodestone.revisions.PrefetchedStream;
-import io.lodestone.revisions.RevisionSink;
-import io.lodestone.revisions.RevisionStream;
-import io.lodestone.revisions.StoreImportOptions;
-import io.lodestone.revisions.StreamItem.Reason;
-import io.lodestone.server.DataDirectorySink;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -100,30 +96,38 @@ final class ReplicaPromoteCommand implements Callable<Integer> {
     }
   }
 
-  private TransferReport promote() throws IOException, InterruptedException {
-    StoreImportOptions rules = new StoreImportOptions(LeasePolicy.FULL, bumpRevision);
-    try (RevisionStream stream =
-            PrefetchedStream.of(new ReplicaDirectorySource(replicaDir).openAtBase(Reason.INITIAL));
-        TargetParentFolders folders = new TargetParentFolders();
-        RevisionSink sink = openStore(folders, rules);
-        ProgressDisplay progress = ProgressDisplay.of("promoted", " rows", 1)) {
-      TransferReport report = new StreamTransfer(progress::at).run(stream, sink);
-      folders.keep();
-      return report;
+  private RestoreResult promote() throws IOException, InterruptedException {
+    try (Display display = new Display(command)) {
+      return Restore.from(RestoreSourceOptions.replica(replicaDir))
+          .reportingTo(display)
+          .into(RestoreTargetOptions.store(storeDir))
+          .withBump(RevisionBump.of(bumpRevision))
+          .run();
     }
   }
 
-  private RevisionSink openStore(TargetParentFolders folders, StoreImportOptions rules)
-      throws IOException {
-    folders.createFor(storeDir);
-    return new DataDirectorySink(storeDir, rules);
+  private static final class Display extends RestoreDisplay {
+    Display(CommandSpec command) {
+      super(command);
+    }
+
+    @Override
+    public void opened(Optional<BackupPoint> point) {
+      beginBar("promoted", " rows", 1);
+    }
+
+    @Override
+    public void rowsRead(long rows) {
+      show(rows);
+    }
   }
 
-  private Report report(TransferReport transfer, List<String> answering) {
+  private Report report(RestoreResult result, List<String> answering) {
+    TransferReport transfer = result.transfer();
     Report report =
         new Report()
             .fact("replicaRevision", transfer.revision())
-            .fact("revision", transfer.revision() + bumpRevision)
+            .fact("revision", result.revision())
             .fact("rows", transfer.records())
             .fact("leases", transfer.leases())
             .fact("users", transfer.users())

@@ -3,6 +3,8 @@ package io.lodestone.cli;
 import io.lodestone.api.KeyText;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.restore.BackupRepository;
+import io.lodestone.restore.RestoreSource;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.function.Consumer;
@@ -34,6 +36,11 @@ final class RepositoryOption {
   /** Opens the repository. Fails with a hint if there is none. */
   Repository open() throws IOException {
     return Repository.open(ObjectStores.open(uri), keyset.cipher()).warningTo(warningsOf(command));
+  }
+
+  /** Returns the repository as the source of a restore, which opens it. */
+  BackupRepository toSource() throws IOException {
+    return RestoreSource.repository(uri).withKeyset(keyset.cipher());
   }
 
   /** Prints a repository's warnings on the command's standard error. */

@@ -3,6 +3,7 @@ package io.lodestone.cli;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
+import io.lodestone.restore.Restore;
 import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
@@ -23,19 +24,24 @@ final class RepositoryPointOptions {
   @Mixin private final LineageOption lineage = new LineageOption();
 
   Repository openRepository() throws IOException {
+    requireOnePoint();
+    return repository.open();
+  }
+
+  /** Returns a restore of the chosen history and point. */
+  Restore toRestore() throws IOException {
+    requireOnePoint();
+    return Restore.from(lineage.in(repository.toSource())).at(point.target());
+  }
+
+  private void requireOnePoint() {
     Optional<String> misuse = point.misuse();
     if (misuse.isPresent()) {
       throw new ParameterException(command.commandLine(), misuse.get());
     }
-    return repository.open();
   }
 
-  /** The history and the point that a restore would take. */
-  RepositorySource toRestore(Repository opened) throws IOException {
-    return lineage.in(opened).toRestore(point.target());
-  }
-
-  /** The same for a check, which by default concerns the lineage to which backups go now. */
+  /** The history and the point to check; by default, of the lineage to which backups go now. */
   RepositorySource toCheck(Repository opened) throws IOException {
     return point.target().equals(RecoveryTarget.NEWEST)
         ? opened.source(lineage.choose(opened))

@@ -1,15 +1,12 @@
 package io.lodestone.cli;
 
 import io.lodestone.api.KeyText;
-import io.lodestone.cli.RestoreSourceOptions.Opened;
-import io.lodestone.restore.StreamTransfer;
+import io.lodestone.repository.LogTail;
+import io.lodestone.restore.BackupPoint;
+import io.lodestone.restore.RestoreResult;
 import io.lodestone.restore.TransferReport;
-import io.lodestone.revisions.PrefetchedStream;
-import io.lodestone.revisions.RevisionSink;
-import io.lodestone.revisions.RevisionStream;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
@@ -67,62 +64,73 @@ final class RestoreCommand implements Callable<Integer> {
     if (misuse.isPresent()) {
       throw new ParameterException(command.commandLine(), misuse.get());
     }
-    if (target.bump().auto() && !source.isRepository()) {
+    if (target.bump().isAuto() && !source.isRepository()) {
       throw new ParameterException(
           command.commandLine(), "--bump-revision auto goes with --repository: give a number");
     }
-    target.requireFree();
-    try (TargetParentFolders folders = new TargetParentFolders()) {
-      Optional<Path> downloads =
-          source.isRemote() ? Optional.of(target.downloads(folders)) : Optional.empty();
-      return restore(source.open(command, lineage, keyset, downloads), folders);
+    RestoreResult result;
+    try (Display display = new Display()) {
+      result = target.applyTo(source.toRestore(lineage, keyset).reportingTo(display)).run();
     }
+    output.print(describe(result));
+    showNextSteps(result);
+    return ExitCodes.DONE;
   }
 
-  private int restore(Opened opened, TargetParentFolders folders)
-      throws IOException, InterruptedException {
-    try (RevisionStream stream = PrefetchedStream.of(opened.stream())) {
-      long bump = target.bump().revisions(opened.leftOut());
-      opened.loss().ifPresent(loss -> announce(loss, bump));
-      try (RevisionSink sink = target.open(folders, bump);
-          ProgressDisplay progress = progress(opened)) {
-        TransferReport report =
-            new StreamTransfer(rows -> show(progress, opened, rows)).run(stream, sink);
-        folders.keep();
-        opened.onClusterMade().run();
-        if (opened.kept().isPresent()) {
-          opened.kept().get().drop();
-        }
-        output.print(describe(report, bump, opened.leftOut()));
-        showNextSteps(bump, opened.leftOut());
-        return ExitCodes.DONE;
+  /** Shows the bytes read of a repository, with the remaining time, and the rows of all else. */
+  private final class Display extends RestoreDisplay {
+    Display() {
+      super(command);
+    }
+
+    @Override
+    public void opened(Optional<BackupPoint> point) {
+      point.ifPresent(found -> found.tail().ifPresent(tail -> announce(found, tail)));
+      if (source.isRepository()) {
+        beginBar("restored", " MiB", 1 << 20);
+      } else {
+        beginBar("restored", " rows", 1);
+      }
+    }
+
+    @Override
+    public boolean wantsBytes() {
+      return ProgressDisplay.isShown();
+    }
+
+    @Override
+    public void bytesRead(long bytes, long totalBytes) {
+      show(bytes, totalBytes);
+    }
+
+    @Override
+    public void rowsRead(long rows) {
+      if (!source.isRepository()) {
+        show(rows);
       }
     }
   }
 
-  /**
-   * Shows the restored bytes, with a rate and the remaining time, if their total is known;
-   * otherwise the rows.
-   */
-  private static ProgressDisplay progress(Opened opened) {
-    return opened.volume().isPresent()
-        ? ProgressDisplay.of("restored", " MiB", 1 << 20)
-        : ProgressDisplay.of("restored", " rows", 1);
-  }
-
-  private static void show(ProgressDisplay progress, Opened opened, long rows) {
-    if (opened.volume().isEmpty()) {
-      progress.at(rows);
-      return;
-    }
-    long total = opened.volume().get().totalBytes();
-    progress.at(Math.min(opened.volume().get().readBytes().getAsLong(), total), total);
-  }
-
-  private void announce(MissingRevisions loss, long bump) {
+  /** Says what the restore leaves out, before it writes. */
+  private void announce(BackupPoint point, LogTail tail) {
+    long leftOut = point.leftOutRevisions();
+    String later =
+        leftOut == 0
+            ? ", the newest that was captured, complete until " + tail.at()
+            : "; "
+                + leftOut
+                + " later ones, up to "
+                + tail.revision()
+                + " and "
+                + tail.at()
+                + ", are left out";
     PrintWriter err = command.commandLine().getErr();
-    err.println(loss.describe());
-    if (bump == 0 && loss.leftOutRevisions() > 0) {
+    err.println(
+        "restoring revision "
+            + point.revision()
+            + later
+            + "; what changed after that time is lost");
+    if (leftOut > 0 && target.bump().revisions(leftOut) == 0) {
       err.println(
           "hint:  if clients that saw the later ones live on, such as Kubernetes' API servers, add"
               + " --bump-revision auto");
@@ -130,25 +138,24 @@ final class RestoreCommand implements Callable<Integer> {
   }
 
   /** Says how to start what was restored: etcd comes up empty if it is given another directory. */
-  private void showNextSteps(long bump, long leftOut) {
+  private void showNextSteps(RestoreResult result) {
     PrintWriter err = command.commandLine().getErr();
     target.nextSteps().forEach(line -> err.println(KeyText.visible(line)));
-    if (bump == 0 && leftOut == 0) {
+    if (result.bumpRevisions() == 0 && result.leftOutRevisions() == 0) {
       err.println(
           "hint:  if clients of the old cluster keep running, they may have seen later revisions:"
               + " restore with --bump-revision then");
     }
   }
 
-  private Report describe(TransferReport transfer, long bump, long leftOut) {
+  private Report describe(RestoreResult result) {
+    TransferReport transfer = result.transfer();
     Report report =
         new Report()
-            .fact("revision", transfer.revision() + bump)
+            .fact("revision", result.revision())
             .fact("stateOf", transfer.completeAt())
-            .fact("leftOutRevisions", leftOut)
-            .fact(
-                "compactRevision",
-                bump > 0 ? transfer.revision() + bump : transfer.compactRevision())
+            .fact("leftOutRevisions", result.leftOutRevisions())
+            .fact("compactRevision", result.compactRevision())
             .fact("rows", transfer.records())
             .fact("bytes", new Report.Size(transfer.bytes()))
             .fact("leases", transfer.leases())

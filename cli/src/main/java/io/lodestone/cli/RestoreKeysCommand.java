@@ -1,17 +1,14 @@
 package io.lodestone.cli;
 
 import com.google.protobuf.ByteString;
-import io.lodestone.client.EtcdConnection;
+import io.lodestone.restore.BackupPoint;
+import io.lodestone.restore.PartialRestore;
+import io.lodestone.restore.PartialRestoreResult;
 import io.lodestone.restore.keys.KeyDifference;
-import io.lodestone.restore.keys.KeyRestore;
 import io.lodestone.restore.keys.KeyRestoreReport;
 import io.lodestone.restore.keys.KeyRestoreRules;
 import io.lodestone.restore.keys.KeySelection;
 import io.lodestone.restore.keys.KeySelection.Rename;
-import io.lodestone.restore.keys.SelectedKeys;
-import io.lodestone.revisions.PrefetchedStream;
-import io.lodestone.revisions.RevisionStream;
-import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -126,68 +123,77 @@ final class RestoreKeysCommand implements Callable<Integer> {
     if (misuse.isPresent()) {
       throw new ParameterException(command.commandLine(), misuse.get());
     }
-    try (ScratchDirectory work =
-            spoolDirectory.isPresent()
-                ? ScratchDirectory.create(spoolDirectory.get(), "keys")
-                : ScratchDirectory.create("keys");
-        EtcdConnection target = EtcdConnection.open(cluster.toClientOptions())) {
-      long unused = target.clusterId();
-      try (SelectedKeys selected = select(work.path().resolve("selected"))) {
-        selected.requireAll(deleteExtra);
-        output.print(restore(selected, target));
-      }
-      return ExitCodes.DONE;
-    }
-  }
-
-  private SelectedKeys select(Path directory) throws IOException, InterruptedException {
-    KeySelection selection = new KeySelection(keys, prefixes, renames);
-    try (RevisionStream stream =
-            PrefetchedStream.of(source.open(command, lineage, keyset).stream());
-        ProgressDisplay progress = ProgressDisplay.of("read", " rows", 1)) {
-      return SelectedKeys.read(stream, selection, directory, progress::at);
-    }
-  }
-
-  private Report restore(SelectedKeys selected, EtcdConnection target) {
     List<KeyDifference> shown = new ArrayList<>();
-    try (ProgressDisplay progress =
-        ProgressDisplay.of(dryRun ? "compared" : "restored", " keys", 1)) {
-      KeyRestore restore =
-          new KeyRestore(
-              selected,
-              target,
-              new KeyRestoreRules(overwrite, deleteExtra, withLeases),
-              difference -> {
-                if (shown.size() < show) {
-                  shown.add(difference);
-                }
-              },
-              progress::at);
-      return report(selected, dryRun ? restore.plan() : execute(restore), shown);
+    PartialRestoreResult result;
+    try (Display display = new Display(shown)) {
+      PartialRestore restore = restore(display);
+      result = dryRun ? restore.plan() : restore.run();
     }
+    output.print(report(result, shown));
+    return ExitCodes.DONE;
   }
 
-  private KeyRestoreReport execute(KeyRestore restore) {
-    try {
-      return restore.execute();
-    } catch (RuntimeException e) {
+  private PartialRestore restore(Display display) throws IOException {
+    PartialRestore restore =
+        source
+            .toRestore(lineage, keyset)
+            .reportingTo(display)
+            .keys(new KeySelection(keys, prefixes, renames))
+            .into(cluster.toClientOptions())
+            .withRules(new KeyRestoreRules(overwrite, deleteExtra, withLeases));
+    return spoolDirectory.map(restore::spoolingTo).orElse(restore);
+  }
+
+  /** Shows the rows that are read, then the keys that are compared. Collects the differences. */
+  private final class Display extends RestoreDisplay {
+    private final List<KeyDifference> shown;
+
+    Display(List<KeyDifference> shown) {
+      super(command);
+      this.shown = shown;
+    }
+
+    @Override
+    public void opened(Optional<BackupPoint> point) {
+      beginBar("read", " rows", 1);
+    }
+
+    @Override
+    public void rowsRead(long rows) {
+      show(rows);
+    }
+
+    @Override
+    public void keysCompared(long compared) {
+      if (compared == 0) {
+        beginBar(dryRun ? "compared" : "restored", " keys", 1);
+      }
+      show(compared);
+    }
+
+    @Override
+    public void keyDiffers(KeyDifference difference) {
+      if (shown.size() < show) {
+        shown.add(difference);
+      }
+    }
+
+    @Override
+    public void brokeOff(long writtenKeys) {
       command
           .commandLine()
           .getErr()
-          .printf(
-              Locale.ROOT, "broke off after %,d keys; what is restored stays%n", restore.written());
-      throw e;
+          .printf(Locale.ROOT, "broke off after %,d keys; what is restored stays%n", writtenKeys);
     }
   }
 
-  private Report report(
-      SelectedKeys selected, KeyRestoreReport done, List<KeyDifference> differences) {
+  private Report report(PartialRestoreResult result, List<KeyDifference> differences) {
+    KeyRestoreReport done = result.keys();
     Report report =
         new Report()
             .fact("dryRun", dryRun)
-            .fact("revision", selected.revision())
-            .fact("stateOf", selected.at())
+            .fact("revision", result.revision())
+            .fact("stateOf", result.stateOf())
             .fact("selected", done.selected())
             .fact("same", done.same())
             .fact("created", done.created())

@@ -1,12 +1,9 @@
 package io.lodestone.cli;
 
-import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.DrillProof;
-import io.lodestone.repository.Repository;
-import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.RestorePlan;
+import io.lodestone.restore.RestorePreview;
 import java.io.IOException;
-import java.time.Clock;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -36,24 +33,16 @@ final class RestorePlanCommand implements Callable<Integer> {
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
-  public Integer call() throws IOException {
-    try (Repository repository = point.openRepository()) {
-      RepositorySource source = point.toRestore(repository);
-      RestorePlan plan = source.plan();
-      BackupVerdict verdict = repository.audit(source.lineage(), Clock.systemUTC()).run();
-      boolean intact =
-          repository.restorable(verdict).stream()
-              .anyMatch(
-                  range ->
-                      range.firstRevision() <= plan.revision()
-                          && plan.revision() <= range.lastRevision());
-      if (!intact) {
-        RepositoryOption.warningsOf(command)
-            .accept(
-                "this point needs a damaged object; a restore looks for another way to it, and may fail. The backup "
-                    + verdict.summary());
+  public Integer call() throws IOException, InterruptedException {
+    try (RestoreDisplay display = new RestoreDisplay(command)) {
+      RestorePreview.Backup backup =
+          point.toRestore().reportingTo(display).plan().backup().orElseThrow();
+      if (!backup.intact()) {
+        display.warning(
+            "this point needs a damaged object; a restore looks for another way to it, and may fail. The backup "
+                + backup.verdict().summary());
       }
-      output.print(report(plan, repository.lastProof(source.lineage())).fact("intact", intact));
+      output.print(report(backup.reads(), backup.lastProof()).fact("intact", backup.intact()));
       return ExitCodes.DONE;
     }
   }

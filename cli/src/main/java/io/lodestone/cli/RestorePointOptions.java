@@ -1,13 +1,8 @@
 package io.lodestone.cli;
 
 import io.lodestone.repository.RecoveryTarget;
-import io.lodestone.restore.gardener.GardenerSource;
-import io.lodestone.revisions.RevisionLimitStream;
-import io.lodestone.revisions.RevisionStream;
-import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
@@ -60,29 +55,5 @@ final class RestorePointOptions {
 
   boolean isTime() {
     return target().time().isPresent();
-  }
-
-  /** The chain, up to the chosen point. */
-  GardenerSource cut(GardenerSource chain) throws IOException {
-    RecoveryTarget target = target();
-    if (target.time().isPresent()) {
-      RecoveryTarget.requirePast(target.time().get(), Instant.now());
-      return chain.at(target.time().get());
-    }
-    return target.revision().isPresent() ? chain.at(target.revision().getAsLong()) : chain;
-  }
-
-  /** The stream up to the chosen revision. For sources that have no times. */
-  RevisionStream cut(RevisionStream stream) {
-    OptionalLong until = target().revision();
-    return until.isPresent() ? new RevisionLimitStream(stream, until.getAsLong()) : stream;
-  }
-
-  /** A phrase to follow the name of a lineage, such as "at revision 7"; empty for its end. */
-  String describe() {
-    RecoveryTarget target = target();
-    return target.revision().isPresent()
-        ? " at revision " + target.revision().getAsLong()
-        : target.time().map(moment -> " at " + moment).orElse("");
   }
 }

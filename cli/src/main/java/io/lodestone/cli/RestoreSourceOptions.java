@@ -1,35 +1,17 @@
 package io.lodestone.cli;
 
-import io.lodestone.etcdfile.db.SnapshotFileSource;
-import io.lodestone.etcdfile.member.LogEnd;
-import io.lodestone.etcdfile.member.MemberDirectorySource;
 import io.lodestone.replica.ReplicaDirectorySource;
-import io.lodestone.repository.DownloadCache;
-import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryCopySettings;
-import io.lodestone.repository.RepositorySource;
-import io.lodestone.repository.objects.ObjectStore;
-import io.lodestone.repository.objects.ObjectStores;
-import io.lodestone.repository.objects.ReadCountingStore;
-import io.lodestone.restore.gardener.GardenerSource;
-import io.lodestone.revisions.RevisionSource;
-import io.lodestone.revisions.RevisionStream;
-import io.lodestone.revisions.StreamItem;
-import io.lodestone.revisions.StreamItem.Reason;
+import io.lodestone.restore.BackupRepository;
+import io.lodestone.restore.Restore;
+import io.lodestone.restore.RestoreSource;
+import io.lodestone.restore.StoppedMember;
 import io.lodestone.server.DataDirectorySource;
-import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 import picocli.CommandLine.ArgGroup;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /** The options for what to restore: the kind of source, and the revision or time in its history. */
@@ -143,200 +125,49 @@ final class RestoreSourceOptions {
     return point.misuse();
   }
 
-  /** The source and the point in its history, as a person named them. */
-  String describe() {
-    String what =
-        Stream.of(
-                repository,
-                snapshotFile.map(Path::toString),
-                memberDirectory.map(Path::toString),
-                storeDirectory.map(Path::toString),
-                replicaDirectory.map(Path::toString),
-                gardener)
-            .flatMap(Optional::stream)
-            .findFirst()
-            .orElse("");
-    return what + point.describe();
-  }
-
   boolean isRepository() {
     return repository.isPresent();
   }
 
-  /**
-   * The data to restore.
-   *
-   * @param stream up to the requested point
-   * @param loss what is missing after that point, if known
-   * @param volume how much is to be read, for a progress display, if known
-   * @param kept where downloaded files stay for the next attempt
-   * @param onClusterMade to be run before the stream is closed, once a cluster was made of it
-   */
-  record Opened(
-      RevisionStream stream,
-      Optional<MissingRevisions> loss,
-      Optional<Volume> volume,
-      Optional<DownloadCache> kept,
-      Runnable onClusterMade) {
-
-    /** Revisions that the source has after that point; 0 if unknown. */
-    long leftOut() {
-      return loss.map(MissingRevisions::leftOutRevisions).orElse(0L);
-    }
+  /** Returns a restore of the chosen source and point. There must be no {@link #misuse}. */
+  Restore toRestore(LineageOption lineage, KeysetOption keyset) throws IOException {
+    RestoreSource source =
+        repository.isPresent() ? repository(repository.get(), lineage, keyset) : otherSource();
+    return Restore.from(source).at(point.target());
   }
 
-  /**
-   * The amount of data to read from a repository.
-   *
-   * @param totalBytes about how much there is to read
-   * @param readBytes how much has been read
-   */
-  record Volume(long totalBytes, LongSupplier readBytes) {}
-
-  /** Whether the source is a repository on the other side of a network. */
-  boolean isRemote() {
-    return repository.filter(ObjectStores::isRemote).isPresent();
-  }
-
-  Opened open(CommandSpec command, LineageOption lineage, KeysetOption keyset)
-      throws IOException, InterruptedException {
-    return open(command, lineage, keyset, Optional.empty());
-  }
-
-  /**
-   * @param downloads the folder that keeps downloaded files until the restore is complete; none if
-   *     empty
-   */
-  Opened open(
-      CommandSpec command, LineageOption lineage, KeysetOption keyset, Optional<Path> downloads)
-      throws IOException, InterruptedException {
-    if (repository.isPresent()) {
-      return openRepository(
-          repository.get(), lineage, keyset, downloads, RepositoryOption.warningsOf(command));
-    }
-    RevisionStream stream = gardener.isPresent() ? openGardener(gardener.get()) : openFile();
-    return new Opened(stream, Optional.empty(), Optional.empty(), Optional.empty(), () -> {});
-  }
-
-  private Opened openRepository(
-      String uri,
-      LineageOption lineage,
-      KeysetOption keyset,
-      Optional<Path> downloads,
-      Consumer<String> warnings)
+  private RestoreSource repository(String address, LineageOption lineage, KeysetOption keyset)
       throws IOException {
-    ObjectStore store = ObjectStores.open(uri);
-    Optional<DownloadCache> kept =
-        downloads.isPresent() ? Optional.of(keep(downloads.get(), store)) : Optional.empty();
-    ReadCountingStore reads =
-        new ReadCountingStore(kept.map(ObjectStore.class::cast).orElse(store));
-    try {
-      Repository opened = Repository.open(reads, keyset.cipher()).warningTo(warnings);
-      second.addTo(opened);
-      RepositorySource history =
-          lineage.in(opened).toRestore(point.target()).readingAhead(parallel);
-      Optional<MissingRevisions> loss = loss(opened, history);
-      RevisionStream stream = history.openAtBase(Reason.INITIAL);
-      Optional<Volume> volume =
-          ProgressDisplay.isShown()
-              ? Optional.of(new Volume(history.plan().bytes(), reads::bytes))
-              : Optional.empty();
-      Runnable record =
-          () ->
-              loss.filter(later -> later.leftOutRevisions() > 0)
-                  .ifPresent(
-                      later ->
-                          opened.recordRestore(
-                              history.lineage(), later.revision(), Clock.systemUTC()));
-      return new Opened(new SourceOwningStream(stream, opened::close), loss, volume, kept, record);
-    } catch (IOException | RuntimeException e) {
-      reads.close();
-      throw e;
-    }
+    BackupRepository backup =
+        lineage
+            .in(RestoreSource.repository(address).withKeyset(keyset.cipher()))
+            .readingAhead(parallel);
+    return second.address().map(backup::withSecondRepository).orElse(backup);
   }
 
-  private static DownloadCache keep(Path downloads, ObjectStore store) throws IOException {
-    try {
-      return DownloadCache.in(downloads, store);
-    } catch (IOException | RuntimeException e) {
-      store.close();
-      throw e;
-    }
-  }
-
-  private RevisionStream openGardener(String uri) throws IOException, InterruptedException {
-    ObjectStore store = ObjectStores.open(uri);
-    try {
-      GardenerSource chain = point.cut(new GardenerSource(store, unpackDirectory));
-      return new SourceOwningStream(chain.openAtBase(Reason.INITIAL), store::close);
-    } catch (IOException | RuntimeException e) {
-      store.close();
-      throw e;
-    }
-  }
-
-  private static Optional<MissingRevisions> loss(Repository opened, RepositorySource history)
-      throws IOException {
-    return opened
-        .tail(history.lineage())
+  private RestoreSource otherSource() {
+    return snapshotFile
         .map(
-            newest ->
-                new MissingRevisions(
-                    history.until().orElse(newest.revision()),
-                    Math.max(newest.revision(), history.until().orElse(0)),
-                    newest.at()));
+            skipHashCheck
+                ? RestoreSource::snapshotFileWithoutHashCheck
+                : RestoreSource::snapshotFile)
+        .or(() -> memberDirectory.map(this::member))
+        .or(
+            () ->
+                storeDirectory.map(
+                    dir -> RestoreSource.of(dir.toString(), new DataDirectorySource(dir))))
+        .or(() -> replicaDirectory.map(RestoreSourceOptions::replica))
+        .or(() -> gardener.map(address -> RestoreSource.gardener(address, unpackDirectory)))
+        .orElseThrow();
   }
 
-  private RevisionStream openFile() throws IOException, InterruptedException {
-    return point.cut(atRest().openAtBase(Reason.INITIAL));
+  static RestoreSource replica(Path directory) {
+    return RestoreSource.of(directory.toString(), new ReplicaDirectorySource(directory));
   }
 
-  private RevisionSource atRest() {
-    Stream<Optional<RevisionSource>> kinds =
-        Stream.of(
-            snapshotFile.map(this::snapshot),
-            memberDirectory.map(this::memberDirectory),
-            storeDirectory.map(DataDirectorySource::new),
-            replicaDirectory.map(ReplicaDirectorySource::new));
-    return kinds.flatMap(Optional::stream).findFirst().orElseThrow();
-  }
-
-  private MemberDirectorySource memberDirectory(Path directory) {
-    LogEnd end = includeUncommitted ? LogEnd.LAST_ENTRY : LogEnd.COMMITTED;
-    return walDirectory
-        .map(log -> new MemberDirectorySource(directory, log, end))
-        .orElseGet(() -> new MemberDirectorySource(directory, end))
-        .spillingTo(unpackDirectory);
-  }
-
-  private SnapshotFileSource snapshot(Path file) {
-    if (Files.isDirectory(file)) {
-      throw new InvalidConfigException(
-          file + " is a directory, and no snapshot file",
-          "name the file in it; a member's data directory goes with --from-member-dir");
-    }
-    return skipHashCheck ? new SnapshotFileSource(file) : SnapshotFileSource.verified(file);
-  }
-
-  /**
-   * A stream from a source that was opened for it alone, and is closed with it.
-   *
-   * @param closing closes the source
-   */
-  private record SourceOwningStream(RevisionStream stream, Runnable closing)
-      implements RevisionStream {
-    @Override
-    public Optional<StreamItem> poll(Duration maxWait) throws IOException, InterruptedException {
-      return stream.poll(maxWait);
-    }
-
-    @Override
-    public void close() throws IOException {
-      try {
-        stream.close();
-      } finally {
-        closing.run();
-      }
-    }
+  private RestoreSource member(Path directory) {
+    StoppedMember member = RestoreSource.memberDirectory(directory).spillingTo(unpackDirectory);
+    StoppedMember withLog = walDirectory.map(member::withWalDirectory).orElse(member);
+    return includeUncommitted ? withLog.includingUncommitted() : withLog;
   }
 }

@@ -16,6 +16,10 @@ final class SecondRepositoryOption {
           "a copy from which damaged objects are read; default: where 'backup copy' or the agent has copied to")
   private Optional<String> address = Optional.empty();
 
+  Optional<String> address() {
+    return address;
+  }
+
   void addTo(Repository repository) {
     address.map(ObjectStores::open).ifPresent(repository::addSecondRepository);
   }

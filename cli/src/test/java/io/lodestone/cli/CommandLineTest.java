@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.client.Credentials;
 import io.lodestone.etcdfile.member.MemberSpec;
+import io.lodestone.restore.InitialCluster;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.JavaProgram;
 import java.nio.charset.StandardCharsets;

@@ -9,21 +9,20 @@ import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.request.Parameters;
 import io.lodestone.console.text.Formats;
 import io.lodestone.console.text.ShellCommand;
+import io.lodestone.repository.RepositorySource;
+import io.lodestone.restore.PartialRestore;
+import io.lodestone.restore.Restore;
+import io.lodestone.restore.RestoreListener;
+import io.lodestone.restore.RestoreSource;
 import io.lodestone.restore.keys.KeyDifference;
-import io.lodestone.restore.keys.KeyRestore;
 import io.lodestone.restore.keys.KeyRestoreReport;
 import io.lodestone.restore.keys.KeyRestoreRules;
 import io.lodestone.restore.keys.KeySelection;
-import io.lodestone.restore.keys.SelectedKeys;
-import io.lodestone.revisions.RevisionStream;
-import io.lodestone.revisions.StreamItem.Reason;
-import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Writes the keys below a prefix back into the running cluster, as {@code restore keys} does. */
@@ -70,7 +69,7 @@ final class RestorePrefixAction implements Action {
             items.add(new Item(result(difference.kind()), Formats.key(difference.key()), ""));
           }
         };
-    KeyRestoreReport report = restore(listing, text -> {}, KeyRestore::plan);
+    KeyRestoreReport report = restore(listing, text -> {}).plan().keys();
     return ActionPlan.of(
             "Creates "
                 + Formats.count(report.created(), "missing key")
@@ -118,7 +117,7 @@ final class RestorePrefixAction implements Action {
 
   @Override
   public String run(Consumer<String> progress) throws IOException, InterruptedException {
-    KeyRestoreReport report = restore(difference -> {}, progress, KeyRestore::execute);
+    KeyRestoreReport report = restore(difference -> {}, progress).run().keys();
     return "From revision "
         + Formats.number(moment.revision())
         + ": "
@@ -133,33 +132,31 @@ final class RestorePrefixAction implements Action {
             : "");
   }
 
-  private KeyRestoreReport restore(
-      Consumer<KeyDifference> differences,
-      Consumer<String> progress,
-      Function<KeyRestore, KeyRestoreReport> step)
-      throws IOException, InterruptedException {
-    KeySelection selection = new KeySelection(List.of(), List.of(prefix), List.of());
-    try (ScratchDirectory work = ScratchDirectory.create(spoolDirectory, "keys");
-        RevisionStream stream =
-            cluster
-                .repository()
-                .source(moment.lineage())
-                .at(moment.revision())
-                .openAtBase(Reason.INITIAL);
-        SelectedKeys selected =
-            SelectedKeys.read(
-                stream,
-                selection,
-                work.path().resolve("selected"),
-                rows -> progress.accept(Formats.count(rows, "row") + " read"))) {
-      selected.requireAll(rules.deleteExtra());
-      return step.apply(
-          new KeyRestore(
-              selected,
-              cluster.connection(),
-              rules,
-              differences,
-              keys -> progress.accept(Formats.count(keys, "key") + " compared")));
-    }
+  private PartialRestore restore(Consumer<KeyDifference> differences, Consumer<String> progress)
+      throws IOException {
+    RestoreListener listener =
+        new RestoreListener() {
+          @Override
+          public void rowsRead(long rows) {
+            progress.accept(Formats.count(rows, "row") + " read");
+          }
+
+          @Override
+          public void keysCompared(long keys) {
+            progress.accept(Formats.count(keys, "key") + " compared");
+          }
+
+          @Override
+          public void keyDiffers(KeyDifference difference) {
+            differences.accept(difference);
+          }
+        };
+    RepositorySource backup = cluster.repository().source(moment.lineage()).at(moment.revision());
+    return Restore.from(RestoreSource.of(moment.label(), backup))
+        .reportingTo(listener)
+        .keys(KeySelection.prefix(prefix))
+        .into(cluster.connection())
+        .withRules(rules)
+        .spoolingTo(spoolDirectory);
   }
 }

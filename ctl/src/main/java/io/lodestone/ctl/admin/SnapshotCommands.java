@@ -1,6 +1,5 @@
 package io.lodestone.ctl.admin;
 
-import com.google.common.collect.Iterables;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.ctl.command.CommandNode;
@@ -19,17 +18,14 @@ import io.lodestone.ctl.syntax.CtlFlags;
 import io.lodestone.ctl.syntax.GoStrings;
 import io.lodestone.etcdfile.db.DatabaseStatus;
 import io.lodestone.etcdfile.db.EtcdDatabase;
-import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.etcdfile.member.ClusterSpec;
-import io.lodestone.etcdfile.member.MemberDirectorySink;
 import io.lodestone.etcdfile.member.MemberSpec;
-import io.lodestone.revisions.LeasePolicy;
-import io.lodestone.revisions.RevisionSink;
-import io.lodestone.revisions.RevisionStream;
-import io.lodestone.revisions.StoreImportOptions;
-import io.lodestone.revisions.StreamItem;
+import io.lodestone.restore.DataDirectories;
+import io.lodestone.restore.Restore;
+import io.lodestone.restore.RestoreSource;
+import io.lodestone.restore.RestoreTarget;
+import io.lodestone.restore.RevisionBump;
 import io.lodestone.revisions.files.DurableFiles;
-import io.lodestone.revisions.files.PrivateFiles;
 import io.lodestone.settings.MemberUrls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -202,40 +198,25 @@ public final class SnapshotCommands {
     }
     ClusterSpec cluster = newCluster(flags);
     String name = flags.text(NAME);
-    Map<String, Path> dataDirs =
-        Map.of(name, call.file(flags.nonEmpty(DATA_DIR).orElse(name + ".etcd")));
-    Map<String, Path> walDirs =
+    Path dataDir = call.file(flags.nonEmpty(DATA_DIR).orElse(name + ".etcd"));
+    DataDirectories member = RestoreTarget.dataDirectory(dataDir, name, cluster);
+    DataDirectories target =
         flags
             .nonEmpty(WAL_DIR)
             .map(call::file)
-            .filter(
-                folder ->
-                    !folder
-                        .normalize()
-                        .equals(dataDirs.get(name).resolve("member/wal").normalize()))
-            .map(folder -> Map.of(name, folder))
-            .orElse(Map.of());
+            .filter(folder -> !folder.normalize().equals(dataDir.resolve("member/wal").normalize()))
+            .map(member::withWalDirectory)
+            .orElse(member);
     Path file = call.file(call.text(0));
-    SnapshotFileSource source =
-        flags.isOn(SKIP_HASH) ? new SnapshotFileSource(file) : SnapshotFileSource.verified(file);
-    try (RevisionStream stream = source.openAfter(0)) {
-      for (Path folder : Iterables.concat(dataDirs.values(), walDirs.values())) {
-        PrivateFiles.createDirectories(DurableFiles.parent(folder));
-      }
-      try (RevisionSink sink =
-          new MemberDirectorySink(
-              cluster,
-              dataDirs,
-              walDirs,
-              new StoreImportOptions(LeasePolicy.FULL, flags.number(BUMP)))) {
-        for (StreamItem item = stream.next();
-            !(item instanceof StreamItem.End);
-            item = stream.next()) {
-          sink.accept(item);
-        }
-        long unused = sink.commit();
-      }
-    }
+    RestoreSource source =
+        flags.isOn(SKIP_HASH)
+            ? RestoreSource.snapshotFileWithoutHashCheck(file)
+            : RestoreSource.snapshotFile(file);
+    Restore.from(source)
+        .into(target)
+        .withBump(RevisionBump.of(flags.number(BUMP)))
+        .withPrivateParents()
+        .run();
   }
 
   private static ClusterSpec newCluster(CtlFlags flags) {

@@ -1,13 +1,9 @@
 package io.lodestone.operator.restore;
 
 import io.lodestone.api.KeyText;
-import io.lodestone.api.LodestoneException;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.etcdfile.db.EtcdDatabase;
-import io.lodestone.etcdfile.db.SnapshotFileSink;
-import io.lodestone.etcdfile.db.SnapshotFileSource;
-import io.lodestone.etcdfile.member.MemberDirectorySink;
 import io.lodestone.migrate.ColdMigration;
 import io.lodestone.migrate.MigrationListener;
 import io.lodestone.migrate.MigrationStatus;
@@ -17,29 +13,25 @@ import io.lodestone.operator.crd.ConditionException;
 import io.lodestone.operator.crd.EtcdRestoreSpec;
 import io.lodestone.operator.crd.EtcdRestoreStatus;
 import io.lodestone.operator.job.JobChannel;
-import io.lodestone.repository.RepositorySource;
-import io.lodestone.restore.StreamTransfer;
-import io.lodestone.restore.keys.KeyRestore;
+import io.lodestone.restore.PartialRestore;
+import io.lodestone.restore.Restore;
+import io.lodestone.restore.RestoreListener;
+import io.lodestone.restore.RestoreResult;
+import io.lodestone.restore.RestoreSource;
+import io.lodestone.restore.RestoreTarget;
+import io.lodestone.restore.RevisionBump;
+import io.lodestone.restore.keys.KeyDifference;
+import io.lodestone.restore.keys.KeyNotFoundException;
 import io.lodestone.restore.keys.KeyRestoreReport;
 import io.lodestone.restore.keys.KeyRestoreRules;
 import io.lodestone.restore.keys.KeySelection;
-import io.lodestone.restore.keys.SelectedKeys;
-import io.lodestone.revisions.LeasePolicy;
-import io.lodestone.revisions.RevisionSink;
-import io.lodestone.revisions.RevisionStream;
-import io.lodestone.revisions.StoreImportOptions;
-import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.revisions.digest.HashKv;
-import io.lodestone.revisions.files.InPlaceDirectory;
-import io.lodestone.revisions.files.PrivateFiles;
 import io.lodestone.server.DataDirectorySink;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.DoubleSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -53,25 +45,19 @@ final class RestoreAttempt {
 
   private final JobChannel job;
   private final RestoreProgress progress;
-  private final RepositorySource source;
-  private final DoubleSupplier shareRead;
+  private final Restore restore;
   private final Path work;
   private long reportedNanos = System.nanoTime();
+  private double shareRead;
 
   /**
-   * @param shareRead how much of {@code source} has been read, from 0 to 1
+   * @param restore the source and the point
    * @param work an empty directory, with room for the database twice
    */
-  RestoreAttempt(
-      JobChannel job,
-      RestoreProgress progress,
-      RepositorySource source,
-      DoubleSupplier shareRead,
-      Path work) {
+  RestoreAttempt(JobChannel job, RestoreProgress progress, Restore restore, Path work) {
     this.job = job;
     this.progress = progress;
-    this.source = source;
-    this.shareRead = shareRead;
+    this.restore = restore;
     this.work = work;
   }
 
@@ -113,14 +99,18 @@ final class RestoreAttempt {
     if (progress.claimed.equals(Optional.of(target))) {
       migration.adopt(job.name(), clusterId);
     }
-    progress.revision = Optional.of(migration.run(job.name(), this::open).revision());
+    progress.revision =
+        Optional.of(
+            migration
+                .run(job.name(), restore.reportingTo(new Reading())::openForNewCluster)
+                .revision());
   }
 
   /** Goes through a file, so that the hash for the members is never taken from their own volume. */
   private void intoVolume(RestoreTask.MemberVolume volume)
       throws IOException, InterruptedException {
-    Path dataDir = Path.of(volume.dataDir());
-    boolean free = isFree(volume, dataDir);
+    RestoreTarget target = target(volume);
+    boolean free = target.isFree();
     if (!free && progress.claimed.isEmpty()) {
       throw new ConditionException(
           RestoreProgress.VOLUME_NOT_EMPTY,
@@ -129,39 +119,37 @@ final class RestoreAttempt {
     }
     claim(volume.member());
     Path file = work.resolve("state.db");
-    double rows;
-    try (RevisionStream stream = open();
-        RevisionSink sink =
-            new SnapshotFileSink(
-                file, new StoreImportOptions(LeasePolicy.FULL, volume.bumpRevisions()))) {
-      rows = (double) new StreamTransfer(read -> show(0)).run(stream, sink).records();
-    }
+    RestoreResult read =
+        restore
+            .reportingTo(new Reading())
+            .into(RestoreTarget.snapshotFile(file))
+            .withBump(RevisionBump.of(volume.bumpRevisions()))
+            .run();
     progress.hash = Optional.of(hash(file));
     // A directory becomes complete in one step, so one with data is the work of an earlier attempt.
     if (free) {
-      PrivateFiles.createDirectories(dataDir.getParent());
-      try (RevisionStream stream = new SnapshotFileSource(file).openAtBase(Reason.INITIAL);
-          RevisionSink sink = sink(volume, dataDir)) {
-        new StreamTransfer(written -> show(written / rows)).run(stream, sink);
-      }
+      double total = (double) Math.max(1, read.transfer().records());
+      RestoreListener writing =
+          new RestoreListener() {
+            @Override
+            public void rowsRead(long rows) {
+              show(rows / total);
+            }
+          };
+      Restore.from(RestoreSource.snapshotFileWithoutHashCheck(file))
+          .reportingTo(writing)
+          .into(target)
+          .withPrivateParents()
+          .run();
     }
     progress.revision = progress.hash.map(EtcdRestoreStatus.ExpectedHash::revision);
   }
 
-  private static boolean isFree(RestoreTask.MemberVolume volume, Path dataDir) throws IOException {
+  private static RestoreTarget target(RestoreTask.MemberVolume volume) {
+    Path dataDir = Path.of(volume.dataDir());
     return switch (volume.format()) {
-      case ETCD -> MemberDirectorySink.isFree(dataDir);
-      case STORE -> InPlaceDirectory.isFree(dataDir);
-    };
-  }
-
-  private static RevisionSink sink(RestoreTask.MemberVolume volume, Path dataDir)
-      throws IOException {
-    StoreImportOptions rules = new StoreImportOptions(LeasePolicy.FULL, 0);
-    return switch (volume.format()) {
-      case ETCD ->
-          new MemberDirectorySink(volume.cluster(), Map.of(volume.member(), dataDir), rules);
-      case STORE -> new DataDirectorySink(dataDir, rules);
+      case ETCD -> RestoreTarget.dataDirectory(dataDir, volume.member(), volume.cluster());
+      case STORE -> RestoreTarget.storeDirectory(dataDir, DataDirectorySink::new);
     };
   }
 
@@ -196,41 +184,59 @@ final class RestoreAttempt {
 
   private void keys(EtcdRestoreSpec.IntoKeys keys, EtcdConnection cluster)
       throws IOException, InterruptedException {
-    try (RevisionStream stream = open();
-        SelectedKeys selected =
-            SelectedKeys.read(stream, selection(keys), work.resolve("selected"), rows -> show(0))) {
-      requireAll(selected, keys);
-      KeyNameSample names = new KeyNameSample();
-      KeyRestoreRules rules =
-          new KeyRestoreRules(keys.overwrite(), keys.deleteExtra(), keys.withLeases());
-      KeyRestore restore = new KeyRestore(selected, cluster, rules, names::add, done -> show(0));
-      KeyRestoreReport done = keys.dryRun() ? restore.plan() : restore.execute();
-      progress.keys =
-          Optional.of(
-              new EtcdRestoreStatus.KeyCounts(
-                  done.same(),
-                  done.created(),
-                  done.overwritten(),
-                  done.deleted(),
-                  done.kept(),
-                  done.leased(),
-                  done.raced()));
-      progress.keyNames = Optional.of(names.byResult(keys));
-    }
-  }
+    KeyNameSample names = new KeyNameSample();
+    RestoreListener listener =
+        new Reading() {
+          @Override
+          public void keysCompared(long compared) {
+            show(0);
+          }
 
-  /** Neither the point nor the selection can change, so no later attempt would find the keys. */
-  private void requireAll(SelectedKeys selected, EtcdRestoreSpec.IntoKeys keys) {
+          @Override
+          public void keyDiffers(KeyDifference difference) {
+            names.add(difference);
+          }
+        };
+    PartialRestore partial =
+        restore
+            .reportingTo(listener)
+            .keys(selection(keys))
+            .into(cluster)
+            .withRules(new KeyRestoreRules(keys.overwrite(), keys.deleteExtra(), keys.withLeases()))
+            .spoolingTo(work);
     try {
-      selected.requireAll(keys.deleteExtra());
-    } catch (LodestoneException e) {
+      progress.keys = Optional.of(counts((keys.dryRun() ? partial.plan() : partial.run()).keys()));
+      progress.keyNames = Optional.of(names.byResult(keys));
+    } catch (KeyNotFoundException e) {
+      // Neither the point nor the selection can change, so no later attempt would find the keys.
       progress.hopeless = true;
       throw e;
     }
   }
 
-  private RevisionStream open() throws IOException {
-    return source.openAtBase(Reason.INITIAL);
+  private static EtcdRestoreStatus.KeyCounts counts(KeyRestoreReport done) {
+    return new EtcdRestoreStatus.KeyCounts(
+        done.same(),
+        done.created(),
+        done.overwritten(),
+        done.deleted(),
+        done.kept(),
+        done.leased(),
+        done.raced());
+  }
+
+  /** Shows the first half of the work. */
+  private class Reading implements RestoreListener {
+    @Override
+    public boolean wantsBytes() {
+      return true;
+    }
+
+    @Override
+    public void bytesRead(long bytes, long totalBytes) {
+      shareRead = (double) bytes / Math.max(1, totalBytes);
+      show(0);
+    }
   }
 
   /** Nothing is written to the target before the Job knows that it was empty. */
@@ -241,7 +247,7 @@ final class RestoreAttempt {
 
   private void show(double shareWritten) {
     if (System.nanoTime() - reportedNanos >= REPORT_NANOS) {
-      progress.percent = (int) Math.min(99, 50 * (shareRead.getAsDouble() + shareWritten));
+      progress.percent = (int) Math.min(99, 50 * (shareRead + shareWritten));
       progress.failure = Optional.empty();
       job.tryReport(progress);
       reportedNanos = System.nanoTime();

@@ -8,10 +8,11 @@ import io.lodestone.operator.crd.EtcdRestoreSpec;
 import io.lodestone.operator.crd.EtcdRestoreStatus.RestorePoint;
 import io.lodestone.operator.crd.RestoreResource;
 import io.lodestone.repository.LineageChoiceException;
-import io.lodestone.repository.LogTail;
 import io.lodestone.repository.RecoveryTarget;
-import io.lodestone.repository.Repository;
-import io.lodestone.repository.RepositorySource;
+import io.lodestone.restore.BackupPoint;
+import io.lodestone.restore.BackupRepository;
+import io.lodestone.restore.PointNotFoundException;
+import io.lodestone.restore.RestoreSource;
 import io.lodestone.settings.Times;
 import java.io.IOException;
 import java.time.Clock;
@@ -20,6 +21,7 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Finds the lineage and the revision that a restore means, by the rule of the repository. */
 record RestorePoints(Optional<String> lineage, Optional<Long> revision, Optional<Instant> time) {
@@ -58,41 +60,39 @@ record RestorePoints(Optional<String> lineage, Optional<Long> revision, Optional
    */
   Found find(RepositorySettings settings, boolean wholeCluster) throws IOException {
     List<String> warnings = new ArrayList<>();
-    try (Repository repository =
-        Repository.open(settings.open(), settings.cipher()).warningTo(warnings::add)) {
-      RepositorySource history = resolve(repository);
-      long found = history.revision();
-      long leftOut =
-          Math.max(0, repository.tail(history.lineage()).map(LogTail::revision).orElse(0L) - found);
-      if (wholeCluster && leftOut > 0) {
-        repository.recordRestore(history.lineage(), found, Clock.systemUTC());
-      }
-      return new Found(new RestorePoint(history.lineage().toString(), found, leftOut), warnings);
-    }
+    BackupPoint found = locate(source(settings), wholeCluster, warnings::add);
+    return new Found(
+        new RestorePoint(found.lineage().toString(), found.revision(), found.leftOutRevisions()),
+        warnings);
   }
 
-  private RepositorySource resolve(Repository repository) throws IOException {
+  static BackupRepository source(RepositorySettings settings) {
+    BackupRepository source =
+        RestoreSource.repository(settings.address()).withKeyset(settings.cipher());
+    return settings.credentials().map(source::withCredentials).orElse(source);
+  }
+
+  private BackupPoint locate(BackupRepository any, boolean wholeCluster, Consumer<String> warnings)
+      throws IOException {
+    BackupRepository source = lineage.map(any::withLineage).orElse(any);
     RecoveryTarget target =
         time.map(RecoveryTarget::of)
             .or(() -> revision.map(RecoveryTarget::of))
             .orElse(RecoveryTarget.NEWEST);
     try {
-      RepositorySource history =
-          repository.resolver(Clock.systemUTC()).naming(lineage).toRestore(target);
-      long unused = history.revision();
-      return history;
+      return wholeCluster
+          ? source.locateForNewCluster(target, warnings)
+          : source.locate(target, warnings);
     } catch (LineageChoiceException e) {
-      throw new ConditionException("LineageNeeded", e.getMessage(), inSpec(e.hint()));
-    } catch (LodestoneException e) {
-      // Its subclasses report trouble with the repository itself.
-      throw e.getClass() == LodestoneException.class
-          ? new ConditionException("PointNotFound", e.getMessage(), inSpec(e.hint()))
-          : e;
+      throw new ConditionException("LineageNeeded", e.getMessage(), inSpec(e));
+    } catch (PointNotFoundException e) {
+      throw new ConditionException("PointNotFound", e.getMessage(), inSpec(e));
     }
   }
 
-  private static String inSpec(String hint) {
-    return hint.replace(
-        "with --lineage", "by creating the restore again with its toTime or lineage");
+  private static String inSpec(LodestoneException failure) {
+    return failure
+        .hint()
+        .replace("with --lineage", "by creating the restore again with its toTime or lineage");
   }
 }

@@ -9,10 +9,8 @@ import io.lodestone.operator.access.SecretEntry;
 import io.lodestone.operator.control.PodTemplates;
 import io.lodestone.operator.crd.Assessment;
 import io.lodestone.operator.job.JobChannel;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.Repository;
-import io.lodestone.repository.RepositorySource;
-import io.lodestone.repository.objects.ReadCountingStore;
+import io.lodestone.restore.Restore;
+import io.lodestone.restore.RestoreSource;
 import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -55,17 +53,10 @@ public record RestoreWorker(JobChannel job) {
     try (ScratchDirectory work = ScratchDirectory.create(KIND)) {
       RestoreTask task = job.task(RestoreTask.class);
       RepositorySettings settings = task.repository().toRepository(SecretEntry.MOUNTED);
-      try (ReadCountingStore store = new ReadCountingStore(settings.open())) {
-        RepositorySource source =
-            Repository.open(store, settings.cipher())
-                .source(Lineage.parse(task.point().lineage()).orElseThrow())
-                .readingAhead(4)
-                .at(task.point().revision());
-        double totalBytes = Math.max(1, source.plan().bytes());
-        new RestoreAttempt(
-                job, progress, source, () -> Math.min(1, store.bytes() / totalBytes), work.path())
-            .run(task);
-      }
+      RestoreSource backup =
+          RestorePoints.source(settings).withLineage(task.point().lineage()).withoutRecording();
+      Restore restore = Restore.from(backup).at(task.point().revision());
+      new RestoreAttempt(job, progress, restore, work.path()).run(task);
       progress.percent = 100;
       progress.failure = Optional.empty();
       progress.complete = true;

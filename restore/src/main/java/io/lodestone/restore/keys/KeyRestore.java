@@ -8,6 +8,7 @@ import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.PagedRange;
 import io.lodestone.restore.keys.KeyDifference.Kind;
+import io.lodestone.restore.remedy.RestoreRemedy;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -160,8 +161,9 @@ public final class KeyRestore {
               ttl.orElseThrow(
                   () ->
                       new LodestoneException(
-                          "the source does not know lease " + Long.toHexString(old),
-                          "leave out --with-leases, and so the keys on leases")));
+                              "the source does not know lease " + Long.toHexString(old),
+                              "restore without the keys on leases")
+                          .remediedBy(RestoreRemedy.SKIP_LEASED_KEYS)));
         });
   }
 

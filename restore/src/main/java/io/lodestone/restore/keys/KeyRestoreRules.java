@@ -13,6 +13,9 @@ import io.lodestone.restore.keys.KeyDifference.Kind;
  *     with the granted TTL, which begins to run at once. If false, such keys are left out
  */
 public record KeyRestoreRules(boolean overwrite, boolean deleteExtra, boolean grantLeases) {
+  /** Creates the keys that are missing and had no lease, and changes no other. */
+  public static final KeyRestoreRules MISSING_ONLY = new KeyRestoreRules(false, false, false);
+
   boolean allow(Kind kind) {
     return switch (kind) {
       case MISSING -> true;

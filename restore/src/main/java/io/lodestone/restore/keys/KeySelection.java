@@ -29,6 +29,16 @@ public record KeySelection(List<ByteString> keys, List<ByteString> prefixes, Lis
             .toList();
   }
 
+  /** Selects the keys that begin with this text, in UTF-8, under their own names. */
+  public static KeySelection prefix(String prefix) {
+    return prefix(ByteString.copyFromUtf8(prefix));
+  }
+
+  /** Selects the keys that begin with these bytes, under their own names. */
+  public static KeySelection prefix(ByteString prefix) {
+    return new KeySelection(List.of(), List.of(prefix), List.of());
+  }
+
   public boolean contains(ByteString key) {
     return keys.contains(key) || prefixes.stream().anyMatch(key::startsWith);
   }

@@ -106,7 +106,7 @@ public final class SelectedKeys implements AutoCloseable {
     }
     for (Rename rename : selection.renames()) {
       if (isEmptyBelow(rename.from()) && !after(Optional.empty()).isEmpty()) {
-        throw new LodestoneException(
+        throw new KeyNotFoundException(
             "none of the selected keys begins with "
                 + KeyText.of(rename.from())
                 + ", which was to be renamed to "
@@ -277,7 +277,7 @@ public final class SelectedKeys implements AutoCloseable {
     /** The failure for a name that matches no key. */
     LodestoneException missing(String what, ByteString name, long revision) {
       ByteString near = nearest.getOrDefault(name, ByteString.EMPTY);
-      return new LodestoneException(
+      return new KeyNotFoundException(
           what + " at revision " + revision,
           near.isEmpty()
               ? "choose an earlier point, if it was deleted"

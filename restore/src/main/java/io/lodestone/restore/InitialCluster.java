@@ -1,4 +1,4 @@
-package io.lodestone.cli;
+package io.lodestone.restore;
 
 import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.etcdfile.member.MemberSpec;
@@ -8,11 +8,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Parses the value of {@code --initial-cluster}, which has the same form as etcd's: the names and
- * peer URLs of the members for which a restore or a migration makes data directories.
+ * Parses the value of etcd's {@code --initial-cluster}: the names and peer URLs of the members for
+ * which a restore or a migration makes data directories.
  */
-final class InitialCluster {
+public final class InitialCluster {
   private InitialCluster() {}
+
+  /** Parses {@code name=url,name=url} as a cluster with etcd's default token. */
+  public static ClusterSpec parse(String members) {
+    return ClusterSpec.of(members(members));
+  }
 
   /**
    * Parses the members with the checks that etcd makes. Names must also be valid as names of
@@ -20,8 +25,12 @@ final class InitialCluster {
    *
    * @param entries {@code name=url} each; a member with several URLs has one entry for each
    */
-  static ClusterSpec parse(String token, List<String> entries) {
-    Map<String, List<String>> urls = MemberUrls.cluster(String.join(",", entries));
+  public static ClusterSpec parse(String token, List<String> entries) {
+    return new ClusterSpec(token, members(String.join(",", entries)));
+  }
+
+  private static List<MemberSpec> members(String text) {
+    Map<String, List<String>> urls = MemberUrls.cluster(text);
     for (String name : urls.keySet()) {
       if (name.contains("/") || name.equals(".") || name.equals("..")) {
         throw new InvalidConfigException(
@@ -29,8 +38,6 @@ final class InitialCluster {
             "choose a name without slashes");
       }
     }
-    return new ClusterSpec(
-        token,
-        urls.entrySet().stream().map(e -> new MemberSpec(e.getKey(), e.getValue())).toList());
+    return urls.entrySet().stream().map(e -> new MemberSpec(e.getKey(), e.getValue())).toList();
   }
 }

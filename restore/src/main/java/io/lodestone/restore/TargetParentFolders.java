@@ -1,4 +1,4 @@
-package io.lodestone.cli;
+package io.lodestone.restore;
 
 import io.lodestone.api.LodestoneException;
 import java.io.IOException;
@@ -26,6 +26,14 @@ final class TargetParentFolders implements AutoCloseable {
   private final Deque<Path> created = new ArrayDeque<>();
 
   private final Set<Path> prepared = new HashSet<>();
+  private final boolean closedToOthers;
+
+  /**
+   * @param closedToOthers whether only this user may enter the new folders
+   */
+  TargetParentFolders(boolean closedToOthers) {
+    this.closedToOthers = closedToOthers;
+  }
 
   /**
    * Makes the folder that will hold {@code target}, and those above it, if they are missing. Logs
@@ -42,7 +50,7 @@ final class TargetParentFolders implements AutoCloseable {
     for (Path next : missing) {
       Files.createDirectory(next);
       created.push(next);
-      letOthersThrough(next);
+      setPermissions(next);
     }
     requireWritable(parent, target);
     boolean isNew = prepared.add(target.toAbsolutePath());
@@ -64,13 +72,14 @@ final class TargetParentFolders implements AutoCloseable {
   }
 
   /**
-   * Makes a new folder readable for all users. It holds only the target, which is private and may
-   * get another owner.
+   * By default, a new folder is readable for all users. It holds only the target, which is private
+   * and may get another owner.
    */
-  private static void letOthersThrough(Path folder) throws IOException {
+  private void setPermissions(Path folder) throws IOException {
     PosixFileAttributeView view = Files.getFileAttributeView(folder, PosixFileAttributeView.class);
     if (view != null) {
-      view.setPermissions(PosixFilePermissions.fromString("rwxr-xr-x"));
+      view.setPermissions(
+          PosixFilePermissions.fromString(closedToOthers ? "rwx------" : "rwxr-xr-x"));
     }
   }
 

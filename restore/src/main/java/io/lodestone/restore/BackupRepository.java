@@ -1,0 +1,276 @@
+package io.lodestone.restore;
+
+import com.google.common.base.Preconditions;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.BackupVerdict;
+import io.lodestone.repository.DownloadCache;
+import io.lodestone.repository.DrillProof;
+import io.lodestone.repository.LineageResolver;
+import io.lodestone.repository.LogTail;
+import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.RestorePlan;
+import io.lodestone.repository.format.ContentCipher;
+import io.lodestone.repository.keys.Keysets;
+import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.objects.ObjectStoreCredentials;
+import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.objects.ReadCountingStore;
+import io.lodestone.revisions.RevisionStream;
+import io.lodestone.revisions.StreamItem.Reason;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A repository, as the source of a restore. {@link LineageResolver} chooses the lineage. If an
+ * object is damaged, the restore reads it from a second repository or takes another way. Immutable.
+ */
+@NullMarked
+public final class BackupRepository extends RestoreSource {
+  private static final int DEFAULT_OBJECTS_AHEAD = 4;
+
+  private final String address;
+  private Optional<ObjectStoreCredentials> credentials = Optional.empty();
+  private ContentCipher cipher = ContentCipher.NONE;
+  private Optional<String> lineage = Optional.empty();
+  private Optional<String> second = Optional.empty();
+  private int objectsAhead = DEFAULT_OBJECTS_AHEAD;
+  private boolean recording = true;
+
+  BackupRepository(String address) {
+    this.address = address;
+  }
+
+  /** Uses these credentials instead of those in the environment. */
+  public BackupRepository withCredentials(ObjectStoreCredentials chosen) {
+    return with(copy -> copy.credentials = Optional.of(chosen));
+  }
+
+  /** Decrypts the contents with these keys, which {@link Keysets#open} reads. */
+  public BackupRepository withKeyset(ContentCipher keyset) {
+    return with(copy -> copy.cipher = keyset);
+  }
+
+  /** Takes this lineage, instead of the one that has the point or is the cluster's newest. */
+  public BackupRepository withLineage(String name) {
+    return with(copy -> copy.lineage = Optional.of(name));
+  }
+
+  /** Reads damaged objects from this copy, instead of the copies that the repository names. */
+  public BackupRepository withSecondRepository(String secondAddress) {
+    return with(copy -> copy.second = Optional.of(secondAddress));
+  }
+
+  /** Reads and checks so many objects at a time, each of about 8 MiB. The default is 4. */
+  public BackupRepository readingAhead(int objects) {
+    Preconditions.checkArgument(objects >= 0, "cannot read %s objects ahead", objects);
+    return with(copy -> copy.objectsAhead = objects);
+  }
+
+  /**
+   * Does not record the restore. A full restore of an earlier point otherwise leaves a note in the
+   * repository, by which the new cluster's backup is recognized as the successor of that point.
+   */
+  public BackupRepository withoutRecording() {
+    return with(copy -> copy.recording = false);
+  }
+
+  /** Finds the lineage and the revision that a restore would take, and reads no contents. */
+  public BackupPoint locate(RecoveryTarget point, Consumer<String> warnings) throws IOException {
+    try (Repository repository = open(openStore(), warnings)) {
+      return locate(repository, point);
+    }
+  }
+
+  /**
+   * Like {@link #locate}, and records the restore. This is for a caller that has other processes
+   * restore the point, {@linkplain #withoutRecording without recording} it again.
+   */
+  public BackupPoint locateForNewCluster(RecoveryTarget point, Consumer<String> warnings)
+      throws IOException {
+    try (Repository repository = open(openStore(), warnings)) {
+      BackupPoint found = locate(repository, point);
+      recordRestore(repository, found);
+      return found;
+    }
+  }
+
+  private BackupPoint locate(Repository repository, RecoveryTarget point) throws IOException {
+    RepositorySource history = resolve(repository, point);
+    return new BackupPoint(
+        history.lineage(), atPoint(history::revision), repository.tail(history.lineage()));
+  }
+
+  @Override
+  String name() {
+    return address;
+  }
+
+  @Override
+  boolean keepsDownloads() {
+    return ObjectStores.isRemote(address);
+  }
+
+  @Override
+  RestorePreview preview(RecoveryTarget point, RestoreListener listener) throws IOException {
+    try (Repository repository = open(openStore(), listener::warning)) {
+      RepositorySource history = resolve(repository, point);
+      RestorePlan reads = atPoint(history::plan);
+      long revision = reads.revision();
+      BackupVerdict verdict = repository.audit(history.lineage(), Clock.systemUTC()).run();
+      boolean intact =
+          repository.restorable(verdict).stream()
+              .anyMatch(
+                  range -> range.firstRevision() <= revision && revision <= range.lastRevision());
+      Optional<DrillProof> proof = repository.lastProof(history.lineage());
+      return new RestorePreview(
+          revision, Optional.of(new RestorePreview.Backup(reads, intact, verdict, proof)));
+    }
+  }
+
+  @Override
+  OpenedSource open(RecoveryTarget point, RestoreListener listener, Optional<Path> downloads)
+      throws IOException {
+    ObjectStore store = openStore();
+    Optional<DownloadCache> cache =
+        downloads.isPresent() ? Optional.of(cache(downloads.get(), store)) : Optional.empty();
+    ReadCountingStore reads = new ReadCountingStore(cache.isPresent() ? cache.get() : store);
+    Repository repository = open(reads, listener::warning);
+    try {
+      RepositorySource history = resolve(repository, point).readingAhead(objectsAhead);
+      Optional<LogTail> tail = repository.tail(history.lineage());
+      long revision =
+          history.until().isEmpty() && tail.isEmpty()
+              ? atPoint(history::revision)
+              : history.until().orElseGet(() -> tail.orElseThrow().revision());
+      BackupPoint found = new BackupPoint(history.lineage(), revision, tail);
+      Runnable bytes = listener.wantsBytes() ? byteReporter(history, reads, listener) : () -> {};
+      RevisionStream stream = atPoint(() -> history.openAtBase(Reason.INITIAL));
+      return new OpenedSource(stream, listener, new Opened(repository, found, bytes, cache));
+    } catch (IOException | RuntimeException e) {
+      repository.close();
+      throw e;
+    }
+  }
+
+  private static Runnable byteReporter(
+      RepositorySource history, ReadCountingStore reads, RestoreListener listener)
+      throws IOException {
+    long total = atPoint(history::plan).bytes();
+    return () -> listener.bytesRead(Math.min(reads.bytes(), total), total);
+  }
+
+  private ObjectStore openStore() {
+    return credentials.isPresent()
+        ? ObjectStores.open(address, credentials.get())
+        : ObjectStores.open(address);
+  }
+
+  /** The cache closes {@code store}, and so does a failure. */
+  private static DownloadCache cache(Path downloads, ObjectStore store) throws IOException {
+    try {
+      return DownloadCache.in(downloads, store);
+    } catch (IOException | RuntimeException e) {
+      store.close();
+      throw e;
+    }
+  }
+
+  /** The repository closes {@code store}, and so does a failure. */
+  private Repository open(ObjectStore store, Consumer<String> warnings) throws IOException {
+    try {
+      Repository repository = Repository.open(store, cipher).warningTo(warnings);
+      second.map(ObjectStores::open).ifPresent(repository::addSecondRepository);
+      return repository;
+    } catch (IOException | RuntimeException e) {
+      store.close();
+      throw e;
+    }
+  }
+
+  private RepositorySource resolve(Repository repository, RecoveryTarget point) throws IOException {
+    return atPoint(() -> repository.resolver(Clock.systemUTC()).naming(lineage).toRestore(point));
+  }
+
+  private void recordRestore(Repository repository, BackupPoint point) {
+    if (recording && point.leftOutRevisions() > 0) {
+      repository.recordRestore(point.lineage(), point.revision(), Clock.systemUTC());
+    }
+  }
+
+  private interface Search<T> {
+    T run() throws IOException;
+  }
+
+  /** Runs a step that looks for the point among the headers of the repository. */
+  private static <T> T atPoint(Search<T> search) throws IOException {
+    try {
+      return search.run();
+    } catch (LodestoneException e) {
+      // Its subclasses report trouble with the repository itself, or a choice of lineage.
+      throw e.getClass() == LodestoneException.class ? new PointNotFoundException(e) : e;
+    }
+  }
+
+  private BackupRepository with(Consumer<BackupRepository> change) {
+    BackupRepository copy = new BackupRepository(address);
+    copy.credentials = credentials;
+    copy.cipher = cipher;
+    copy.lineage = lineage;
+    copy.second = second;
+    copy.objectsAhead = objectsAhead;
+    copy.recording = recording;
+    change.accept(copy);
+    return copy;
+  }
+
+  private final class Opened implements OpenedSource.Owner {
+    private final Repository repository;
+    private final BackupPoint point;
+    private final Runnable byteReporter;
+    private final Optional<DownloadCache> cache;
+
+    Opened(
+        Repository repository,
+        BackupPoint point,
+        Runnable byteReporter,
+        Optional<DownloadCache> cache) {
+      this.repository = repository;
+      this.point = point;
+      this.byteReporter = byteReporter;
+      this.cache = cache;
+    }
+
+    @Override
+    public Optional<BackupPoint> point() {
+      return Optional.of(point);
+    }
+
+    @Override
+    public void reportBytes() {
+      byteReporter.run();
+    }
+
+    @Override
+    public void recordRestore() {
+      BackupRepository.this.recordRestore(repository, point);
+    }
+
+    @Override
+    public void dropDownloads() throws IOException {
+      if (cache.isPresent()) {
+        cache.get().drop();
+      }
+    }
+
+    @Override
+    public void close() {
+      repository.close();
+    }
+  }
+}

@@ -1,0 +1,46 @@
+package io.lodestone.restore;
+
+import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.revisions.RevisionLimitStream;
+import io.lodestone.revisions.RevisionSource;
+import io.lodestone.revisions.RevisionStream;
+import io.lodestone.revisions.StreamItem.Reason;
+import io.lodestone.settings.InvalidConfigException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+
+/** A source that records no times, such as a file. It is cut at a revision while it is read. */
+@NullMarked
+final class DataAtRest extends RestoreSource {
+  private final String name;
+  private final Supplier<RevisionSource> source;
+
+  DataAtRest(String name, Supplier<RevisionSource> source) {
+    this.name = name;
+    this.source = source;
+  }
+
+  @Override
+  String name() {
+    return name;
+  }
+
+  @Override
+  OpenedSource open(RecoveryTarget point, RestoreListener listener, Optional<Path> downloads)
+      throws IOException, InterruptedException {
+    if (point.time().isPresent()) {
+      throw new InvalidConfigException(
+          name + " does not record when its revisions were made", "choose a revision, or no point");
+    }
+    RevisionStream all = source.get().openAtBase(Reason.INITIAL);
+    OptionalLong until = point.revision();
+    return new OpenedSource(
+        until.isPresent() ? new RevisionLimitStream(all, until.getAsLong()) : all,
+        listener,
+        () -> {});
+  }
+}

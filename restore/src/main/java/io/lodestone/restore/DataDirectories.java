@@ -1,0 +1,89 @@
+package io.lodestone.restore;
+
+import com.google.common.collect.ImmutableMap;
+import io.lodestone.etcdfile.member.ClusterSpec;
+import io.lodestone.etcdfile.member.MemberDirectorySink;
+import io.lodestone.etcdfile.member.MemberSpec;
+import io.lodestone.revisions.RevisionSink;
+import io.lodestone.revisions.StoreImportOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** The data directories of one or all members of a new etcd cluster. Immutable. */
+@NullMarked
+public final class DataDirectories extends RestoreTarget {
+  private final ClusterSpec cluster;
+  private final Optional<String> onlyMember;
+  private final Path dataRoot;
+  private final Optional<Path> walRoot;
+
+  DataDirectories(
+      ClusterSpec cluster, Optional<String> onlyMember, Path dataRoot, Optional<Path> walRoot) {
+    this.cluster = cluster;
+    this.onlyMember = onlyMember;
+    this.dataRoot = dataRoot;
+    this.walRoot = walRoot;
+  }
+
+  /**
+   * Writes the logs elsewhere, for members that run with etcd's {@code --wal-dir}: a single
+   * member's to {@code directory}, otherwise each to {@code directory/<name>}.
+   */
+  public DataDirectories withWalDirectory(Path directory) {
+    return new DataDirectories(cluster, onlyMember, dataRoot, Optional.of(directory));
+  }
+
+  public ClusterSpec cluster() {
+    return cluster;
+  }
+
+  /** Returns the data directories by member name, in the cluster's order. */
+  public Map<String, Path> dataDirectories() {
+    return byMember(dataRoot);
+  }
+
+  /** Returns the logs' directories by member name; none if the logs are in the data directories. */
+  public Map<String, Path> walDirectories() {
+    return walRoot.map(this::byMember).orElse(Map.of());
+  }
+
+  private Map<String, Path> byMember(Path root) {
+    if (onlyMember.isPresent()) {
+      return Map.of(onlyMember.get(), root);
+    }
+    return cluster.members().stream()
+        .map(MemberSpec::name)
+        .collect(ImmutableMap.toImmutableMap(name -> name, root::resolve));
+  }
+
+  @Override
+  public boolean isFree() throws IOException {
+    for (Path directory : paths()) {
+      if (!MemberDirectorySink.isFree(directory)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  @Override
+  void requireFree() throws IOException {
+    MemberDirectorySink.requireFree(dataDirectories(), walDirectories());
+  }
+
+  @Override
+  List<Path> paths() {
+    return Stream.concat(dataDirectories().values().stream(), walDirectories().values().stream())
+        .toList();
+  }
+
+  @Override
+  RevisionSink open(StoreImportOptions rules) throws IOException {
+    return new MemberDirectorySink(cluster, dataDirectories(), walDirectories(), rules);
+  }
+}

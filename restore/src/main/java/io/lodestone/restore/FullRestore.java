@@ -1,0 +1,146 @@
+package io.lodestone.restore;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.revisions.LeasePolicy;
+import io.lodestone.revisions.RevisionSink;
+import io.lodestone.revisions.StoreImportOptions;
+import io.lodestone.revisions.files.InPlaceDirectory;
+import io.lodestone.settings.InvalidConfigException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A {@link Restore} of everything: keys with their history, leases, users and roles. Immutable, and
+ * may be run again after a failure.
+ */
+@NullMarked
+public final class FullRestore {
+  private final Restore restore;
+  private final RestoreTarget target;
+  private LeasePolicy leases = LeasePolicy.FULL;
+  private RevisionBump bump = RevisionBump.NONE;
+  private boolean resumable;
+  private boolean privateParents;
+
+  FullRestore(Restore restore, RestoreTarget target) {
+    this.restore = restore;
+    this.target = target;
+  }
+
+  /** Sets how long restored leases live. By default each starts again with its granted TTL. */
+  public FullRestore withLeases(LeasePolicy policy) {
+    return with(copy -> copy.leases = policy);
+  }
+
+  /** Lets the new cluster skip revisions, for clients of the old one that keep running. */
+  public FullRestore withBump(RevisionBump chosen) {
+    return with(copy -> copy.bump = chosen);
+  }
+
+  /**
+   * Keeps what is downloaded until the target is complete, so that a run after a failure or an
+   * interrupt does not fetch it again. It is kept in the target if that directory exists, else next
+   * to it, as {@code .<name>.download}.
+   */
+  public FullRestore resumable() {
+    return with(copy -> copy.resumable = true);
+  }
+
+  /** Closes new folders above the target to other users. The target itself is always private. */
+  public FullRestore withPrivateParents() {
+    return with(copy -> copy.privateParents = true);
+  }
+
+  /** Checks the target, and returns {@link Restore#plan}. Writes nothing to the target. */
+  public RestorePreview plan() throws IOException, InterruptedException {
+    check();
+    return restore.plan();
+  }
+
+  /**
+   * Restores. When this returns, the target is complete and on disk. If it fails before that, it
+   * removes what it has written, and the folders that it has created.
+   */
+  @CanIgnoreReturnValue
+  public RestoreResult run() throws IOException, InterruptedException {
+    check();
+    try (TargetParentFolders folders = new TargetParentFolders(privateParents);
+        OpenedSource source = Interrupts.checked(() -> restore.open(downloads(folders)))) {
+      restore.listener().opened(source.point());
+      long leftOut = source.point().map(BackupPoint::leftOutRevisions).orElse(0L);
+      StoreImportOptions rules = new StoreImportOptions(leases, bump.revisions(leftOut));
+      TransferReport transfer = write(source, folders, rules);
+      folders.keep();
+      source.recordRestore();
+      source.dropDownloads();
+      return new RestoreResult(transfer, rules.bumpRevisions(), leftOut);
+    }
+  }
+
+  private void check() throws IOException {
+    if (bump.isAuto() && !(restore.source() instanceof BackupRepository)) {
+      throw new InvalidConfigException(
+          "only a repository knows the revisions after the restored one",
+          "give the number of revisions to skip");
+    }
+    try {
+      target.requireFree();
+    } catch (LodestoneException e) {
+      // Its subclasses say more, such as that a setting is wrong.
+      throw e.getClass() == LodestoneException.class ? new TargetRefusedException(e) : e;
+    }
+  }
+
+  private Optional<Path> downloads(TargetParentFolders folders) throws IOException {
+    if (!resumable || !restore.source().keepsDownloads()) {
+      return Optional.empty();
+    }
+    Path first = target.paths().get(0).toAbsolutePath();
+    folders.createFor(first);
+    return Optional.of(
+        Files.isDirectory(first)
+            ? first.resolve(InPlaceDirectory.DOWNLOADS)
+            : first.resolveSibling("." + first.getFileName() + ".download"));
+  }
+
+  private TransferReport write(
+      OpenedSource source, TargetParentFolders folders, StoreImportOptions rules)
+      throws IOException, InterruptedException {
+    warnOfLeaseCheckpoints();
+    for (Path path : target.paths()) {
+      folders.createFor(path);
+    }
+    try (RevisionSink sink = Interrupts.checked(() -> target.open(rules))) {
+      return Interrupts.checked(() -> new StreamTransfer(rows -> {}).run(source, sink));
+    }
+  }
+
+  private void warnOfLeaseCheckpoints() {
+    if (leases != LeasePolicy.FULL && target.isForEtcd()) {
+      LoggerFactory.getLogger(FullRestore.class)
+          .atWarn()
+          .addKeyValue(
+              "hint",
+              "start every member with --experimental-enable-lease-checkpoint, from 3.7 on"
+                  + " --feature-gates=LeaseCheckpoint=true")
+          .log(
+              "without lease checkpointing, etcd never gives restored leases their granted TTL back");
+    }
+  }
+
+  private FullRestore with(Consumer<FullRestore> change) {
+    FullRestore copy = new FullRestore(restore, target);
+    copy.leases = leases;
+    copy.bump = bump;
+    copy.resumable = resumable;
+    copy.privateParents = privateParents;
+    change.accept(copy);
+    return copy;
+  }
+}

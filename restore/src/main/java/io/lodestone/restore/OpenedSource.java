@@ -1,0 +1,90 @@
+package io.lodestone.restore;
+
+import io.lodestone.revisions.PrefetchedStream;
+import io.lodestone.revisions.RevisionRecord;
+import io.lodestone.revisions.RevisionStream;
+import io.lodestone.revisions.StreamItem;
+import io.lodestone.revisions.StreamItem.BaseStart;
+import io.lodestone.revisions.StreamItem.End;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The stream of a source that was opened for one restore. Reads ahead on a thread of its own,
+ * reports progress, and closes the source with the stream. Confined to one thread.
+ */
+@NullMarked
+final class OpenedSource implements RevisionStream {
+  private static final int REPORT_EVERY = 1 << 14;
+
+  private final RevisionStream stream;
+  private final RestoreListener listener;
+  private final Owner owner;
+  private long rows;
+
+  /** What the stream is read from. Only a repository does more than close. */
+  @FunctionalInterface
+  interface Owner {
+    void close();
+
+    default Optional<BackupPoint> point() {
+      return Optional.empty();
+    }
+
+    default void reportBytes() {}
+
+    default void recordRestore() {}
+
+    default void dropDownloads() throws IOException {}
+  }
+
+  OpenedSource(RevisionStream stream, RestoreListener listener, Owner owner) {
+    this.stream = PrefetchedStream.of(stream);
+    this.listener = listener;
+    this.owner = owner;
+  }
+
+  /** Returns the point, if the source is a repository. */
+  Optional<BackupPoint> point() {
+    return owner.point();
+  }
+
+  /** Records in a repository that a new cluster continues from this point. */
+  void recordRestore() {
+    owner.recordRestore();
+  }
+
+  /** Deletes what was kept for another attempt. */
+  void dropDownloads() throws IOException {
+    owner.dropDownloads();
+  }
+
+  @Override
+  public Optional<StreamItem> poll(Duration maxWait) throws IOException, InterruptedException {
+    Optional<StreamItem> item = stream.poll(maxWait);
+    if (item.isPresent()) {
+      count(item.get());
+    }
+    return item;
+  }
+
+  private void count(StreamItem item) {
+    if (item instanceof RevisionRecord ? ++rows % REPORT_EVERY == 0 : item instanceof End) {
+      owner.reportBytes();
+      listener.rowsRead(rows);
+    } else if (item instanceof BaseStart) {
+      rows = 0;
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    try {
+      stream.close();
+    } finally {
+      owner.close();
+    }
+  }
+}

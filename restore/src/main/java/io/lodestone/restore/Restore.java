@@ -1,0 +1,166 @@
+package io.lodestone.restore;
+
+import io.lodestone.api.CorruptDataException;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.api.TruncatedDataException;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.repository.LineageChoiceException;
+import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.objects.MissingObjectException;
+import io.lodestone.restore.keys.KeyNotFoundException;
+import io.lodestone.restore.keys.KeySelection;
+import io.lodestone.revisions.RevisionStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Restores a cluster, or some of its keys, from any source as it was at any point.
+ *
+ * <p>One member's data directory, as the cluster was at noon:
+ *
+ * <pre>{@code
+ * ClusterSpec cluster = InitialCluster.parse("m1=http://10.0.0.1:2380");
+ * RestoreResult result =
+ *     Restore.from(RestoreSource.repository("s3://backups/prod"))
+ *         .at(Instant.parse("2026-11-01T12:00:00Z"))
+ *         .into(RestoreTarget.dataDirectory(Path.of("/var/lib/etcd"), "m1", cluster))
+ *         .run();
+ * }</pre>
+ *
+ * <p>The keys below a prefix, back into the running cluster:
+ *
+ * <pre>{@code
+ * PartialRestore config =
+ *     Restore.from(RestoreSource.snapshotFile(Path.of("snapshot.db")))
+ *         .keys(KeySelection.prefix("/config/"))
+ *         .into(ClientOptions.of("10.0.0.1:2379"));
+ * long missing = config.plan().keys().created(); // changes nothing
+ * config.run();
+ * }</pre>
+ *
+ * <p>A restore runs on the calling thread. To cancel it, interrupt that thread: it throws an {@link
+ * InterruptedException} and deletes what it has begun to write. Other failures are {@link
+ * IOException}s of local files, or {@link LodestoneException}s with a hint:
+ *
+ * <ul>
+ *   <li>{@link PointNotFoundException}: the repository does not have that lineage or point.
+ *   <li>{@link LineageChoiceException}: several lineages fit, and the caller has to name one.
+ *   <li>{@link CorruptDataException}, {@link TruncatedDataException}, {@link
+ *       MissingObjectException}: the source is damaged, and no other way leads to the point.
+ *   <li>{@link TargetRefusedException}: the target has data, or cannot be used.
+ *   <li>{@link KeyNotFoundException}: the source does not have a selected key.
+ * </ul>
+ *
+ * <p>Immutable: each method that takes a setting returns a new object.
+ */
+@NullMarked
+public final class Restore {
+  private final RestoreSource source;
+  private final RecoveryTarget point;
+  private final RestoreListener listener;
+
+  private Restore(RestoreSource source, RecoveryTarget point, RestoreListener listener) {
+    this.source = source;
+    this.point = point;
+    this.listener = listener;
+  }
+
+  /** Begins to describe a restore of the newest state of {@code source}. Opens nothing. */
+  public static Restore from(RestoreSource source) {
+    return new Restore(source, RecoveryTarget.NEWEST, new RestoreListener() {});
+  }
+
+  /** Restores the state at this revision. */
+  public Restore at(long revision) {
+    return at(RecoveryTarget.of(revision));
+  }
+
+  /** Restores the state at this time. Only repositories and Gardener's backups record times. */
+  public Restore at(Instant time) {
+    return at(RecoveryTarget.of(time));
+  }
+
+  /** Restores the state at a revision, at a time, or the newest one. */
+  public Restore at(RecoveryTarget chosen) {
+    return new Restore(source, chosen, listener);
+  }
+
+  /** Sends progress and warnings to this listener. Without one, warnings are logged. */
+  public Restore reportingTo(RestoreListener chosen) {
+    return new Restore(source, point, chosen);
+  }
+
+  /** Restores everything, as the data of a new cluster or as a snapshot file. */
+  public FullRestore into(RestoreTarget target) {
+    return new FullRestore(this, target);
+  }
+
+  /** Restores only these keys, into a running cluster. */
+  public Keys keys(KeySelection selection) {
+    return new Keys(this, selection);
+  }
+
+  /** A restore of selected keys that still lacks its cluster. Immutable. */
+  public static final class Keys {
+    private final Restore restore;
+    private final KeySelection selection;
+
+    private Keys(Restore restore, KeySelection selection) {
+      this.restore = restore;
+      this.selection = selection;
+    }
+
+    /** Connects to this cluster for each plan or run. */
+    public PartialRestore into(ClientOptions cluster) {
+      return new PartialRestore(restore, selection, PartialRestore.connectingTo(cluster));
+    }
+
+    /** Uses this connection, which the caller closes. */
+    public PartialRestore into(EtcdConnection cluster) {
+      return new PartialRestore(restore, selection, work -> work.on(cluster));
+    }
+  }
+
+  /**
+   * Returns what a restore would read, and restores nothing. Of a repository, it reads a few
+   * headers and lists names. Any other source is read to its end.
+   */
+  public RestorePreview plan() throws IOException, InterruptedException {
+    return Interrupts.checked(() -> source.preview(point, listener));
+  }
+
+  /**
+   * Opens the point for a caller that writes a new cluster itself, as a cold migration does. The
+   * repository records the restore at once, since an agent may follow the new cluster before that
+   * caller returns. The caller closes the stream.
+   */
+  public RevisionStream openForNewCluster() throws IOException, InterruptedException {
+    OpenedSource opened = open(Optional.empty());
+    opened.recordRestore();
+    return opened;
+  }
+
+  /** Returns the source and the point as the caller named them: "last.db at revision 7". */
+  public String describe() {
+    return source.name()
+        + (point.revision().isPresent()
+            ? " at revision " + point.revision().getAsLong()
+            : point.time().map(time -> " at " + time).orElse(""));
+  }
+
+  OpenedSource open(Optional<Path> downloads) throws IOException, InterruptedException {
+    return source.open(point, listener, downloads);
+  }
+
+  RestoreSource source() {
+    return source;
+  }
+
+  RestoreListener listener() {
+    return listener;
+  }
+}

@@ -1,0 +1,112 @@
+package io.lodestone.restore;
+
+import io.lodestone.etcdfile.db.SnapshotFileSource;
+import io.lodestone.etcdfile.member.LogEnd;
+import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.restore.remedy.RestoreRemedy;
+import io.lodestone.revisions.RevisionSource;
+import io.lodestone.revisions.StreamItem;
+import io.lodestone.revisions.StreamItem.Complete;
+import io.lodestone.revisions.StreamItem.End;
+import io.lodestone.settings.InvalidConfigException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/** Says where a {@link Restore} reads. Holds nothing open. Immutable. */
+@NullMarked
+public abstract class RestoreSource {
+  RestoreSource() {}
+
+  /**
+   * A repository of Lodestone.
+   *
+   * @param address a path, {@code s3://bucket/prefix} or {@code minio://host:port/bucket/prefix},
+   *     with the options that {@link ObjectStores} describes
+   */
+  public static BackupRepository repository(String address) {
+    return new BackupRepository(address);
+  }
+
+  /** A snapshot file of any etcd v3. It must match the hash at its end. */
+  public static RestoreSource snapshotFile(Path file) {
+    return new DataAtRest(file.toString(), () -> SnapshotFileSource.verified(requireFile(file)));
+  }
+
+  /** A snapshot file whose hash is missing or wrong, such as a member's {@code db} file. */
+  public static RestoreSource snapshotFileWithoutHashCheck(Path file) {
+    return new DataAtRest(file.toString(), () -> new SnapshotFileSource(requireFile(file)));
+  }
+
+  /** The data directory of a stopped etcd member: its database, and its committed log entries. */
+  public static StoppedMember memberDirectory(Path directory) {
+    return new StoppedMember(directory, Optional.empty(), LogEnd.COMMITTED, temporaryDirectory());
+  }
+
+  /**
+   * The backups of one cluster that Gardener's etcd-backup-restore has written.
+   *
+   * @param address the folder above {@code v1} or {@code v2}, in the form of a repository's address
+   * @param unpackDirectory where its objects are unpacked, one at a time
+   */
+  public static RestoreSource gardener(String address, Path unpackDirectory) {
+    return new GardenerBackup(address, unpackDirectory);
+  }
+
+  /**
+   * Any other source whose stream ends. The directories of a stopped store ({@code
+   * DataDirectorySource}) and of a stopped replica ({@code ReplicaDirectorySource}) come in this
+   * way, since their modules lie above this one.
+   *
+   * @param name what {@link Restore#describe} calls it
+   */
+  public static RestoreSource of(String name, RevisionSource source) {
+    return new DataAtRest(name, () -> source);
+  }
+
+  abstract String name();
+
+  /**
+   * Opens the source up to a point.
+   *
+   * @param downloads the folder that keeps what is fetched over a network for the next attempt
+   */
+  abstract OpenedSource open(
+      RecoveryTarget point, RestoreListener listener, Optional<Path> downloads)
+      throws IOException, InterruptedException;
+
+  /** Returns whether {@link #open} has a use for a folder of downloads. */
+  boolean keepsDownloads() {
+    return false;
+  }
+
+  RestorePreview preview(RecoveryTarget point, RestoreListener listener)
+      throws IOException, InterruptedException {
+    long revision = 0;
+    try (OpenedSource opened = open(point, listener, Optional.empty())) {
+      for (StreamItem item = opened.next(); !(item instanceof End); item = opened.next()) {
+        if (item instanceof Complete mark) {
+          revision = mark.revision();
+        }
+      }
+    }
+    return new RestorePreview(revision, Optional.empty());
+  }
+
+  static Path temporaryDirectory() {
+    return Path.of(System.getProperty("java.io.tmpdir"));
+  }
+
+  private static Path requireFile(Path file) {
+    if (Files.isDirectory(file)) {
+      throw new InvalidConfigException(
+              file + " is a directory, and no snapshot file",
+              "name the file in it, or read it as a member's data directory")
+          .remediedBy(RestoreRemedy.READ_MEMBER_DIRECTORY);
+    }
+    return file;
+  }
+}

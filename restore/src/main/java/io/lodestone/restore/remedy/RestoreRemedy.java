@@ -1,0 +1,15 @@
+package io.lodestone.restore.remedy;
+
+import io.lodestone.api.Remedy;
+
+/** What the hints of a restore advise. */
+public enum RestoreRemedy implements Remedy {
+  /** Read the source as the data directory of a stopped member. */
+  READ_MEMBER_DIRECTORY,
+  /** Write the directories of all members. */
+  WRITE_ALL_MEMBERS,
+  /** Leave out the keys that were attached to leases. */
+  SKIP_LEASED_KEYS,
+  /** Name another revision or time. */
+  CHOOSE_POINT
+}
