@@ -1,5 +1,6 @@
 package io.lodestone.restore.keys;
 
+import static io.lodestone.restore.keys.KeyRestoreRules.MISSING_ONLY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Keys out of a snapshot, back into the living etcd that it was taken of. */
 @Tag("once")
 final class KeyRestoreTest {
-  private static final KeyRestoreRules MISSING_ONLY = new KeyRestoreRules(false, false, false);
+
   private static final KeyRestoreRules EXACTLY = new KeyRestoreRules(true, true, false);
 
   @TempDir Path folder;
@@ -43,7 +44,7 @@ final class KeyRestoreTest {
   void start() throws Exception {
     cluster =
         EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("etcd"))
-            .flags("--unsafe-no-fsync")
+            .flags("--unsafe-no-fsync", "--heartbeat-interval=20", "--election-timeout=200")
             .start();
     connection = EtcdConnection.open(ClientOptions.of(cluster.endpoints().get(0)));
     put("a/1", "one");
