@@ -69,7 +69,8 @@ final class LodestoneOperatorTest {
   /** Resources that wait take a step each second. */
   @AfterEach
   void deleteWhatWaits() throws Exception {
-    cluster.kubectl("delete -n shop ers,em,ec --field-selector=metadata.name!=own --wait=false");
+    cluster.kubectl(
+        "delete -n shop ers,em,etcdreplicas,ec --field-selector=metadata.name!=own --wait=false");
   }
 
   @AfterAll
@@ -102,6 +103,56 @@ final class LodestoneOperatorTest {
                 assertThat(cluster.kubectl("get etcdbackup/own -n shop"))
                     .containsPattern("BEHIND +DURABLE")
                     .containsPattern("Writing +own +\\d+ +[\\d.]+ +\\d+s "));
+  }
+
+  @Test
+  void aBackupThatCanBeRestoredSaysSo() {
+    eventually().until(() -> condition("etcdbackup/own", "Restorable").equals("True"));
+  }
+
+  @Test
+  void aRestoreFixesItsPointOrSaysWhyThereIsNone() throws Exception {
+    String spec = "cluster: own, backup: own, keys: {prefixes: [/registry/], dryRun: true}";
+
+    declare("EtcdRestore", "newest", spec);
+    declare("EtcdRestore", "beyond", spec + ", toRevision: 999999999");
+    declare("EtcdRestore", "future", spec + ", toTime: '2999-01-01T00:00:00Z'");
+
+    awaitReason("etcdrestore/newest", "AsAsked");
+    assertThat(condition("etcdrestore/newest", "PointIsPlain")).isEqualTo("True");
+    assertThat(awaitReason("etcdrestore/beyond", "PointNotFound"))
+        .contains("999999999")
+        .doesNotContain(" --");
+    assertThat(awaitReason("etcdrestore/future", "InvalidSpec"))
+        .contains("future")
+        .doesNotContain(" --");
+    assertThat(cluster.kubectl("get jobs -n shop -o name")).doesNotContain("beyond", "future");
+  }
+
+  @Test
+  void aReplicaGetsItsPodsAndServicesAndIsScaled() throws Exception {
+    declare("EtcdReplica", "near", "cluster: own, replicas: 2");
+
+    eventually()
+        .until(() -> field("etcdreplica/near", ".status.endpoint").contains("near-replica.shop"));
+    assertThat(cluster.kubectl("get services -n shop -o name").lines())
+        .contains("service/near-replica", "service/near-replica-pods");
+    assertThat(field("statefulset/near-replica", ".spec.replicas")).isEqualTo("2");
+    assertThat(field("statefulset/near-replica", ".spec.template.spec.containers[0].args"))
+        .contains(cluster.etcdEndpoint());
+    assertThat(condition("etcdreplica/near", "Ready")).isEqualTo("False");
+
+    cluster.kubectl("scale -n shop etcdreplica/near --replicas=3");
+
+    eventually().until(() -> field("statefulset/near-replica", ".spec.replicas").equals("3"));
+  }
+
+  @Test
+  void aReplicaWithTlsOfAClusterWithoutItIsRefused() throws Exception {
+    declare("EtcdReplica", "mixed", "cluster: own, tlsSecret: served");
+
+    assertThat(awaitReason("etcdreplica/mixed", "InvalidSpec")).contains("tlsSecret");
+    assertThat(cluster.kubectl("get statefulsets -n shop -o name")).doesNotContain("mixed");
   }
 
   @Test
@@ -294,6 +345,10 @@ final class LodestoneOperatorTest {
 
   private static String field(String object, String path) throws Exception {
     return cluster.kubectl("get -n shop " + object + " -o jsonpath={" + path + "}");
+  }
+
+  private static String condition(String resource, String type) throws Exception {
+    return field(resource, ".status.conditions[?(@.type==\"" + type + "\")].status");
   }
 
   private static void declare(String kind, String name, String spec) throws Exception {
