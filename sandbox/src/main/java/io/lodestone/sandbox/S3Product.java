@@ -31,6 +31,8 @@ public enum S3Product {
               "-Xmx192m",
               "-XX:+UseSerialGC",
               "-XX:TieredStopAtLevel=1",
+              "-XX:+UnlockDiagnosticVMOptions",
+              "-XX:-BytecodeVerificationRemote",
               // Without a configuration, Jetty logs hundreds of lines for each request.
               "-Dlogback.configurationFile=" + Files.writeString(settings.logging(), WARNINGS),
               "-cp",

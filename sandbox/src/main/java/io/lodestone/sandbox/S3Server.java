@@ -72,8 +72,9 @@ public final class S3Server implements AutoCloseable {
   }
 
   private void awaitAnswer() throws IOException, InterruptedException {
+    HttpClient client = HttpClient.newHttpClient();
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    while (!answers()) {
+    while (!answers(client)) {
       if (!process.isAlive() || System.nanoTime() > deadline) {
         throw new IOException("the S3 server did not come up: " + process.output());
       }
@@ -82,11 +83,11 @@ public final class S3Server implements AutoCloseable {
   }
 
   /** Whether the server responds. Any response will do: without a signature it is a refusal. */
-  private boolean answers() throws InterruptedException {
+  private boolean answers(HttpClient client) throws InterruptedException {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create(endpoint)).timeout(Duration.ofSeconds(2)).build();
     try {
-      HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.discarding());
+      client.send(request, HttpResponse.BodyHandlers.discarding());
       return true;
     } catch (IOException e) {
       return false; // not listening yet
