@@ -1,8 +1,8 @@
 package io.lodestone.migrate;
 
-import io.lodestone.client.lockstep.RevisionReplaySink;
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.journal.Phase;
+import io.lodestone.migrate.lockstep.RevisionReplaySink;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;

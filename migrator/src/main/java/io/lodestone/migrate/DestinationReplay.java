@@ -1,6 +1,6 @@
 package io.lodestone.migrate;
 
-import io.lodestone.client.lockstep.RevisionReplaySink;
+import io.lodestone.migrate.lockstep.RevisionReplaySink;
 import io.lodestone.revisions.StreamItem;
 import java.io.IOException;
 

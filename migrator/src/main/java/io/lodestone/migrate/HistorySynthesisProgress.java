@@ -1,9 +1,9 @@
 package io.lodestone.migrate;
 
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.client.lockstep.HistorySynthesisCost;
-import io.lodestone.client.lockstep.HistorySynthesisListener;
 import io.lodestone.migrate.journal.JournalEntry.Event;
+import io.lodestone.migrate.lockstep.HistorySynthesisCost;
+import io.lodestone.migrate.lockstep.HistorySynthesisListener;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Map;

@@ -4,7 +4,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.client.EtcdClusterSource;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.FollowOptions;
-import io.lodestone.client.lockstep.RetryingCalls;
+import io.lodestone.client.RetryingCalls;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.migrate.journal.Journal;
 import io.lodestone.migrate.journal.JournalEntry.Event;

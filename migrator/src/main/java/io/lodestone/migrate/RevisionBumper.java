@@ -5,7 +5,7 @@ import io.lodestone.api.etcdserverpb.DeleteRangeRequest;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.client.lockstep.RetryingCalls;
+import io.lodestone.client.RetryingCalls;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;

@@ -15,7 +15,7 @@ import io.lodestone.api.etcdserverpb.RequestOp;
 import io.lodestone.api.etcdserverpb.TxnRequest;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.client.lockstep.RetryingCalls;
+import io.lodestone.client.RetryingCalls;
 import io.lodestone.migrate.compare.KeyPages;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -10,7 +10,7 @@ import io.lodestone.client.CompactionProbe;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.UnavailableException;
-import io.lodestone.client.lockstep.HistorySynthesisCost;
+import io.lodestone.migrate.lockstep.HistorySynthesisCost;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

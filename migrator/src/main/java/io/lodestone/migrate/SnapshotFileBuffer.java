@@ -1,8 +1,8 @@
 package io.lodestone.migrate;
 
-import io.lodestone.client.lockstep.SnapshotBuffer;
 import io.lodestone.etcdfile.db.SnapshotFileSink;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
+import io.lodestone.migrate.lockstep.SnapshotBuffer;
 import io.lodestone.revisions.RevisionSink;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StoreImportOptions;

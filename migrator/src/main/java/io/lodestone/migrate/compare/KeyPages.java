@@ -5,7 +5,7 @@ import io.lodestone.api.etcdserverpb.RangeResponse;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.PagedRange;
-import io.lodestone.client.lockstep.RetryingCalls;
+import io.lodestone.client.RetryingCalls;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.client.lockstep.RetryingCalls;
+import io.lodestone.client.RetryingCalls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
