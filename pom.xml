@@ -14,6 +14,7 @@
   <!-- The order is the house, from the ground up; a module may only use modules above its own line. -->
   <modules>
     <module>core/api</module>
+    <module>core/concurrent</module>
     <module>sandbox</module>
     <module>testkit/s3proxy</module>
     <module>testkit</module>

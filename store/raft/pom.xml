@@ -21,6 +21,11 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.lodestone</groupId>
+      <artifactId>lodestone-concurrent</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-server</artifactId>
     </dependency>

@@ -1,6 +1,7 @@
 package io.lodestone.backup;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.BackupAudit;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.BackupVerdict.Finding;
@@ -43,13 +44,7 @@ final class BackupMonitor implements AutoCloseable {
   private final AgentListener listener;
   private final ScheduledThreadPoolExecutor thread =
       new ScheduledThreadPoolExecutor(
-          1,
-          work -> {
-            Thread made = new Thread(work, "agent-audit");
-            made.setDaemon(true);
-            return made;
-          },
-          new ThreadPoolExecutor.DiscardPolicy());
+          1, Threads.daemons("agent-audit"), new ThreadPoolExecutor.DiscardPolicy());
 
   private final Map<Lineage, BackupDamagedException> damaged = new ConcurrentHashMap<>();
 

@@ -3,6 +3,7 @@ package io.lodestone.backup;
 import io.grpc.Status;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.SourceHash;
 import java.io.IOException;
@@ -56,11 +57,7 @@ final class SourceHashScheduler implements AutoCloseable {
                 .toNanos();
     this.thread =
         Executors.newSingleThreadExecutor(
-            work -> {
-              Thread made = new Thread(work, Thread.currentThread().getName() + "-source-hash");
-              made.setDaemon(true);
-              return made;
-            });
+            work -> Threads.daemon(Thread.currentThread().getName() + "-source-hash", work));
   }
 
   /**

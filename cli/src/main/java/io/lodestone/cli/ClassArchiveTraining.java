@@ -7,6 +7,7 @@ import io.grpc.StatusRuntimeException;
 import io.lodestone.api.DnsCacheSettings;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.PutRequest;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.ctl.Ctl;
 import io.lodestone.ctl.ProcessHost;
 import io.lodestone.ctl.StreamHost;
@@ -104,7 +105,7 @@ public final class ClassArchiveTraining {
     private final Thread thread;
 
     Server(String... command) {
-      thread = new Thread(() -> Lodestone.run(shutdown, ERR, ERR, command), command[0]);
+      thread = Threads.named(command[0], () -> Lodestone.run(shutdown, ERR, ERR, command));
       thread.start();
     }
 

@@ -1,5 +1,6 @@
 package io.lodestone.cli;
 
+import io.lodestone.concurrent.Threads;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +20,7 @@ final class Shutdown {
 
   /** Listens for signals from now on. */
   void listen() {
-    Runtime.getRuntime().addShutdownHook(new Thread(this::onSignalOrExit, "shutdown"));
+    Runtime.getRuntime().addShutdownHook(Threads.named("shutdown", this::onSignalOrExit));
   }
 
   /** Sets the action that asks the running command to stop. {@code action} must return at once. */

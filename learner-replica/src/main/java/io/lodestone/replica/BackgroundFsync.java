@@ -1,5 +1,6 @@
 package io.lodestone.replica;
 
+import io.lodestone.concurrent.Threads;
 import io.lodestone.mvcc.Engine;
 import io.lodestone.replica.raft.LogPosition;
 import java.io.IOException;
@@ -19,12 +20,7 @@ final class BackgroundFsync implements AutoCloseable {
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private final ExecutorService thread =
-      Executors.newSingleThreadExecutor(
-          task -> {
-            Thread made = new Thread(task, "replica-sync");
-            made.setDaemon(true);
-            return made;
-          });
+      Executors.newSingleThreadExecutor(Threads.daemons("replica-sync"));
   private Optional<CompletableFuture<LogPosition>> running = Optional.empty();
   private long beganNanos = System.nanoTime() - PAUSE_NANOS;
   private LogPosition begun;

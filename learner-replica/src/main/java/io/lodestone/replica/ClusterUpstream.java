@@ -6,6 +6,7 @@ import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
 import io.lodestone.api.etcdserverpb.StatusRequest;
 import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.mvcc.Engine;
 import io.lodestone.server.forward.SourceCluster;
 import java.time.Clock;
@@ -36,12 +37,7 @@ final class ClusterUpstream implements SourceCluster, AutoCloseable {
   private final EtcdConnection connection;
   private final Clock clock;
   private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread made = new Thread(task, "replica-head");
-            made.setDaemon(true);
-            return made;
-          });
+      Executors.newSingleThreadScheduledExecutor(Threads.daemons("replica-head"));
   private final SourceReadBarrier head;
   private volatile StatusResponse status = StatusResponse.getDefaultInstance();
   private volatile LongSupplier parts = () -> 0;

@@ -5,6 +5,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.HashKVResponse;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.mvcc.Engine;
 import io.lodestone.mvcc.EngineView;
 import io.lodestone.revisions.RowScan;
@@ -32,12 +33,7 @@ final class PeriodicVerification implements AutoCloseable {
   private final EtcdConnection source;
   private final VerificationMetrics record;
   private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread made = new Thread(task, "replica-verify");
-            made.setDaemon(true);
-            return made;
-          });
+      Executors.newSingleThreadScheduledExecutor(Threads.daemons("replica-verify"));
   private volatile boolean closed;
 
   /**

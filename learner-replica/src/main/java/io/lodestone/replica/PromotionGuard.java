@@ -1,5 +1,6 @@
 package io.lodestone.replica;
 
+import io.lodestone.concurrent.Threads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,16 +20,15 @@ final class PromotionGuard implements AutoCloseable {
   PromotionGuard(ClusterUpstream source, LearnerMembership membership, long self) {
     this.source = source;
     this.leaving =
-        new Thread(
+        Threads.daemon(
+            "replica-leave",
             () -> {
               try {
                 membership.removeUs(self);
               } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
               }
-            },
-            "replica-leave");
-    leaving.setDaemon(true);
+            });
   }
 
   boolean noticed() {

@@ -1,5 +1,6 @@
 package io.lodestone.replica;
 
+import io.lodestone.concurrent.Threads;
 import io.lodestone.etcdfile.db.ItemReader;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.etcdfile.db.StreamingRowReader;
@@ -47,9 +48,7 @@ final class StreamingSnapshotImport implements AutoCloseable {
   }
 
   private static void start(Runnable task) {
-    Thread thread = new Thread(task, "import-ahead");
-    thread.setDaemon(true);
-    thread.start();
+    Threads.daemon("import-ahead", task).start();
   }
 
   /**

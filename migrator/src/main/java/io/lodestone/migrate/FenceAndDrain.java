@@ -2,6 +2,7 @@ package io.lodestone.migrate;
 
 import com.google.common.base.Throwables;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.journal.Phase;
 import java.io.IOException;
@@ -54,7 +55,7 @@ final class FenceAndDrain {
     tracker.enter(Phase.FENCE);
     tracker.journal().record(Event.FENCING, Map.of());
     FutureTask<Long> raising = new FutureTask<>(this::raise);
-    Thread thread = new Thread(raising, "migrate-fence");
+    Thread thread = Threads.named("migrate-fence", raising);
     thread.start();
     try {
       while (!raising.isDone()) {

@@ -6,6 +6,7 @@ import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.RetryingCalls;
+import io.lodestone.concurrent.Threads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -49,7 +50,7 @@ final class RevisionBumper {
 
   private void putUntilAbove(long revision) throws InterruptedException {
     ExecutorService writers =
-        Executors.newFixedThreadPool(WRITERS, task -> new Thread(task, "migrate-lift"));
+        Executors.newFixedThreadPool(WRITERS, task -> Threads.named("migrate-lift", task));
     try {
       List<Future<?>> running = new ArrayList<>();
       for (int i = 0; i < WRITERS; i++) {

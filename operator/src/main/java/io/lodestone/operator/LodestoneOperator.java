@@ -1,7 +1,6 @@
 package io.lodestone.operator;
 
 import com.google.common.base.Throwables;
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -11,6 +10,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.daemon.BackupSupervisor;
 import io.lodestone.backup.metrics.AgentMetrics;
 import io.lodestone.backup.metrics.StatusServer;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.operator.backup.BackupReconciler;
 import io.lodestone.operator.cluster.ClusterReconciler;
 import io.lodestone.operator.control.OperatorContext;
@@ -73,8 +73,7 @@ public final class LodestoneOperator {
     AgentMetrics metrics = new AgentMetrics(Clock.systemUTC());
     // Bounded by the resources: each has at most one call of each kind under way.
     ExecutorService background =
-        Executors.newCachedThreadPool(
-            new ThreadFactoryBuilder().setNameFormat("operator-call-%d").setDaemon(true).build());
+        Executors.newCachedThreadPool(Threads.numberedDaemons("operator-call"));
     try (KubernetesClient client = connect();
         ScratchDirectory secrets = ScratchDirectory.create(options.secretsDirectory(), "secrets");
         BackupSupervisor backups =

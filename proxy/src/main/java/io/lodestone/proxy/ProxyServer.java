@@ -1,6 +1,5 @@
 package io.lodestone.proxy;
 
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.grpc.BindableService;
 import io.lodestone.api.etcdserverpb.AuthGrpc;
 import io.lodestone.api.etcdserverpb.ClusterGrpc;
@@ -12,6 +11,7 @@ import io.lodestone.api.etcdserverpb.WatchGrpc;
 import io.lodestone.api.v3electionpb.ElectionGrpc;
 import io.lodestone.api.v3lockpb.LockGrpc;
 import io.lodestone.client.MetricsScraper;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.proxy.admin.AdminService;
 import io.lodestone.proxy.admin.ClusterSwitch;
 import io.lodestone.proxy.admin.SwitchFile;
@@ -198,7 +198,7 @@ public final class ProxyServer implements AutoCloseable {
             0,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(MOST_BLOCKING_TASKS),
-            new ThreadFactoryBuilder().setNameFormat("proxy-blocking-%d").setDaemon(true).build());
+            Threads.numberedDaemons("proxy-blocking"));
     closeables.add(threads::shutdownNow);
     return threads;
   }

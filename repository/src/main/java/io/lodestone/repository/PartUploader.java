@@ -1,5 +1,6 @@
 package io.lodestone.repository;
 
+import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.chain.IdempotentCreate;
 import io.lodestone.repository.format.SealedObject;
 import io.lodestone.repository.objects.ObjectStore;
@@ -28,7 +29,7 @@ final class PartUploader implements AutoCloseable {
   PartUploader(ObjectStore store, int uploads) {
     this.store = store;
     this.uploads = uploads;
-    this.executor = Executors.newFixedThreadPool(uploads, RepositoryWriter.thread("parts"));
+    this.executor = Executors.newFixedThreadPool(uploads, Threads.daemons("repository-parts"));
   }
 
   /** Waits until another upload may begin, then begins to store this part. */

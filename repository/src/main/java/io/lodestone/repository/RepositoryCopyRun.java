@@ -1,5 +1,6 @@
 package io.lodestone.repository;
 
+import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.ObjectPrefetcher;
 import java.io.IOException;
@@ -28,7 +29,7 @@ final class RepositoryCopyRun {
     FencedLogWriter.checkFree(
         to, lineage, settings.holder(), TakeoverTimeout.WHEN_SILENT, writer.clock());
     ScheduledExecutorService beats =
-        Executors.newSingleThreadScheduledExecutor(RepositoryWriter.thread("heartbeat"));
+        Executors.newSingleThreadScheduledExecutor(Threads.daemons("repository-heartbeat"));
     try (PartUploader uploader = new PartUploader(to.store(), writer.uploads());
         ObjectPrefetcher ahead = new ObjectPrefetcher(from, settings.parallel())) {
       ObjectCopier copies = new ObjectCopier(from, to, ahead, settings.progress());

@@ -1,6 +1,7 @@
 package io.lodestone.repository;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.FencedLogWriter.Facts;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.LineageObjectNames;
@@ -37,7 +38,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,7 +77,7 @@ public final class RepositoryWriter implements RevisionSink {
   private final WriterIdentity holder;
   private final WriterSettings settings;
   private final ScheduledExecutorService beats =
-      Executors.newSingleThreadScheduledExecutor(thread("heartbeat"));
+      Executors.newSingleThreadScheduledExecutor(Threads.daemons("repository-heartbeat"));
   private final PartUploader uploader;
   private final Heartbeat heartbeat;
   private final ResumePosition resumeFrom;
@@ -161,15 +161,6 @@ public final class RepositoryWriter implements RevisionSink {
     writer.heartbeat.beat();
     writer.heartbeat.start(writer.beats, settings.heartbeatEvery());
     return writer;
-  }
-
-  /** Makes a daemon thread of that name. */
-  static ThreadFactory thread(String what) {
-    return work -> {
-      Thread thread = new Thread(work, "repository-" + what);
-      thread.setDaemon(true);
-      return thread;
-    };
   }
 
   /** The end of the log when this writer took it over. The stream has to continue there. */

@@ -15,6 +15,7 @@ import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.api.etcdserverpb.RequestOp;
 import io.lodestone.api.etcdserverpb.TxnRequest;
+import io.lodestone.concurrent.Threads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -63,7 +64,7 @@ public final class Workload implements AutoCloseable {
     for (int i = 0; i < channels.size(); i++) {
       Writer writer =
           workload.new Writer(new Random(seed + i), channels.get(i), compacting && i == 0);
-      Thread thread = new Thread(writer::run, "workload-" + i);
+      Thread thread = Threads.named("workload-" + i, writer::run);
       workload.threads.add(thread);
       thread.start();
     }

@@ -13,6 +13,7 @@ import io.lodestone.api.etcdserverpb.LeaseRevokeRequest;
 import io.lodestone.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.lodestone.api.etcdserverpb.LeaseTimeToLiveResponse;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.Lineage;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -105,13 +106,7 @@ final class AgentLease implements AutoCloseable {
     this.connection = connection;
     this.doubt = doubt;
     this.id = id(repository, Lineage.history(connection.clusterId(), prefix));
-    this.renewals =
-        Executors.newSingleThreadScheduledExecutor(
-            work -> {
-              Thread made = new Thread(work, thread);
-              made.setDaemon(true);
-              return made;
-            });
+    this.renewals = Executors.newSingleThreadScheduledExecutor(Threads.daemons(thread));
   }
 
   /** Computes the lease id: 63 bits of a hash, but never 0, for which etcd would choose an id. */

@@ -15,6 +15,7 @@ import io.lodestone.client.EtcdClusterSource;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.FollowOptions;
 import io.lodestone.client.PrefixSource;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.FencedException;
@@ -89,7 +90,7 @@ final class ClusterWorker {
     TaskActions work = new TaskActions(plan, holder, door, follow.spoolDirectory(), metrics, clock);
     this.tasks = new ClusterTaskQueue(plan, work, metrics);
     this.inspections = new ScheduledInspections(plan, door, metrics, schedules, clock);
-    this.thread = new Thread(this::run, "agent-" + plan.name());
+    this.thread = Threads.daemon("agent-" + plan.name(), this::run);
   }
 
   ClusterSettings plan() {
@@ -98,7 +99,6 @@ final class ClusterWorker {
 
   void start() {
     inspections.start();
-    thread.setDaemon(true);
     thread.start();
   }
 

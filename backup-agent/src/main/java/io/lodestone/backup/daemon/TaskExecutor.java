@@ -2,6 +2,7 @@ package io.lodestone.backup.daemon;
 
 import io.lodestone.backup.config.ScheduledTask;
 import io.lodestone.backup.metrics.ClusterMetrics;
+import io.lodestone.concurrent.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
@@ -39,12 +40,7 @@ final class TaskExecutor implements AutoCloseable {
     this.cluster = cluster;
     this.metrics = metrics;
     this.thread =
-        Executors.newSingleThreadExecutor(
-            tasks -> {
-              Thread made = new Thread(tasks, "agent-" + cluster + "-" + purpose);
-              made.setDaemon(true);
-              return made;
-            });
+        Executors.newSingleThreadExecutor(Threads.daemons("agent-" + cluster + "-" + purpose));
   }
 
   /** Queues a task that is due. Returns at once. */

@@ -3,6 +3,7 @@ package io.lodestone.backup.metrics;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.BackupVerdict;
 import io.prometheus.metrics.exporter.httpserver.MetricsHandler;
 import java.io.IOException;
@@ -38,13 +39,7 @@ public final class StatusServer implements AutoCloseable {
   /** Starts the server, which handles one request at a time. */
   public static StatusServer open(InetSocketAddress address, AgentMetrics metrics) {
     HttpServer server = bind(address);
-    ExecutorService thread =
-        Executors.newSingleThreadExecutor(
-            work -> {
-              Thread made = new Thread(work, "agent-status");
-              made.setDaemon(true);
-              return made;
-            });
+    ExecutorService thread = Executors.newSingleThreadExecutor(Threads.daemons("agent-status"));
     server.createContext("/metrics", new MetricsHandler(metrics.registry()));
     server.createContext("/health", exchange -> health(exchange, metrics));
     server.setExecutor(thread);

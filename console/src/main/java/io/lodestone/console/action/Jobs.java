@@ -1,8 +1,8 @@
 package io.lodestone.console.action;
 
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.console.action.Job.State;
 import io.lodestone.console.audit.AuditEntry;
 import io.lodestone.console.audit.AuditLog;
@@ -38,8 +38,7 @@ public final class Jobs implements AutoCloseable {
   private final AuditLog audit;
   private final Clock clock;
   private final ExecutorService threads =
-      Executors.newCachedThreadPool(
-          new ThreadFactoryBuilder().setNameFormat("console-job-%d").setDaemon(true).build());
+      Executors.newCachedThreadPool(Threads.numberedDaemons("console-job"));
 
   /** By id, the oldest first. */
   @GuardedBy("this")

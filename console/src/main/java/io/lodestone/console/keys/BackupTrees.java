@@ -4,6 +4,7 @@ import com.google.common.base.Throwables;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.console.monitor.BackupHealth;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.repository.BackupContents;
@@ -51,7 +52,7 @@ final class BackupTrees implements AutoCloseable {
 
   /** One for all clusters. Only the cluster that was opened last waits for it. */
   private final ExecutorService preparer =
-      BackgroundThreads.droppingOldest("console-moment-ahead", 1);
+      BackgroundThreads.droppingOldest(Threads.daemons("console-moment-ahead"), 1);
 
   /** By the cluster's name. */
   private final Map<String, Instant> preparedAt = new ConcurrentHashMap<>();
@@ -100,7 +101,9 @@ final class BackupTrees implements AutoCloseable {
     ExecutorService thread =
         threads.computeIfAbsent(
             cluster.name(),
-            any -> BackgroundThreads.queueing("console-moment-%d", PASSES_PER_CLUSTER));
+            any ->
+                BackgroundThreads.queueing(
+                    Threads.numberedDaemons("console-moment"), PASSES_PER_CLUSTER));
     await(use, use.index.extendTo(state, ABANDONED, thread), patience);
     return list(use, moment, prefix, from, size);
   }

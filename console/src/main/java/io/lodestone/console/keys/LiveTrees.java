@@ -3,6 +3,7 @@ package io.lodestone.console.keys;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.tree.TreeLevel;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.console.monitor.Cluster;
 import java.util.Map;
 import java.util.Set;
@@ -73,7 +74,8 @@ final class LiveTrees implements AutoCloseable {
 
   /** If preparations queue up, the oldest is dropped: its page is no longer shown. */
   private static ExecutorService newThread() {
-    return BackgroundThreads.droppingOldest("console-tree-%d", WAITING_PREPARATIONS);
+    return BackgroundThreads.droppingOldest(
+        Threads.numberedDaemons("console-tree"), WAITING_PREPARATIONS);
   }
 
   @Override

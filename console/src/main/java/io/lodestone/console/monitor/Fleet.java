@@ -1,7 +1,7 @@
 package io.lodestone.console.monitor;
 
 import com.google.common.base.Strings;
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.console.config.ClusterConfig;
 import io.lodestone.console.request.RequestException;
 import java.time.Clock;
@@ -29,8 +29,7 @@ public final class Fleet implements AutoCloseable {
     this.pollInterval = pollInterval;
     this.pollers =
         Executors.newScheduledThreadPool(
-            2 * configs.size(),
-            new ThreadFactoryBuilder().setNameFormat("console-poll-%d").setDaemon(true).build());
+            2 * configs.size(), Threads.numberedDaemons("console-poll"));
     for (ClusterConfig config : configs) {
       boolean sharesRepository =
           configs.stream().filter(other -> address(other).equals(address(config))).count() > 1;

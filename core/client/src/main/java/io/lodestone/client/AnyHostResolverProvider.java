@@ -5,6 +5,7 @@ import io.grpc.NameResolver;
 import io.grpc.NameResolverProvider;
 import io.grpc.Status;
 import io.grpc.StatusOr;
+import io.lodestone.concurrent.Threads;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -90,7 +91,7 @@ public final class AnyHostResolverProvider extends NameResolverProvider {
       resolving = true;
       Executor executor = args.getOffloadExecutor();
       if (executor == null) {
-        executor = command -> new Thread(command, "resolve " + authority).start();
+        executor = command -> Threads.named("resolve " + authority, command).start();
       }
       executor.execute(
           () -> {

@@ -1,5 +1,6 @@
 package io.lodestone.client;
 
+import io.lodestone.concurrent.Threads;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
@@ -53,12 +54,12 @@ final class ClusterRevisionStream implements RevisionStream {
     this.watcher = watcher;
     this.side = side;
     this.last = new Complete(position, Instant.MIN);
-    this.threads = List.of(new Thread(watcher, name + "-tail"), new Thread(side, name + "-side"));
+    this.threads =
+        List.of(Threads.daemon(name + "-tail", watcher), Threads.daemon(name + "-side", side));
   }
 
   void start() {
     for (Thread thread : threads) {
-      thread.setDaemon(true);
       thread.start();
     }
   }

@@ -2,6 +2,7 @@ package io.lodestone.client;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.StatusResponse;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
@@ -142,8 +143,7 @@ public final class ClusterSnapshotSource implements RevisionSource {
           new SnapshotDownload(connection, from.endpoint(), options.progress(), clock);
       boolean last = attempts >= ATTEMPTS * candidates.size();
       base = new SnapshotDelivery(pending, decoder);
-      capture = new Thread(new SnapshotCapture(pending, download, file, last), "snapshot");
-      capture.setDaemon(true);
+      capture = Threads.daemon("snapshot", new SnapshotCapture(pending, download, file, last));
       capture.start();
     }
 

@@ -4,6 +4,7 @@ import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.api.etcdserverpb.WatchResponse;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.revisions.StreamItem.Compaction;
 import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.revisions.StreamItem.SideState;
@@ -53,7 +54,7 @@ final class ResumingWatcher implements Runnable {
   private int member;
   private Optional<Reason> baseDue;
   private Optional<SnapshotCapture> capture = Optional.empty();
-  private Thread captureThread = new Thread();
+  private Thread captureThread = Threads.daemon("not-started", () -> {});
   private int baseAttempts;
   private int files;
 
@@ -233,8 +234,7 @@ final class ResumingWatcher implements Runnable {
     SnapshotCapture begun =
         new SnapshotCapture(base, download, file, baseAttempts >= BASE_ATTEMPTS);
     capture = Optional.of(begun);
-    captureThread = new Thread(begun, Thread.currentThread().getName() + "-snapshot");
-    captureThread.setDaemon(true);
+    captureThread = Threads.daemon(Thread.currentThread().getName() + "-snapshot", begun);
     captureThread.start();
     log.atInfo()
         .addKeyValue("reason", base.reason())

@@ -1,5 +1,6 @@
 package io.lodestone.revisions;
 
+import io.lodestone.concurrent.Threads;
 import io.lodestone.revisions.StreamItem.End;
 import java.io.IOException;
 import java.time.Duration;
@@ -33,8 +34,7 @@ public final class PrefetchedStream implements RevisionStream {
 
   private PrefetchedStream(RevisionStream stream) {
     this.stream = stream;
-    this.reader = new Thread(this::read, "read-ahead");
-    reader.setDaemon(true);
+    this.reader = Threads.daemon("read-ahead", this::read);
   }
 
   /** Begins to read {@code stream}, and closes it at the end. */

@@ -1,7 +1,6 @@
 package io.lodestone.ctl.admin;
 
 import com.google.common.util.concurrent.Futures;
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.LodestoneException;
@@ -9,6 +8,7 @@ import io.lodestone.api.etcdserverpb.AlarmMember;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.api.etcdserverpb.RangeResponse;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.ctl.command.Invocation;
 import io.lodestone.ctl.connection.ConnectionSettings;
 import io.lodestone.ctl.connection.CtlCluster;
@@ -113,9 +113,7 @@ final class EndpointHealthCheck {
         targets.endpoints().stream()
             .<Callable<Health>>map(endpoint -> () -> check(call, targets, endpoint))
             .toList();
-    ExecutorService threads =
-        Executors.newCachedThreadPool(
-            new ThreadFactoryBuilder().setNameFormat("ctl-health-%d").setDaemon(true).build());
+    ExecutorService threads = Executors.newCachedThreadPool(Threads.numberedDaemons("ctl-health"));
     try {
       return threads.invokeAll(checks).stream().map(Futures::getUnchecked).toList();
     } finally {

@@ -2,6 +2,7 @@ package io.lodestone.ctl.admin;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.ctl.command.CommandNode;
 import io.lodestone.ctl.command.FailureReport;
 import io.lodestone.ctl.command.GlobalFlags;
@@ -110,7 +111,7 @@ public final class SnapshotCommands {
               + "]");
     }
     FutureTask<Path> download = new FutureTask<>(() -> download(call, settings));
-    Thread thread = new Thread(download, "ctl-snapshot");
+    Thread thread = Threads.named("ctl-snapshot", download);
     thread.start();
     try {
       Duration timeout =

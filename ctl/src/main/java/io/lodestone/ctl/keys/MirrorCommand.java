@@ -1,6 +1,5 @@
 package io.lodestone.ctl.keys;
 
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.etcdserverpb.DeleteRangeRequest;
@@ -14,6 +13,7 @@ import io.lodestone.api.mvccpb.Event;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.PagedRange;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.ctl.command.CommandNode;
 import io.lodestone.ctl.command.ConnectionFlags;
 import io.lodestone.ctl.command.Invocation;
@@ -97,8 +97,7 @@ public final class MirrorCommand {
     }
     MirrorCommand mirror = new MirrorCommand(call);
     ScheduledExecutorService reports =
-        Executors.newSingleThreadScheduledExecutor(
-            new ThreadFactoryBuilder().setNameFormat("ctl-mirror-report").setDaemon(true).build());
+        Executors.newSingleThreadScheduledExecutor(Threads.daemons("ctl-mirror-report"));
     try {
       // If the output is lost, only the reports end: the copies matter more.
       Future<?> unused =

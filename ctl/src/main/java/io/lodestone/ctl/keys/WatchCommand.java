@@ -1,10 +1,10 @@
 package io.lodestone.ctl.keys;
 
 import com.google.common.base.Throwables;
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.etcdserverpb.WatchCreateRequest;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.ctl.command.CommandNode;
 import io.lodestone.ctl.command.CommandPath;
 import io.lodestone.ctl.command.Invocation;
@@ -140,9 +140,7 @@ public final class WatchCommand {
 
   /** Ends with the input, or as soon as one of the watches fails. */
   private static void runInteractively(Invocation call) throws IOException, InterruptedException {
-    ExecutorService threads =
-        Executors.newCachedThreadPool(
-            new ThreadFactoryBuilder().setNameFormat("ctl-watch-%d").setDaemon(true).build());
+    ExecutorService threads = Executors.newCachedThreadPool(Threads.numberedDaemons("ctl-watch"));
     CompletionService<Void> ended = new ExecutorCompletionService<>(threads);
     CtlCluster unused = call.cluster(); // a password comes before the requests
     try {

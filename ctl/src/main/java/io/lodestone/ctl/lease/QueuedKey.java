@@ -12,6 +12,7 @@ import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.api.etcdserverpb.RangeResponse;
 import io.lodestone.api.mvccpb.Event;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.ctl.connection.CtlCluster;
 import io.lodestone.ctl.connection.CtlWatch;
 import io.lodestone.ctl.connection.LeaseRenewer;
@@ -37,7 +38,7 @@ final class QueuedKey implements AutoCloseable {
     this.leaseId = lease.getID();
     this.key = queue.start().concat(ByteString.copyFromUtf8(Long.toString(leaseId, 16)));
     this.ttl = Duration.ofSeconds(lease.getTTL());
-    this.renewer = new Thread(this::renew, "ctl-keepalive");
+    this.renewer = Threads.daemon("ctl-keepalive", this::renew);
   }
 
   /** Grants the lease, and begins to keep it alive. */
@@ -51,7 +52,6 @@ final class QueuedKey implements AutoCloseable {
                 LeaseGrpc.getLeaseGrantMethod(),
                 LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build(),
                 timeout));
-    place.renewer.setDaemon(true);
     place.renewer.start();
     return place;
   }

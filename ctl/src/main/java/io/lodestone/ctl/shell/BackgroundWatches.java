@@ -3,6 +3,7 @@ package io.lodestone.ctl.shell;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.lodestone.api.KeyText;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.ctl.command.CommandNode;
 import io.lodestone.ctl.command.FailureReport;
 import io.lodestone.ctl.command.Invocation;
@@ -48,12 +49,11 @@ final class BackgroundWatches implements AutoCloseable {
         call.operands().isEmpty() ? "" : KeyText.of(call.style().key(call.operands().get(0)));
     call.printError("watch ", number, " is running; 'unwatch ", number, "' ends it");
     Thread thread =
-        new Thread(
+        Threads.daemon(
+            "ctl-watch-" + number,
             () -> {
               int unusedCode = FailureReport.exitCodeOf(watch::printUntilCanceled, call.host());
-            },
-            "ctl-watch-" + number);
-    thread.setDaemon(true);
+            });
     running.put(number, new Running(key, thread));
     thread.start();
   }

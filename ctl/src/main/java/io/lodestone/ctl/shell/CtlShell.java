@@ -6,6 +6,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
 import io.lodestone.api.etcdserverpb.StatusRequest;
 import io.lodestone.api.etcdserverpb.StatusResponse;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.ctl.command.CommandNode;
 import io.lodestone.ctl.command.CommandRunner;
 import io.lodestone.ctl.command.ConnectionFlags;
@@ -171,8 +172,9 @@ public final class CtlShell {
       return;
     }
     Invocation call = runner.parse(List.of(), defaults);
-    Thread connecting =
-        new Thread(
+
+    Threads.daemon(
+            "ctl-connect",
             () -> {
               try {
                 TimeUnit.MILLISECONDS.sleep(CONNECT_DELAY_MILLIS);
@@ -189,10 +191,8 @@ public final class CtlShell {
                     .setCause(e)
                     .log("not connected yet; the first command tries again, and reports a failure");
               }
-            },
-            "ctl-connect");
-    connecting.setDaemon(true);
-    connecting.start();
+            })
+        .start();
   }
 
   private void at(Invocation call) throws IOException {

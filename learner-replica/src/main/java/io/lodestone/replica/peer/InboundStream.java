@@ -2,6 +2,7 @@ package io.lodestone.replica.peer;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.lodestone.api.raftpb.Message;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.replica.peer.PeerMessage.RaftMessage;
 import io.lodestone.replica.peer.PeerMessage.RemovedFromCluster;
 import java.io.BufferedInputStream;
@@ -63,8 +64,7 @@ final class InboundStream implements AutoCloseable {
     this.urls = urls;
     this.inbox = inbox;
     this.thread =
-        new Thread(this::run, "replica-peer-" + Long.toHexString(member) + "-" + kind.name());
-    thread.setDaemon(true);
+        Threads.daemon("replica-peer-" + Long.toHexString(member) + "-" + kind.name(), this::run);
   }
 
   void start() {

@@ -3,6 +3,7 @@ package io.lodestone.replica.peer;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.raftpb.Message;
+import io.lodestone.concurrent.Threads;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.nio.file.Path;
@@ -35,12 +36,7 @@ public final class LearnerNetwork implements AutoCloseable {
   private final Map<Long, Peer> peers = new ConcurrentHashMap<>();
   private final PeerServer port;
   private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread made = new Thread(task, "replica-peer-timer");
-            made.setDaemon(true);
-            return made;
-          });
+      Executors.newSingleThreadScheduledExecutor(Threads.daemons("replica-peer-timer"));
 
   /** Another member, with the connections to it. */
   private record Peer(List<String> urls, List<InboundStream> streams, PeerSendQueue postbox) {

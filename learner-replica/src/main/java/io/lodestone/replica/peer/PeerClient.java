@@ -1,6 +1,7 @@
 package io.lodestone.replica.peer;
 
 import io.lodestone.client.HttpClientUrl;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.settings.MemberUrls;
 import java.io.IOException;
 import java.io.InputStream;
@@ -39,13 +40,7 @@ public final class PeerClient implements AutoCloseable {
   private static final int THREADS = 4;
 
   private final ExecutorService threads =
-      Executors.newFixedThreadPool(
-          THREADS,
-          task -> {
-            Thread made = new Thread(task, "replica-peer-client");
-            made.setDaemon(true);
-            return made;
-          });
+      Executors.newFixedThreadPool(THREADS, Threads.daemons("replica-peer-client"));
   private final Optional<SSLContext> tls;
   private final HttpClient client;
 

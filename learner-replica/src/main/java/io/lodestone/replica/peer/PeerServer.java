@@ -9,6 +9,7 @@ import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.HashKVRequest;
 import io.lodestone.api.raftpb.Message;
 import io.lodestone.api.raftpb.MessageType;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.etcdfile.db.MemberJson;
 import io.lodestone.replica.peer.PeerMessage.Database;
 import io.lodestone.replica.peer.PeerMessage.RaftMessage;
@@ -57,13 +58,7 @@ final class PeerServer implements AutoCloseable {
 
   private final PeerSocket socket;
   private final ExecutorService threads =
-      Executors.newFixedThreadPool(
-          THREADS,
-          task -> {
-            Thread made = new Thread(task, "replica-peer-port");
-            made.setDaemon(true);
-            return made;
-          });
+      Executors.newFixedThreadPool(THREADS, Threads.daemons("replica-peer-port"));
   private final PeerIdentity self;
   private final Path spool;
   private final PeerInbox inbox;

@@ -7,6 +7,7 @@ import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.HashKVResponse;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.concurrent.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,7 +91,7 @@ final class MemberHashes {
     questions.addAll(requests(SOURCE, source));
     questions.addAll(requests(DESTINATION, destination));
     ExecutorService threads =
-        Executors.newFixedThreadPool(questions.size(), task -> new Thread(task, "migrate-hash"));
+        Executors.newFixedThreadPool(questions.size(), task -> Threads.named("migrate-hash", task));
     try {
       List<Future<List<MemberHash>>> answers = questions.stream().map(threads::submit).toList();
       List<MemberHash> hashes = new ArrayList<>();

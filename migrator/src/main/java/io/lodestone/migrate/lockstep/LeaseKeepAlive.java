@@ -8,6 +8,7 @@ import io.lodestone.api.etcdserverpb.LeaseKeepAliveRequest;
 import io.lodestone.api.etcdserverpb.LeaseKeepAliveResponse;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.concurrent.Threads;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -30,7 +31,7 @@ public final class LeaseKeepAlive implements AutoCloseable {
   private final EtcdConnection destination;
   private final Map<LeaseId, Renewal> renewals = new ConcurrentHashMap<>();
   private final CountDownLatch stopped = new CountDownLatch(1);
-  private final Thread thread = new Thread(this::run, "lockstep-leases");
+  private final Thread thread = Threads.daemon("lockstep-leases", this::run);
 
   /** Used only by the thread that renews leases. */
   private Optional<Renewals> stream = Optional.empty();
@@ -48,7 +49,6 @@ public final class LeaseKeepAlive implements AutoCloseable {
   }
 
   public void start() {
-    thread.setDaemon(true);
     thread.start();
   }
 

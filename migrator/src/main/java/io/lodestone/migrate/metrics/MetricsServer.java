@@ -1,6 +1,7 @@
 package io.lodestone.migrate.metrics;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.migrate.MigrationDirectory;
 import io.prometheus.metrics.exporter.httpserver.HTTPServer;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -29,13 +30,7 @@ public final class MetricsServer implements AutoCloseable {
   public static MetricsServer open(String host, int port, MigrationDirectory directory) {
     PrometheusRegistry registry = new PrometheusRegistry();
     registry.register(new MigrationMetrics(directory, Clock.systemUTC()));
-    ExecutorService thread =
-        Executors.newSingleThreadExecutor(
-            work -> {
-              Thread made = new Thread(work, "migrate-metrics");
-              made.setDaemon(true);
-              return made;
-            });
+    ExecutorService thread = Executors.newSingleThreadExecutor(Threads.daemons("migrate-metrics"));
     try {
       HTTPServer server =
           HTTPServer.builder()

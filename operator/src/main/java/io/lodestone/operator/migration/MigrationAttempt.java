@@ -1,6 +1,7 @@
 package io.lodestone.operator.migration;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.migrate.FenceKind;
 import io.lodestone.migrate.MergeReport;
 import io.lodestone.migrate.Migration;
@@ -64,9 +65,7 @@ final class MigrationAttempt {
    */
   Future<Boolean> start(MigrationView view, boolean replayFailed) {
     FutureTask<Boolean> run = new FutureTask<>(() -> run(view, replayFailed));
-    Thread thread = new Thread(run, "migration");
-    thread.setDaemon(true);
-    thread.start();
+    Threads.daemon("migration", run).start();
     return run;
   }
 

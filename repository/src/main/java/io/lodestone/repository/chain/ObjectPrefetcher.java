@@ -1,5 +1,6 @@
 package io.lodestone.repository.chain;
 
+import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.OpenedObject;
 import io.lodestone.repository.format.PartHeader;
@@ -35,14 +36,7 @@ public final class ObjectPrefetcher implements AutoCloseable {
   public ObjectPrefetcher(EntryLog log, int count) {
     this.log = log;
     this.count = count;
-    this.executor =
-        Executors.newFixedThreadPool(
-            count,
-            work -> {
-              Thread thread = new Thread(work, "repository-ahead");
-              thread.setDaemon(true);
-              return thread;
-            });
+    this.executor = Executors.newFixedThreadPool(count, Threads.daemons("repository-ahead"));
   }
 
   /**

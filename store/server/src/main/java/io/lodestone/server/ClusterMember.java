@@ -7,6 +7,7 @@ import io.lodestone.api.etcdserverpb.Attributes;
 import io.lodestone.api.etcdserverpb.ClusterMemberAttrSetRequest;
 import io.lodestone.api.etcdserverpb.InternalRaftRequest;
 import io.lodestone.api.etcdserverpb.Member;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.mvcc.Durability;
 import io.lodestone.mvcc.Engine;
 import io.lodestone.mvcc.EngineOptions;
@@ -477,12 +478,7 @@ final class ClusterMember implements RunningMember {
 
   private ScheduledExecutorService timer(String name) {
     ScheduledExecutorService timer =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              Thread thread = new Thread(task, name);
-              thread.setDaemon(true);
-              return thread;
-            });
+        Executors.newSingleThreadScheduledExecutor(Threads.daemons(name));
     closeables.add(timer::shutdownNow);
     return timer;
   }

@@ -2,6 +2,7 @@ package io.lodestone.server;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.concurrent.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -30,12 +31,7 @@ public final class DataDirectoryWatch implements AutoCloseable {
 
   private final Consumer<LodestoneException> lost;
   private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread thread = new Thread(task, "store-files");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newSingleThreadScheduledExecutor(Threads.daemons("store-files"));
 
   /** The identity of each file, by path, which changes when the file is replaced. */
   @GuardedBy("this")

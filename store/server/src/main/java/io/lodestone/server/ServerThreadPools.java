@@ -1,14 +1,13 @@
 package io.lodestone.server;
 
+import io.lodestone.concurrent.Threads;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** The bounded thread pools of a server. If a pool's queue is full, tasks are rejected. */
 final class ServerThreadPools implements AutoCloseable {
@@ -40,8 +39,8 @@ final class ServerThreadPools implements AutoCloseable {
     reads = pool("store-read", Math.max(2, cores), QUEUED_READS);
     background = pool("store-background", BACKGROUND_THREADS, QUEUED_CHORES);
     logins = pool("store-login", LOGIN_THREADS, QUEUED_CHORES);
-    tellers = Executors.newSingleThreadExecutor(named("store-tell"));
-    timer = Executors.newSingleThreadScheduledExecutor(named("store-timer"));
+    tellers = Executors.newSingleThreadExecutor(Threads.numberedDaemons("store-tell", 1));
+    timer = Executors.newSingleThreadScheduledExecutor(Threads.numberedDaemons("store-timer", 1));
   }
 
   private List<ExecutorService> all() {
@@ -56,18 +55,9 @@ final class ServerThreadPools implements AutoCloseable {
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(queued),
-            named(name));
+            Threads.numberedDaemons(name, 1));
     pool.allowCoreThreadTimeOut(true);
     return pool;
-  }
-
-  private static ThreadFactory named(String name) {
-    AtomicInteger count = new AtomicInteger();
-    return task -> {
-      Thread thread = new Thread(task, name + "-" + count.incrementAndGet());
-      thread.setDaemon(true);
-      return thread;
-    };
   }
 
   /** Interrupts the running tasks and waits for their end. */

@@ -1,6 +1,7 @@
 package io.lodestone.server;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.mvcc.EngineOptions;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.revisions.files.PrivateFiles;
@@ -124,7 +125,7 @@ public final class StoreServer implements AutoCloseable {
    */
   private void endByItself(Optional<Throwable> failure) {
     failure.ifPresent(cause -> log.atError().setCause(cause).log("the store ends"));
-    var unused = started.thenRun(() -> new Thread(() -> close(failure), "store-end").start());
+    var unused = started.thenRun(() -> Threads.named("store-end", () -> close(failure)).start());
   }
 
   /**

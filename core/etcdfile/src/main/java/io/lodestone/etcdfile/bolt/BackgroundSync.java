@@ -1,5 +1,6 @@
 package io.lodestone.etcdfile.bolt;
 
+import io.lodestone.concurrent.Threads;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -20,12 +21,7 @@ public final class BackgroundSync implements AutoCloseable {
   private final Path path;
   private final FileChannel channel;
   private final ExecutorService executor =
-      Executors.newSingleThreadExecutor(
-          work -> {
-            Thread thread = new Thread(work, "file-sync");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newSingleThreadExecutor(Threads.daemons("file-sync"));
   private Future<?> running = CompletableFuture.completedFuture(null);
   private long unsyncedBytes;
 

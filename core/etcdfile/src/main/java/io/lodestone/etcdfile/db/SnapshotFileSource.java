@@ -1,6 +1,7 @@
 package io.lodestone.etcdfile.db;
 
 import io.lodestone.api.Revision;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
@@ -106,9 +107,7 @@ public final class SnapshotFileSource implements RevisionSource {
 
     VerifiedStream(RevisionStream stream, EtcdDatabase database) {
       this.stream = stream;
-      Thread verifier = new Thread(() -> verify(database), "snapshot-verifier");
-      verifier.setDaemon(true);
-      verifier.start();
+      Threads.daemon("snapshot-verifier", () -> verify(database)).start();
     }
 
     private void verify(EtcdDatabase database) {

@@ -1,6 +1,7 @@
 package io.lodestone.mvcc.compaction;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.mvcc.rocks.DiskFullException;
 import io.lodestone.mvcc.rocks.RocksStore;
 import io.lodestone.mvcc.rocks.RocksView;
@@ -45,7 +46,7 @@ public final class Compactor implements AutoCloseable {
   private final LinkedBlockingQueue<Task> tasks = new LinkedBlockingQueue<>();
   private final ConcurrentSkipListMap<Long, CompletableFuture<Void>> waiting =
       new ConcurrentSkipListMap<>();
-  private final Thread thread = new Thread(this::run, "compaction");
+  private final Thread thread = Threads.named("compaction", this::run);
   private volatile long finished;
 
   /** The rows at the start, if they have to be counted. */

@@ -3,6 +3,7 @@ package io.lodestone.mvcc.direct;
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.InternalRaftRequest;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.mvcc.Durability;
 import io.lodestone.mvcc.Engine;
 import io.lodestone.mvcc.log.ApplyResult;
@@ -41,7 +42,7 @@ public final class SingleMemberWriter implements AutoCloseable {
   private final Engine engine;
   private final Durability durability;
   private final BlockingQueue<Proposal> queue = new ArrayBlockingQueue<>(LONGEST_QUEUE);
-  private final Thread writer = new Thread(this::run, "apply");
+  private final Thread writer = Threads.named("apply", this::run);
   private final long term;
   private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
   private final AtomicBoolean hasRedoLog = new AtomicBoolean();

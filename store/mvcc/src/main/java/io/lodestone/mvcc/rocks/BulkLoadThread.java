@@ -1,6 +1,7 @@
 package io.lodestone.mvcc.rocks;
 
 import com.google.common.base.Throwables;
+import io.lodestone.concurrent.Threads;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.concurrent.CompletableFuture;
@@ -27,13 +28,7 @@ final class BulkLoadThread implements AutoCloseable {
 
   BulkLoadThread(String name) {
     this.name = name;
-    this.thread =
-        Executors.newSingleThreadExecutor(
-            task -> {
-              Thread created = new Thread(task, name);
-              created.setDaemon(true);
-              return created;
-            });
+    this.thread = Executors.newSingleThreadExecutor(Threads.daemons(name));
   }
 
   /** Begins a step once the previous one has succeeded. If that has failed, throws its failure. */

@@ -1,5 +1,6 @@
 package io.lodestone.mvcc.watch;
 
+import io.lodestone.concurrent.Threads;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
@@ -8,12 +9,8 @@ final class UnsyncedWatcherThread implements AutoCloseable {
   /** Reads that wait for the thread; at most one. */
   private final BlockingQueue<Runnable> readings = new LinkedBlockingQueue<>();
 
-  private final Thread thread = new Thread(this::run, "watch-history");
+  private final Thread thread = Threads.daemon("watch-history", this::run);
   private volatile boolean closed;
-
-  UnsyncedWatcherThread() {
-    thread.setDaemon(true);
-  }
 
   void start() {
     thread.start();

@@ -1,6 +1,7 @@
 package io.lodestone.mvcc.watch;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.mvcc.log.Change;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -27,7 +28,7 @@ final class WatchInbox implements AutoCloseable {
   }
 
   private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
-  private final Thread thread = new Thread(this::run, "watch");
+  private final Thread thread = Threads.daemon("watch", this::run);
   private final long maxBytes;
   private final BooleanSupplier watched;
   private final Delivery delivery;
@@ -59,7 +60,6 @@ final class WatchInbox implements AutoCloseable {
     this.watched = watched;
     this.delivery = delivery;
     this.overrun = overrun;
-    thread.setDaemon(true);
   }
 
   void start() {

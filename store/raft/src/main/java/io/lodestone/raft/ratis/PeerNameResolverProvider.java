@@ -1,5 +1,6 @@
 package io.lodestone.raft.ratis;
 
+import io.lodestone.concurrent.Threads;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -90,7 +91,7 @@ public final class PeerNameResolverProvider extends NameResolverProvider {
       resolving = true;
       Executor executor = args.getOffloadExecutor();
       if (executor == null) {
-        executor = command -> new Thread(command, "resolve " + authority).start();
+        executor = command -> Threads.named("resolve " + authority, command).start();
       }
       executor.execute(
           () -> {

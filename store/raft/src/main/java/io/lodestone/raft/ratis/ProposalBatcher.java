@@ -1,6 +1,7 @@
 package io.lodestone.raft.ratis;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.lodestone.concurrent.Threads;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -59,7 +60,7 @@ final class ProposalBatcher implements AutoCloseable {
   private final Supplier<LeaderAddress> leader;
   private final Transport transport;
   private final Consumer<Throwable> failed;
-  private final Thread sender = new Thread(this::run, "raft-propose");
+  private final Thread sender = Threads.daemon("raft-propose", this::run);
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
@@ -100,7 +101,6 @@ final class ProposalBatcher implements AutoCloseable {
     this.leader = leader;
     this.transport = transport;
     this.failed = failed;
-    sender.setDaemon(true);
   }
 
   void start() {

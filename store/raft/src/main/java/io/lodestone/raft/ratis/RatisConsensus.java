@@ -1,5 +1,6 @@
 package io.lodestone.raft.ratis;
 
+import io.lodestone.concurrent.Threads;
 import io.lodestone.raft.Consensus;
 import io.lodestone.raft.ConsensusException;
 import io.lodestone.raft.ConsensusException.Reason;
@@ -88,13 +89,13 @@ public final class RatisConsensus<R> implements Consensus<R> {
   private final RoundTripTimes roundTrips;
   private final DiskStallDetector stallDetector;
   private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(task -> daemon(task, "raft-timer"));
+      Executors.newSingleThreadScheduledExecutor(Threads.daemons("raft-timer"));
   private final ScheduledExecutorService recording =
-      Executors.newSingleThreadScheduledExecutor(task -> daemon(task, "raft-synced-index"));
+      Executors.newSingleThreadScheduledExecutor(Threads.daemons("raft-synced-index"));
   private final ExecutorService transfers =
-      Executors.newCachedThreadPool(task -> daemon(task, "raft-checkpoint"));
+      Executors.newCachedThreadPool(Threads.daemons("raft-checkpoint"));
   private final ExecutorService answering =
-      Executors.newCachedThreadPool(task -> daemon(task, "raft-answer"));
+      Executors.newCachedThreadPool(Threads.daemons("raft-answer"));
   private final AtomicBoolean stopped = new AtomicBoolean();
   private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -333,12 +334,6 @@ public final class RatisConsensus<R> implements Consensus<R> {
     if (deadMillis >= REMOVAL_NOTICE_MILLIS) {
       stop(Optional.of(new IllegalStateException("Ratis has stopped; its log says why")));
     }
-  }
-
-  private static Thread daemon(Runnable task, String name) {
-    Thread thread = new Thread(task, name);
-    thread.setDaemon(true);
-    return thread;
   }
 
   RatisDivision division() {
@@ -600,7 +595,7 @@ public final class RatisConsensus<R> implements Consensus<R> {
     public void stateFailed(Throwable cause) {
       stop(Optional.of(cause));
       if (!closed.get()) {
-        daemon(this::leave, "raft-leave").start();
+        Threads.daemon("raft-leave", this::leave).start();
       }
     }
 

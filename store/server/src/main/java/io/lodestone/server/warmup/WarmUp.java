@@ -2,6 +2,7 @@ package io.lodestone.server.warmup;
 
 import com.google.common.base.Stopwatch;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.lodestone.concurrent.Threads;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.SocketAddress;
@@ -37,7 +38,7 @@ public final class WarmUp implements AutoCloseable {
   private final LongSupplier work;
   private final long workAtStart;
   private final CountDownLatch stop = new CountDownLatch(1);
-  private final Thread thread = new Thread(this::run, "store-warm-up");
+  private final Thread thread = Threads.named("store-warm-up", this::run);
 
   /** A store whose data are deleted when it is closed. */
   public interface Target extends Closeable {
