@@ -3,6 +3,7 @@ package io.lodestone.backup;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.concurrent.Backoff;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryWriter;
@@ -132,7 +133,7 @@ public final class BackupAgent {
    */
   public BackupReport run(StopCondition stopCondition) throws IOException, InterruptedException {
     BackupProgress progress = new BackupProgress(listener, this::baseTaken);
-    Backoff backoff = new Backoff(FIRST_PAUSE, LONGEST_PAUSE);
+    Backoff backoff = Backoff.doubling(FIRST_PAUSE, LONGEST_PAUSE);
     RepairPauses repairPauses = new RepairPauses();
     int repairs = 0;
     while (true) {
@@ -158,7 +159,7 @@ public final class BackupAgent {
         Duration pause = backoff.next();
         LOG.atWarn()
             .setCause(e)
-            .addKeyValue("nextTryInSeconds", pause.toSeconds())
+            .addKeyValue("nextTryInSeconds", Math.round(pause.toMillis() / 1000.0))
             .log("the repository cannot be reached");
         if (stopped.await(pause.toMillis(), TimeUnit.MILLISECONDS)) {
           return progress.report();

@@ -1,5 +1,6 @@
 package io.lodestone.backup;
 
+import io.lodestone.concurrent.Backoff;
 import java.time.Duration;
 
 /**
@@ -11,7 +12,7 @@ public final class RepairPauses {
 
   private static final Duration SOON = Duration.ofMinutes(1);
 
-  private final Backoff backoff = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(5));
+  private final Backoff backoff = Backoff.doubling(Duration.ofSeconds(1), Duration.ofMinutes(5));
   private long resumedNanos = System.nanoTime();
 
   public Duration next() {

@@ -2,7 +2,6 @@ package io.lodestone.backup.daemon;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.AgentListener;
-import io.lodestone.backup.Backoff;
 import io.lodestone.backup.BackupAgent;
 import io.lodestone.backup.BackupDamagedException;
 import io.lodestone.backup.RepairPauses;
@@ -15,6 +14,7 @@ import io.lodestone.client.EtcdClusterSource;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.FollowOptions;
 import io.lodestone.client.PrefixSource;
+import io.lodestone.concurrent.Backoff;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.repository.BackupVerdict;
@@ -68,7 +68,7 @@ final class ClusterWorker {
   private final ClusterTaskQueue tasks;
   private final ScheduledInspections inspections;
   private final Thread thread;
-  private final Backoff backoff = new Backoff(FIRST_PAUSE, LONGEST_PAUSE);
+  private final Backoff backoff = Backoff.doubling(FIRST_PAUSE, LONGEST_PAUSE);
   private final RepairPauses repairPauses = new RepairPauses();
   private final CountDownLatch stopped = new CountDownLatch(1);
   private volatile Optional<BackupAgent> current = Optional.empty();
@@ -153,7 +153,7 @@ final class ClusterWorker {
     metrics.failed(String.valueOf(failure.getMessage()));
     FailureLogging.log(LOG, failure)
         .addKeyValue("cluster", plan.name())
-        .addKeyValue("nextTryInSeconds", pause.toSeconds())
+        .addKeyValue("nextTryInSeconds", Math.round(pause.toMillis() / 1000.0))
         .log("cannot back up now");
     rest(pause);
   }

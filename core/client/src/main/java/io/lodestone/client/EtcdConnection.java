@@ -34,6 +34,7 @@ import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.api.etcdserverpb.RangeResponse;
 import io.lodestone.api.etcdserverpb.StatusRequest;
 import io.lodestone.api.etcdserverpb.StatusResponse;
+import io.lodestone.concurrent.Backoff;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -60,7 +61,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class EtcdConnection implements AutoCloseable {
   private static final int ROUNDS = 4;
-  private static final long FIRST_PAUSE_MILLIS = 100;
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
+  private static final Duration LONGEST_PAUSE = Duration.ofMillis(1600);
+  private static final int PAUSE_FACTOR = 4;
   private static final long CONNECT_POLL_MILLIS = 4;
   private static final int POLLS_PER_ATTEMPT = 64;
   private static final Duration PROBE_TIMEOUT = Duration.ofMillis(300);
@@ -431,6 +434,7 @@ public final class EtcdConnection implements AutoCloseable {
     long deadline = System.nanoTime() + options.callTimeout().multipliedBy(2).toNanos();
     int first = preferred.get();
     int members = endpoints().size();
+    Backoff backoff = Backoff.exponential(FIRST_PAUSE, LONGEST_PAUSE, PAUSE_FACTOR);
     for (int attempt = 0; ; attempt++) {
       int index = (first + attempt) % members;
       Endpoint endpoint = endpoints().get(index);
@@ -446,7 +450,7 @@ public final class EtcdConnection implements AutoCloseable {
         }
       }
       if (index == (first + members - 1) % members) {
-        pause(FIRST_PAUSE_MILLIS << (2 * (attempt / members)));
+        pause(backoff.next().toMillis());
       }
     }
   }

@@ -3,6 +3,8 @@ package io.lodestone.client;
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
+import io.lodestone.concurrent.Backoff;
+import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,11 +16,12 @@ import org.slf4j.LoggerFactory;
 final class WatchRetryPolicy {
   private static final Logger LOG = LoggerFactory.getLogger(WatchRetryPolicy.class);
 
-  private static final long FIRST_PAUSE_MILLIS = 50;
-  private static final int LONGEST_PAUSE_SHIFT = 6;
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
+  private static final Duration LONGEST_PAUSE = Duration.ofMillis(3200);
   private static final int REFUSALS = 4;
 
   private final EtcdConnection connection;
+  private final Backoff backoff = Backoff.doubling(FIRST_PAUSE, LONGEST_PAUSE);
 
   /** Failures since the last response. */
   private int failures;
@@ -31,13 +34,14 @@ final class WatchRetryPolicy {
 
   /** Called when the watch has received something. */
   void succeeded() {
-    failures = 0;
+    upToDate();
     refusals = 0;
   }
 
   /** Called when there was nothing to receive. */
   void upToDate() {
     failures = 0;
+    backoff.reset();
   }
 
   /** Whether to try again; forgets the login if a request was refused. */
@@ -64,12 +68,12 @@ final class WatchRetryPolicy {
 
   /** Logs {@code failure} after {@code position}; returns how many milliseconds to wait now. */
   long next(long position, LodestoneException failure) {
-    long pause = FIRST_PAUSE_MILLIS << Math.min(failures++, LONGEST_PAUSE_SHIFT);
+    failures++;
     LOG.atWarn()
         .addKeyValue("position", position)
         .addKeyValue("attempt", failures)
         .addKeyValue("reason", failure.getMessage())
         .log("the watch broke; resuming");
-    return pause;
+    return backoff.next().toMillis();
   }
 }

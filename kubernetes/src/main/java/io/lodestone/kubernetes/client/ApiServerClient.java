@@ -3,6 +3,7 @@ package io.lodestone.kubernetes.client;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.concurrent.Backoff;
 import io.lodestone.kubernetes.codec.JsonTrees;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,7 +25,8 @@ import javax.net.ssl.SSLException;
  */
 public final class ApiServerClient {
   private static final Duration TIMEOUT = Duration.ofSeconds(70);
-  private static final Duration BACKOFF = Duration.ofMillis(250);
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
+  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
   private static final int ATTEMPTS = 5;
   private static final int LARGEST_ANSWER_BYTES = 8 << 20;
   private static final Set<Integer> OVERLOADED = Set.of(429, 502, 503, 504);
@@ -65,7 +67,7 @@ public final class ApiServerClient {
     HttpRequest.Builder request = write("POST", path, "application/json", object);
     ApiResponse response = send(request);
     while (isPremature.test(response)) {
-      pause(BACKOFF);
+      pause(FIRST_PAUSE);
       response = send(request);
     }
     return response;
@@ -90,6 +92,7 @@ public final class ApiServerClient {
 
   /** All requests can be repeated: a second creation finds that the object exists. */
   private ApiResponse send(HttpRequest.Builder request) {
+    Backoff backoff = Backoff.doubling(FIRST_PAUSE, LONGEST_PAUSE);
     for (int attempt = 1; ; attempt++) {
       try {
         ApiResponse response = read(connection.send(request));
@@ -103,7 +106,7 @@ public final class ApiServerClient {
       } catch (InterruptedException e) {
         throw interrupted();
       }
-      pause(BACKOFF.multipliedBy(1L << (attempt - 1)));
+      pause(backoff.next());
     }
   }
 

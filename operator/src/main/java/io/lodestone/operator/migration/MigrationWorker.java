@@ -2,7 +2,7 @@ package io.lodestone.operator.migration;
 
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.backup.Backoff;
+import io.lodestone.concurrent.Backoff;
 import io.lodestone.migrate.MigrationDirectory;
 import io.lodestone.migrate.MigrationRequest;
 import io.lodestone.migrate.journal.MigrationOutcome;
@@ -41,7 +41,7 @@ public final class MigrationWorker {
 
   private final JobChannel job;
   private final MigrationDirectory directory = new MigrationDirectory(DIRECTORY);
-  private final Backoff backoff = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(1));
+  private final Backoff backoff = Backoff.doubling(Duration.ofSeconds(1), Duration.ofMinutes(1));
   private final CountDownLatch stopped = new CountDownLatch(1);
 
   private Optional<Run> run = Optional.empty();

@@ -3,8 +3,8 @@ package io.lodestone.operator.restore;
 import com.google.common.base.Throwables;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.backup.Backoff;
 import io.lodestone.backup.config.RepositorySettings;
+import io.lodestone.concurrent.Backoff;
 import io.lodestone.operator.access.SecretEntry;
 import io.lodestone.operator.control.PodTemplates;
 import io.lodestone.operator.crd.Assessment;
@@ -37,7 +37,7 @@ public record RestoreWorker(JobChannel job) {
   public void run() throws InterruptedException {
     RestoreProgress progress =
         job.lastReport(RestoreProgress.class).orElseGet(RestoreProgress::new);
-    Backoff backoff = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(2));
+    Backoff backoff = Backoff.doubling(Duration.ofSeconds(1), Duration.ofMinutes(2));
     while (true) {
       if (!progress.complete && !progress.hopeless) {
         attempt(progress);

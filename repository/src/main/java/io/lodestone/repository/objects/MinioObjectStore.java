@@ -2,6 +2,7 @@ package io.lodestone.repository.objects;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.concurrent.Backoff;
 import io.lodestone.tls.ReloadingTrustManager;
 import io.minio.BucketArgs;
 import io.minio.BucketExistsArgs;
@@ -31,6 +32,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.ProviderException;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +50,8 @@ import okhttp3.OkHttpClient;
  */
 public final class MinioObjectStore implements ObjectStore {
   private static final int ATTEMPTS = 5;
-  private static final long FIRST_PAUSE_MILLIS = 100;
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
+  private static final Duration LONGEST_PAUSE = Duration.ofMillis(800);
   private static final long CONNECT_TIMEOUT_MILLIS = 5_000;
   private static final long TRANSFER_TIMEOUT_MILLIS = 60_000;
   private static final String USUAL_REGION = "us-east-1";
@@ -348,7 +351,7 @@ public final class MinioObjectStore implements ObjectStore {
 
   private <T> T attempt(String action, Request<T> request) throws InterruptedIOException {
     requireCredentials(action);
-    long pauseMillis = FIRST_PAUSE_MILLIS;
+    Backoff backoff = Backoff.doubling(FIRST_PAUSE, LONGEST_PAUSE);
     for (int attempt = 1; ; attempt++) {
       try {
         return inItsRegion(request);
@@ -357,8 +360,7 @@ public final class MinioObjectStore implements ObjectStore {
         if (!(failure instanceof UnreachableStoreException) || attempt == ATTEMPTS) {
           throw failure;
         }
-        pause(pauseMillis);
-        pauseMillis *= 2;
+        pause(backoff.next().toMillis());
       }
     }
   }
