@@ -15,6 +15,7 @@
   <modules>
     <module>core/api</module>
     <module>core/concurrent</module>
+    <module>core/json</module>
     <module>sandbox</module>
     <module>testkit/s3proxy</module>
     <module>testkit</module>

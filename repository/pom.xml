@@ -51,6 +51,11 @@
     </dependency>
     <dependency>
       <groupId>io.lodestone</groupId>
+      <artifactId>lodestone-json</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.lodestone</groupId>
       <artifactId>lodestone-testkit</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
@@ -74,14 +79,6 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.datatype</groupId>
-      <artifactId>jackson-datatype-jdk8</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.datatype</groupId>
-      <artifactId>jackson-datatype-jsr310</artifactId>
     </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>

@@ -1,8 +1,8 @@
 package io.lodestone.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.json.JsonMappers;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
@@ -90,7 +90,7 @@ final class DemoStage implements AutoCloseable {
       return Optional.empty();
     }
     return Optional.of(
-        new ObjectMapper()
+        JsonMappers.plain()
             .readTree(
                 process
                     .output()

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.io.CharacterEscapes;
 import com.fasterxml.jackson.core.io.SerializedString;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lodestone.api.KeyText;
+import io.lodestone.json.JsonMappers;
 import java.util.Locale;
 
 /**
@@ -21,7 +22,7 @@ final class TerminalSafeJson extends CharacterEscapes {
   }
 
   static ObjectMapper mapper() {
-    ObjectMapper mapper = new ObjectMapper();
+    ObjectMapper mapper = JsonMappers.plain();
     mapper.getFactory().setCharacterEscapes(new TerminalSafeJson());
     return mapper;
   }

@@ -3,6 +3,7 @@ package io.lodestone.migrate;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.json.JsonMappers;
 import io.lodestone.migrate.journal.Journal;
 import io.lodestone.migrate.journal.JournalEntry;
 import io.lodestone.revisions.files.DurableFiles;
@@ -41,7 +42,7 @@ import java.util.Optional;
  * }</pre>
  */
 public final class MigrationDirectory {
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final ObjectMapper JSON = JsonMappers.plain();
 
   /** The folder for changes of the source that wait. */
   static final String SPOOL = "spool";

@@ -3,6 +3,7 @@ package io.lodestone.migrate;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lodestone.api.mvccpb.KeyValue;
+import io.lodestone.json.JsonMappers;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.revisions.files.PrivateFiles;
 import java.io.IOException;
@@ -19,7 +20,7 @@ import java.util.Base64;
  * thread.
  */
 final class OverwrittenValues implements AutoCloseable {
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final ObjectMapper JSON = JsonMappers.plain();
 
   private final FileChannel channel;
 

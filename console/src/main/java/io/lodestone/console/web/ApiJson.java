@@ -5,15 +5,12 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
-import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
-import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyText;
 import io.lodestone.console.text.Formats;
+import io.lodestone.json.JsonMappers;
 import io.lodestone.repository.Lineage;
 import java.io.IOException;
 import java.util.function.Function;
@@ -24,9 +21,8 @@ import java.util.function.Function;
  */
 final class ApiJson {
   private static final ObjectMapper MAPPER =
-      JsonMapper.builder()
-          .addModules(new Jdk8Module(), new JavaTimeModule(), texts())
-          .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
+      JsonMappers.withOptionalsAndTimes()
+          .addModule(texts())
           .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
           .build();
 

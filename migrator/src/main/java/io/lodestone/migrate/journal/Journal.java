@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.UnsupportedFormatException;
+import io.lodestone.json.JsonMappers;
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.revisions.files.PrivateFiles;
@@ -43,7 +44,7 @@ public final class Journal implements AutoCloseable {
   /** In a line that follows unsynced ones: the length of the file at its last sync. */
   private static final String SYNCED = "syncedBytes";
 
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final ObjectMapper JSON = JsonMappers.plain();
   private static final TypeReference<LinkedHashMap<String, String>> OBJECT =
       new TypeReference<>() {};
 

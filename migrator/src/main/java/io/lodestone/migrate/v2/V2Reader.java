@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.HttpClientUrl;
+import io.lodestone.json.JsonMappers;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -28,7 +29,7 @@ final class V2Reader {
   private static final int FOUND = 200;
 
   private final HttpClient client = HttpClient.newBuilder().connectTimeout(TIMEOUT).build();
-  private final ObjectMapper json = new ObjectMapper();
+  private final ObjectMapper json = JsonMappers.plain();
   private final List<URI> members;
 
   /**

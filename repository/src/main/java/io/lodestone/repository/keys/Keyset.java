@@ -14,6 +14,7 @@ import com.google.crypto.tink.streamingaead.PredefinedStreamingAeadParameters;
 import com.google.crypto.tink.streamingaead.StreamingAeadConfig;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.json.JsonMappers;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.CorruptionErrors;
 import io.lodestone.repository.format.Encryption;
@@ -39,7 +40,7 @@ public final class Keyset implements ContentCipher {
           + " with streaming AEAD keys";
 
   private static final ObjectMapper JSON =
-      new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+      JsonMappers.builder().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).build();
 
   private final Supplier<Keys> current;
 

@@ -9,6 +9,7 @@ import com.google.common.io.ByteStreams;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.mvccpb.KeyValue;
+import io.lodestone.json.JsonMappers;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,7 +32,7 @@ import java.util.Optional;
  */
 final class DeltaEvents implements AutoCloseable {
   private static final int HASH_BYTES = 32;
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final ObjectMapper JSON = JsonMappers.plain();
 
   private final UnpackedObject object;
   private final JsonParser parser;
