@@ -16,6 +16,7 @@
     <module>core/api</module>
     <module>core/concurrent</module>
     <module>core/json</module>
+    <module>core/metrics</module>
     <module>sandbox</module>
     <module>testkit/s3proxy</module>
     <module>testkit</module>

@@ -1,10 +1,10 @@
 package io.lodestone.cli;
 
+import io.lodestone.metrics.MetricsServer;
 import io.lodestone.migrate.Migration;
 import io.lodestone.migrate.MigrationDirectory;
 import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.MigrationReport;
-import io.lodestone.migrate.metrics.MetricsServer;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.Callable;

@@ -2,6 +2,7 @@ package io.lodestone.cli;
 
 import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.etcdfile.member.MemberSpec;
+import io.lodestone.metrics.MetricsServer;
 import io.lodestone.migrate.DestinationSeed;
 import io.lodestone.migrate.FenceKind;
 import io.lodestone.migrate.MigrationDirectory;
@@ -9,7 +10,7 @@ import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.MigrationOptions.Hooks;
 import io.lodestone.migrate.NewEtcdDirectories;
 import io.lodestone.migrate.ProxyFleet;
-import io.lodestone.migrate.metrics.MetricsServer;
+import io.lodestone.migrate.metrics.MigrationPages;
 import io.lodestone.restore.InitialCluster;
 import io.lodestone.revisions.RevisionSink;
 import io.lodestone.revisions.StoreImportOptions;
@@ -213,8 +214,11 @@ final class MigrationSettings {
   Optional<MetricsServer> openMetricsPort() {
     return listen.map(
         at ->
-            MetricsServer.open(
-                at.getHostString(), at.getPort(), new MigrationDirectory(directory.path())));
+            MigrationPages.serve(
+                at.getHostString(),
+                at.getPort(),
+                "--listen",
+                new MigrationDirectory(directory.path())));
   }
 
   MigrationOptions toOptions(boolean cutoverWhenSteady) throws IOException {

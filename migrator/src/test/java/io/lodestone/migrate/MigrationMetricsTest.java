@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.metrics.MetricsServer;
 import io.lodestone.migrate.journal.Phase;
-import io.lodestone.migrate.metrics.MetricsServer;
+import io.lodestone.migrate.metrics.MigrationPages;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.testkit.MetricNames;
@@ -34,7 +35,7 @@ final class MigrationMetricsTest {
   @TempDir Path folder;
 
   private String page(MetricsServer port) throws IOException, InterruptedException {
-    URI page = URI.create("http://127.0.0.1:" + port.port() + "/metrics");
+    URI page = URI.create("http://127.0.0.1:" + port.address().getPort() + "/metrics");
     return http.send(HttpRequest.newBuilder(page).build(), BodyHandlers.ofString()).body();
   }
 
@@ -52,7 +53,8 @@ final class MigrationMetricsTest {
     EtcdCluster source = EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("source")).start();
     try (Move move = new Move(source, EtcdRelease.of("3.5"), 1, folder);
         MetricsServer port =
-            MetricsServer.open("127.0.0.1", 0, new MigrationDirectory(move.directory))) {
+            MigrationPages.serve(
+                "127.0.0.1", 0, "--listen", new MigrationDirectory(move.directory))) {
       assertThat(value(page(port), "phase{phase=\"preflight\"}")).isZero();
       Move.put(move.old, "before", "the seed");
       List<String> fenced = new ArrayList<>();
@@ -128,9 +130,9 @@ final class MigrationMetricsTest {
   @Test
   void anAddressThatIsTakenIsToldBeforeAnythingBegins() {
     MigrationDirectory directory = new MigrationDirectory(folder);
-    try (MetricsServer first = MetricsServer.open("127.0.0.1", 0, directory)) {
-      int taken = first.port();
-      assertThatThrownBy(() -> MetricsServer.open("127.0.0.1", taken, directory))
+    try (MetricsServer first = MigrationPages.serve("127.0.0.1", 0, "--listen", directory)) {
+      int taken = first.address().getPort();
+      assertThatThrownBy(() -> MigrationPages.serve("127.0.0.1", taken, "--listen", directory))
           .isInstanceOfSatisfying(
               LodestoneException.class, e -> assertThat(e.hint()).contains("--listen"));
     }

@@ -9,8 +9,9 @@ import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.daemon.BackupSupervisor;
 import io.lodestone.backup.metrics.AgentMetrics;
-import io.lodestone.backup.metrics.StatusServer;
+import io.lodestone.backup.metrics.StatusPages;
 import io.lodestone.concurrent.Threads;
+import io.lodestone.metrics.MetricsServer;
 import io.lodestone.operator.backup.BackupReconciler;
 import io.lodestone.operator.cluster.ClusterReconciler;
 import io.lodestone.operator.control.OperatorContext;
@@ -105,10 +106,10 @@ public final class LodestoneOperator {
   }
 
   private void serve(Controllers controllers, AgentMetrics metrics) throws InterruptedException {
-    Optional<StatusServer> port = Optional.empty();
+    Optional<MetricsServer> port = Optional.empty();
     try (controllers) {
       controllers.start();
-      port = options.listen().map(address -> StatusServer.open(address, metrics));
+      port = options.listen().map(address -> StatusPages.serve(address, metrics));
       LOG.atInfo()
           .addKeyValue("namespaces", options.namespaces().isEmpty() ? "all" : options.namespaces())
           .log("the operator runs");
@@ -121,7 +122,7 @@ public final class LodestoneOperator {
     } catch (OperatorException | KubernetesClientException e) {
       throw cannotWatch(e);
     } finally {
-      port.ifPresent(StatusServer::close);
+      port.ifPresent(MetricsServer::close);
     }
   }
 

@@ -6,8 +6,9 @@ import io.lodestone.backup.config.AgentConfig;
 import io.lodestone.backup.config.AgentConfigFile;
 import io.lodestone.backup.config.ClusterSettings;
 import io.lodestone.backup.metrics.AgentMetrics;
-import io.lodestone.backup.metrics.StatusServer;
+import io.lodestone.backup.metrics.StatusPages;
 import io.lodestone.client.FollowOptions;
+import io.lodestone.metrics.MetricsServer;
 import io.lodestone.repository.format.WriterIdentity;
 import java.net.InetSocketAddress;
 import java.time.Clock;
@@ -43,7 +44,7 @@ public final class AgentDaemon implements AutoCloseable {
   private AgentConfig config;
 
   @GuardedBy("lock")
-  private Optional<StatusServer> port = Optional.empty();
+  private Optional<MetricsServer> port = Optional.empty();
 
   private AgentDaemon(AgentConfigFile file, AgentConfig config, Clock clock, Schedules schedules) {
     this.file = file;
@@ -103,7 +104,7 @@ public final class AgentDaemon implements AutoCloseable {
 
   private void begin() {
     synchronized (lock) {
-      port = config.listen().map(address -> StatusServer.open(address, metrics));
+      port = config.listen().map(address -> StatusPages.serve(address, metrics));
       port.ifPresent(
           open ->
               LOG.atInfo()
@@ -116,7 +117,7 @@ public final class AgentDaemon implements AutoCloseable {
   /** The address at which metrics and health are served, with the actual port. */
   public Optional<InetSocketAddress> statusAddress() {
     synchronized (lock) {
-      return port.map(StatusServer::address);
+      return port.map(MetricsServer::address);
     }
   }
 
@@ -207,7 +208,7 @@ public final class AgentDaemon implements AutoCloseable {
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }
-      port.ifPresent(StatusServer::close);
+      port.ifPresent(MetricsServer::close);
       port = Optional.empty();
     }
     schedules.close();

@@ -1,66 +1,39 @@
 package io.lodestone.backup.metrics;
 
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
-import io.lodestone.api.LodestoneException;
-import io.lodestone.concurrent.Threads;
+import io.lodestone.metrics.MetricsServer;
 import io.lodestone.repository.BackupVerdict;
-import io.prometheus.metrics.exporter.httpserver.MetricsHandler;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 
 /**
- * Serves {@code /metrics} and {@code /health} on one port. The health page has one line for each
+ * An agent's pages {@code /metrics} and {@code /health}. The health page has one line for each
  * cluster. Its HTTP status is 503 while the backup of any cluster fails or its verdict has a
  * problem, else 200. With {@code ?verbose}, each line ends with the verdict. A 503 is no reason to
  * restart the agent, since the agent retries by itself.
  */
-public final class StatusServer implements AutoCloseable {
+public final class StatusPages {
   private static final int OK = 200;
   private static final int UNAVAILABLE = 503;
 
-  private final HttpServer server;
-  private final ExecutorService thread;
+  private StatusPages() {}
 
-  private StatusServer(HttpServer server, ExecutorService thread) {
-    this.server = server;
-    this.thread = thread;
-  }
-
-  /** Starts the server, which handles one request at a time. */
-  public static StatusServer open(InetSocketAddress address, AgentMetrics metrics) {
-    HttpServer server = bind(address);
-    ExecutorService thread = Executors.newSingleThreadExecutor(Threads.daemons("agent-status"));
-    server.createContext("/metrics", new MetricsHandler(metrics.registry()));
-    server.createContext("/health", exchange -> health(exchange, metrics));
-    server.setExecutor(thread);
-    server.start();
-    return new StatusServer(server, thread);
-  }
-
-  private static HttpServer bind(InetSocketAddress address) {
-    try {
-      return HttpServer.create(address, 0);
-    } catch (IOException e) {
-      throw new LodestoneException(
-          "cannot listen on " + address.getHostString() + ":" + address.getPort(),
-          "is it in use, or not an address of this host? change 'listen' in the settings",
-          e);
-    }
-  }
-
-  /** The address that the server listens on, with the actual port. */
-  public InetSocketAddress address() {
-    return server.getAddress();
+  /** Serves the pages until the caller closes the server. */
+  public static MetricsServer serve(InetSocketAddress address, AgentMetrics metrics) {
+    return MetricsServer.open(
+        address,
+        "'listen' in the settings",
+        "agent-status",
+        metrics.registry(),
+        Map.of("/health", exchange -> health(exchange, metrics)));
   }
 
   private static void health(HttpExchange exchange, AgentMetrics metrics) throws IOException {
@@ -100,11 +73,5 @@ public final class StatusServer implements AutoCloseable {
         .ifPresent(last -> details.add(last.summary()));
     String state = problem.isPresent() ? "problem" : cluster.state().label();
     return name + " " + state + (details.isEmpty() ? "" : ": " + String.join("; ", details)) + "\n";
-  }
-
-  @Override
-  public void close() {
-    server.stop(0);
-    thread.shutdownNow();
   }
 }
