@@ -2,6 +2,7 @@
 @import io.lodestone.console.text.Formats
 @import io.lodestone.console.web.Frame
 @import io.lodestone.repository.BackupVerdict
+@import io.lodestone.repository.remedy.RepositoryRemedy
 @param Frame frame
 @param BackupsPage page
 @template.part.layout(frame = frame, title = "Backups", section = "backups", content = @`
@@ -20,7 +21,7 @@
   @if(page.backup().isPresent())
     !{var verdict = page.backup().get().backupVerdict();}
     @for(var finding : verdict.findings())
-      <p class="notice ${finding.kind().isProblem() ? "problem" : "warning"}"><b>${Formats.sentence(finding.text())}</b> <span>${Formats.sentence(finding.hint())}</span></p>
+      <p class="notice ${finding.kind().isProblem() ? "problem" : "warning"}"><b>${Formats.sentence(finding.text())}</b> <span>${Formats.sentence(finding.hint())}@if(finding.remedies().contains(RepositoryRemedy.ACCEPT)) <code>lodestone backup accept</code> accepts it.@endif</span></p>
     @endfor
     <p class="notice" id="verdict">The backup ${verdict.summary()}.</p>
   @endif

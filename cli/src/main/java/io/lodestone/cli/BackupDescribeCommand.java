@@ -70,7 +70,7 @@ final class BackupDescribeCommand implements Callable<Integer> {
                     "finding",
                     found.text(),
                     "hint",
-                    found.hint()));
+                    Hints.of(found.hint(), found.remedies())));
   }
 
   private static Report report(

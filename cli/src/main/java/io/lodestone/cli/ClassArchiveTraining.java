@@ -140,7 +140,7 @@ public final class ClassArchiveTraining {
     if (CtlCommand.run(List.of("--endpoints", endpoint, "get", "some")) != 0) {
       throw new IllegalStateException("ctl has failed");
     }
-    ProcessHost process = new ProcessHost();
+    ProcessHost process = new ProcessHost(Hints::of);
     // There is no terminal here, but looking for one loads the classes for it.
     Optional<Terminal> none = process.openTerminal();
     if (none.isPresent()) {

@@ -49,7 +49,7 @@ final class CtlCommand implements Callable<Integer> {
         && System.getenv(ProgramLogging.LEVEL) == null) {
       System.setProperty(ProgramLogging.LEVEL, "ERROR");
     }
-    ProcessHost host = new ProcessHost();
+    ProcessHost host = new ProcessHost(Hints::of);
     List<ByteString> bytes = new ArrayList<>();
     int refused =
         FailureReport.exitCodeOf(() -> bytes.addAll(ProcessHost.bytesOf(arguments)), host);

@@ -2,7 +2,15 @@ package io.lodestone.cli;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Remedy;
+import io.lodestone.etcdfile.member.DatabaseAloneRemedy;
+import io.lodestone.etcdfile.member.MemberRemedy;
+import io.lodestone.inspect.InspectionRemedy;
+import io.lodestone.kubernetes.remedy.ObjectRemedy;
+import io.lodestone.repository.remedy.IntactRevisionRemedy;
+import io.lodestone.repository.remedy.LineageRemedy;
+import io.lodestone.repository.remedy.RepositoryRemedy;
 import io.lodestone.restore.remedy.RestoreRemedy;
+import io.lodestone.revisions.StreamRemedy;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -23,6 +31,14 @@ final class Hints {
   private static final List<Table<?>> TABLES =
       List.of(
           // One line for each type of remedy.
+          new Table<>(RepositoryRemedy.class, RepositoryRemedies::text),
+          new Table<>(LineageRemedy.class, RepositoryRemedies::text),
+          new Table<>(IntactRevisionRemedy.class, RepositoryRemedies::text),
+          new Table<>(InspectionRemedy.class, InspectRemedies::text),
+          new Table<>(ObjectRemedy.class, ObjectRemedies::text),
+          new Table<>(StreamRemedy.class, RestoreRemedies::text),
+          new Table<>(MemberRemedy.class, RestoreRemedies::text),
+          new Table<>(DatabaseAloneRemedy.class, RestoreRemedies::text),
           new Table<>(RestoreRemedy.class, RestoreRemedies::text));
 
   private Hints() {}
@@ -35,6 +51,7 @@ final class Hints {
   /** Returns the same for a hint that is part of a result, such as that of a finding. */
   static String of(String hint, List<? extends Remedy> remedies) {
     return Stream.concat(Stream.of(hint), remedies.stream().flatMap(Hints::clauses))
+        .filter(clause -> !clause.isEmpty())
         .distinct()
         .collect(Collectors.joining("; "));
   }

@@ -222,7 +222,7 @@ final class InspectCommand implements Callable<Integer> {
           "seen",
           finding.seen(),
           "hint",
-          finding.hint());
+          Hints.of(finding.hint(), finding.remedies()));
     }
     return report
         .fact("problems", run.count(Verdict.PROBLEM) > 0)

@@ -34,14 +34,18 @@ final class ObjectProblems {
           .filter(warned::add)
           .ifPresent(
               problem ->
-                  print("warning: ", KeyText.of(key) + ": " + problem.cause(), problem.hint()));
+                  print("warning: ", KeyText.of(key) + ": " + problem.cause(), hint(problem)));
     }
   }
 
   /** Reports an unreadable value as an error. */
   void fail(ByteString key, DecodedValue value) {
     DecodeProblem problem = value.problem().orElseThrow();
-    fail(KeyText.of(key) + ": " + problem.cause(), problem.hint());
+    fail(KeyText.of(key) + ": " + problem.cause(), hint(problem));
+  }
+
+  private static String hint(DecodeProblem problem) {
+    return Hints.of(problem.hint(), problem.remedies());
   }
 
   /** Reports named objects that do not exist, or else that {@code found} is 0. */

@@ -6,9 +6,11 @@ import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.remedy.RepositoryRemedy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -77,6 +79,7 @@ final class RepositoryQueryOptions {
       if (code == ExitCodes.FAILED) {
         resolver
             .describeOthers(point.lineage())
+            .map(others -> Hints.of(others, List.of(RepositoryRemedy.NAME_LINEAGE)))
             .ifPresent(others -> command.commandLine().getErr().println("hint:  " + others));
       }
       return code;

@@ -164,7 +164,7 @@ final class RestoreObjectsCommand implements Callable<Integer> {
       printRow(
           name(outcome.action()),
           ref.namespace(),
-          ref.typeAndName() + (outcome.note().isEmpty() ? "" : "  (" + outcome.note() + ")"));
+          ref.typeAndName() + (outcome.note().isEmpty() ? "" : "  (" + note(outcome) + ")"));
     } else {
       report.row(
           "objects",
@@ -177,7 +177,7 @@ final class RestoreObjectsCommand implements Callable<Integer> {
           "name",
           ref.name(),
           "note",
-          outcome.note());
+          note(outcome));
     }
     counts.merge(outcome.action(), 1L, Long::sum);
   }
@@ -204,5 +204,9 @@ final class RestoreObjectsCommand implements Callable<Integer> {
 
   private static String name(RestoreAction action) {
     return action.name().toLowerCase(Locale.ROOT);
+  }
+
+  private static String note(ObjectOutcome outcome) {
+    return Hints.of(outcome.note(), outcome.remedies());
   }
 }

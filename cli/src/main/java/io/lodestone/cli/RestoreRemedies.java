@@ -1,6 +1,9 @@
 package io.lodestone.cli;
 
+import io.lodestone.etcdfile.member.DatabaseAloneRemedy;
+import io.lodestone.etcdfile.member.MemberRemedy;
 import io.lodestone.restore.remedy.RestoreRemedy;
+import io.lodestone.revisions.StreamRemedy;
 import org.jspecify.annotations.NullMarked;
 
 /** The flags for the remedies of a restore. {@link Hints} adds them to a hint. */
@@ -15,5 +18,22 @@ final class RestoreRemedies {
       case SKIP_LEASED_KEYS -> "leave out --with-leases";
       case CHOOSE_POINT -> "name the point with --to-revision or --to-time";
     };
+  }
+
+  static String text(StreamRemedy remedy) {
+    return switch (remedy) {
+      case USE_SELECTED_KEYS -> "use 'restore keys', or 'backup get', 'history', 'diff', 'export'";
+    };
+  }
+
+  static String text(MemberRemedy remedy) {
+    return switch (remedy) {
+      case NAME_WAL_DIRECTORY -> "name the log's directory with --from-wal-dir DIR";
+    };
+  }
+
+  static String text(DatabaseAloneRemedy remedy) {
+    return "read the database alone with --skip-hash-check --from-snapshot-file "
+        + remedy.database();
   }
 }

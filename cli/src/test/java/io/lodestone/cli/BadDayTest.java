@@ -157,11 +157,13 @@ final class BadDayTest {
       assertThat(asked.err())
           .contains(
               "its revision fell from 5 to 2",
-              "--lineage: " + old + " (revisions 1 to 5",
+              "lineages: " + old + " (revisions 1 to 5",
+              "choose with --lineage",
               "4 keys");
       assertThat(restore("--to-time", before.toString()).succeeded().json().path("rows").asLong())
           .isEqualTo(4);
-      assertThat(run("backup history shelf/1").err()).contains("--lineage: " + old);
+      assertThat(run("backup history shelf/1").err())
+          .contains("the others are " + old, "--lineage");
       assertThat(run("backup get shelf/1 --at " + before).succeeded().out()).contains("value");
       assertThat(run("inspect backup --endpoints " + empty.member(0).endpoint()).exitCode())
           .isEqualTo(ExitCodes.DAMAGE);

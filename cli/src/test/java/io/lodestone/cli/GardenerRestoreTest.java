@@ -178,7 +178,7 @@ final class GardenerRestoreTest {
     assertRestored(middle, "--to-time", received(middle.revision()).toString());
     assertThat(refused("--to-time", received(1_000).toString()))
         .contains("the chain tells no times between 2023-11-14T22:15:20Z")
-        .contains("--to-revision " + leased);
+        .contains("revision " + leased, "--to-revision");
   }
 
   private void assertRestored(Sample expected, String option, String point) throws Exception {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.reflect.ClassPath;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Remedy;
+import io.lodestone.repository.remedy.LineageRemedy;
+import io.lodestone.repository.remedy.RepositoryRemedy;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -20,6 +22,19 @@ final class HintsTest {
                 remedy -> assertThat(Hints.of("hint", List.of(remedy))).matches("hint; .+"));
       }
     }
+  }
+
+  @Test
+  void theClausesOfTheRemediesFollowTheHintInTheirOrder() {
+    LodestoneException failure =
+        new LodestoneException("it is damaged", "drop it, or begin again")
+            .remediedBy(
+                new LineageRemedy(LineageRemedy.Action.DROP, "7-1"), RepositoryRemedy.TAKE_BASE);
+
+    assertThat(Hints.of(failure))
+        .isEqualTo(
+            "drop it, or begin again; 'lodestone backup drop --lineage 7-1' deletes it;"
+                + " 'lodestone backup snapshot' takes a base");
   }
 
   @Test

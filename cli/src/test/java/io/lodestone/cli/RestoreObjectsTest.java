@@ -186,7 +186,7 @@ final class RestoreObjectsTest {
     assertThat(results(restore(namespace + " --dry-run --at " + versions.get(2).get("revision"))))
         .singleElement()
         .asString()
-        .contains("its deletion began at revision " + start, "try --at " + (start - 1));
+        .contains("its deletion began at revision " + start, "try revision " + (start - 1));
   }
 
   private static void createOwned(String kind, String name, String owner, String rest)

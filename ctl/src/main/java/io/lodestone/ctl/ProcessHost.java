@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
+import io.lodestone.api.LodestoneException;
 import io.lodestone.ctl.command.CtlHost;
 import java.io.BufferedInputStream;
 import java.io.FileDescriptor;
@@ -20,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 import org.jline.terminal.TerminalBuilder.SystemOutput;
@@ -36,6 +38,19 @@ public final class ProcessHost implements CtlHost {
   private final InputStream in = new BufferedInputStream(new FileInputStream(FileDescriptor.in));
   private final OutputStream out = new FileOutputStream(FileDescriptor.out);
   private final OutputStream err = new FileOutputStream(FileDescriptor.err);
+  private final Function<LodestoneException, String> hints;
+
+  /**
+   * @param hints returns the hint of a failure, with the flags and commands of the program
+   */
+  public ProcessHost(Function<LodestoneException, String> hints) {
+    this.hints = hints;
+  }
+
+  @Override
+  public String hint(LodestoneException failure) {
+    return hints.apply(failure);
+  }
 
   /**
    * The bytes of the last arguments of this process. Java decodes arguments, and loses bytes that

@@ -4,6 +4,7 @@ import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryDescription.LineageDescription;
+import io.lodestone.repository.remedy.RepositoryRemedy;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -70,9 +71,11 @@ public final class BackupInspection implements Inspection {
   }
 
   private InspectionFinding finding(BackupVerdict.Finding found) {
-    return found.kind().isProblem()
-        ? InspectionFinding.problem(lineage.toString(), found.text(), found.hint())
-        : InspectionFinding.warning(lineage.toString(), found.text(), found.hint());
+    InspectionFinding finding =
+        found.kind().isProblem()
+            ? InspectionFinding.problem(lineage.toString(), found.text(), found.hint())
+            : InspectionFinding.warning(lineage.toString(), found.text(), found.hint());
+    return finding.remediedBy(found.remedies());
   }
 
   private InspectionFinding freshness(BackupVerdict.Point last) {
@@ -88,13 +91,14 @@ public final class BackupInspection implements Inspection {
   private InspectionFinding proof(Optional<BackupVerdict.Proof> proof) {
     if (proof.isEmpty()) {
       return InspectionFinding.warning(
-          lineage.toString(), "was never proved", "run: lodestone restore drill");
+              lineage.toString(), "was never proved", "prove it by a drill")
+          .remediedBy(List.of(RepositoryRemedy.RUN_DRILL));
     }
     String seen = "proved at revision " + proof.get().revision() + ", " + proof.get().at();
     return age(proof.get().stateAt().orElse(proof.get().at())).compareTo(longestUnproved) <= 0
         ? InspectionFinding.fine(lineage.toString(), seen)
-        : InspectionFinding.warning(
-            lineage.toString(), seen + ": long ago", "run: lodestone restore drill");
+        : InspectionFinding.warning(lineage.toString(), seen + ": long ago", "prove it by a drill")
+            .remediedBy(List.of(RepositoryRemedy.RUN_DRILL));
   }
 
   private Duration age(Instant then) {

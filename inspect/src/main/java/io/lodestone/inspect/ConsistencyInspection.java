@@ -95,6 +95,7 @@ public final class ConsistencyInspection implements Inspection {
       } catch (UnavailableException e) {
         seen.add(
             InspectionFinding.problem(who, "was not compared: " + e.getMessage(), e.hint())
+                .remediedBy(e.remedies())
                 .as(Kind.UNREACHABLE));
       }
     }
@@ -120,10 +121,11 @@ public final class ConsistencyInspection implements Inspection {
 
   private static InspectionFinding tooLarge(long inUse) {
     return InspectionFinding.fine(
-        "cluster",
-        "was not compared, since with "
-            + (inUse >> 20)
-            + " MiB in use each member would answer no writes for a while; 'lodestone inspect consistency' compares them anyway");
+            "cluster",
+            "was not compared, since with "
+                + (inUse >> 20)
+                + " MiB in use each member would answer no writes for a while")
+        .remediedBy(List.of(InspectionRemedy.COMPARE_ANYWAY));
   }
 
   private List<InspectionFinding> compare(List<EtcdConnection> members)

@@ -84,7 +84,8 @@ public final class HealthInspection implements Inspection {
             : InspectionFinding.problem(
                     "cluster",
                     "none of the members that were named answers",
-                    "start them, or check --endpoints and the network")
+                    "start them, or check their endpoints and the network")
+                .remediedBy(List.of(InspectionRemedy.NAME_ENDPOINTS))
                 .as(Kind.NO_QUORUM));
     return seen;
   }
@@ -192,7 +193,8 @@ public final class HealthInspection implements Inspection {
                   + " members, "
                   + cluster.endpoints().size()
                   + " were looked at",
-              "name all of them in --endpoints")
+              "give the endpoints of all of them")
+          .remediedBy(List.of(InspectionRemedy.NAME_ENDPOINTS))
           .as(Kind.MEMBERSHIP);
     }
     return members.size() % 2 == 0

@@ -2,8 +2,10 @@ package io.lodestone.inspect;
 
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Remedy;
 import io.lodestone.api.StoreException;
 import io.lodestone.client.UnavailableException;
+import java.util.List;
 import java.util.Locale;
 
 /**
@@ -13,9 +15,13 @@ import java.util.Locale;
  * @param seen what was found, in words
  * @param hint what to do; empty if there is nothing to do
  * @param kind what was found, for metrics and alerts
+ * @param remedies what the hint advises; a finding that was stored has none
  */
 public record InspectionFinding(
-    Verdict verdict, String subject, String seen, String hint, Kind kind) {
+    Verdict verdict, String subject, String seen, String hint, Kind kind, List<Remedy> remedies) {
+  public InspectionFinding {
+    remedies = List.copyOf(remedies);
+  }
 
   /** How bad it is. */
   public enum Verdict {
@@ -65,6 +71,11 @@ public record InspectionFinding(
     }
   }
 
+  /** A finding without remedies. */
+  public InspectionFinding(Verdict verdict, String subject, String seen, String hint, Kind kind) {
+    this(verdict, subject, seen, hint, kind, List.of());
+  }
+
   /** A finding of no particular kind. */
   public InspectionFinding(Verdict verdict, String subject, String seen, String hint) {
     this(verdict, subject, seen, hint, Kind.OTHER);
@@ -77,12 +88,15 @@ public record InspectionFinding(
             ? told.hint()
             : "remove the cause, and look again";
     return problem(subject, "could not be looked at: " + failure.getMessage(), hint)
-        .as(Kind.of(failure));
+        .as(Kind.of(failure))
+        .remediedBy(failure instanceof LodestoneException told ? told.remedies() : List.of());
   }
 
   /** A problem with the message and the hint of a failed request. */
   static InspectionFinding failed(String subject, LodestoneException failure) {
-    return problem(subject, failure.getMessage(), failure.hint()).as(Kind.of(failure));
+    return problem(subject, failure.getMessage(), failure.hint())
+        .as(Kind.of(failure))
+        .remediedBy(failure.remedies());
   }
 
   static InspectionFinding fine(String subject, String seen) {
@@ -99,6 +113,11 @@ public record InspectionFinding(
 
   /** The same finding with another kind. */
   InspectionFinding as(Kind newKind) {
-    return new InspectionFinding(verdict, subject, seen, hint, newKind);
+    return new InspectionFinding(verdict, subject, seen, hint, newKind, remedies);
+  }
+
+  /** The same finding with these remedies. */
+  InspectionFinding remediedBy(List<Remedy> advised) {
+    return new InspectionFinding(verdict, subject, seen, hint, kind, advised);
   }
 }

@@ -57,8 +57,9 @@ public final class LiveKeyspaceInspection implements Inspection {
     return usage.complete()
         ? InspectionFinding.fine("cluster", size)
         : InspectionFinding.warning(
-            "cluster",
-            "the scan did not finish, and counted only the first " + size,
-            "time ran out, or the revision was compacted: raise --scan-time, or name a --prefix");
+                "cluster",
+                "the scan did not finish, and counted only the first " + size,
+                "time ran out, or the revision was compacted: scan longer, or fewer keys")
+            .remediedBy(List.of(InspectionRemedy.SCAN_LONGER));
   }
 }

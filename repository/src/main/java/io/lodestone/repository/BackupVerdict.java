@@ -1,5 +1,7 @@
 package io.lodestone.repository;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.lodestone.api.Remedy;
 import io.lodestone.repository.chain.Damage;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,7 +51,11 @@ public record BackupVerdict(
   public record Proof(long revision, Optional<Instant> stateAt, Instant at) {}
 
   /** Something that a person has to know, and what to do about it. */
-  public record Finding(Kind kind, String text, String hint) {}
+  public record Finding(Kind kind, String text, String hint, @JsonIgnore List<Remedy> remedies) {
+    public Finding {
+      remedies = List.copyOf(remedies);
+    }
+  }
 
   /** What was found, the most urgent first. Metrics have these names, so they must not change. */
   public enum Kind {

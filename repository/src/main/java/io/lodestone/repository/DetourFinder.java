@@ -142,22 +142,20 @@ final class DetourFinder {
             .flatMap(LogWalk::obstacle)
             .filter(damage::contains)
             .orElse(damage.iterator().next());
-    return new CorruptDataException(
+    String message =
         wanted
             + " of lineage "
             + index.log().names().lineage()
             + " cannot be restored: "
-            + cause.message(),
-        nearest
-            .map(
-                walk ->
-                    best
-                        + " that can be restored is "
-                        + walk.reached().revision()
-                        + ", as of "
-                        + walk.reached().at()
-                        + ": "
-                        + RestoreCommandLine.of(walk.log(), walk.reached().revision()))
-            .orElse(RestoreCommandLine.NOTHING_INTACT));
+            + cause.message();
+    if (nearest.isEmpty()) {
+      return DamageErrors.nothingIntact(message);
+    }
+    LogWalk walk = nearest.get();
+    long reached = walk.reached().revision();
+    return new CorruptDataException(
+            message,
+            best + " that can be restored is " + reached + ", as of " + walk.reached().at())
+        .remediedBy(DamageErrors.restoreOf(walk.log(), reached));
   }
 }

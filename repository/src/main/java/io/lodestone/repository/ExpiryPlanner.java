@@ -11,6 +11,7 @@ import io.lodestone.repository.chain.SpanName;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.LogState;
 import io.lodestone.repository.objects.StoredObject;
+import io.lodestone.repository.remedy.RepositoryRemedy;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -50,11 +51,12 @@ final class ExpiryPlanner {
     Optional<Damage> atEnd = recoveryPoints.damageAtEnd();
     if (atEnd.isPresent()) {
       throw new CorruptDataException(
-          "nothing expires while the end of lineage "
-              + lineage
-              + " is damaged: "
-              + atEnd.get().message(),
-          "take a new base with 'lodestone backup snapshot'; it begins a new lineage");
+              "nothing expires while the end of lineage "
+                  + lineage
+                  + " is damaged: "
+                  + atEnd.get().message(),
+              "take a new base, which begins a new lineage")
+          .remediedBy(RepositoryRemedy.TAKE_BASE);
     }
     Instant end = newest.end().at();
     Instant from = end.isBefore(now) ? end : now;

@@ -11,6 +11,7 @@ import io.lodestone.repository.format.SealedObject;
 import io.lodestone.repository.objects.MissingObjectException;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.StoredObject;
+import io.lodestone.repository.remedy.RepositoryRemedy;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -46,8 +47,9 @@ final class InspectionRecords {
   void add(ByteString findings) throws IOException {
     if (findings.size() > MAX_CONTENT_BYTES) {
       throw new LodestoneException(
-          "findings of " + findings.size() + " bytes cannot be stored: the limit is 1 MiB",
-          "run 'lodestone inspect' to see them");
+              "findings of " + findings.size() + " bytes cannot be stored: the limit is 1 MiB",
+              "inspect the cluster directly to see them")
+          .remediedBy(RepositoryRemedy.INSPECT);
     }
     List<String> older = newestFirst();
     long last = older.isEmpty() ? 0 : names.numberOf(names.inspections(), older.get(0)).getAsLong();

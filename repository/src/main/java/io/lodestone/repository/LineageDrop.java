@@ -4,6 +4,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.WriterStatus;
 import io.lodestone.repository.objects.StoredObject;
+import io.lodestone.repository.remedy.LineageRemedy;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Iterator;
@@ -32,8 +33,9 @@ final class LineageDrop {
     List<Long> marks = new Marks(log).list().stream().map(Mark::revision).toList();
     if (!marks.isEmpty()) {
       throw new LodestoneException(
-          "lineage " + lineage + " has revisions that are marked to be kept: " + marks,
-          "if they may go, run 'lodestone backup unmark --lineage " + lineage + "' for each");
+              "lineage " + lineage + " has revisions that are marked to be kept: " + marks,
+              "if they may go, remove their marks")
+          .remediedBy(new LineageRemedy(LineageRemedy.Action.UNMARK, lineage.toString()));
     }
   }
 

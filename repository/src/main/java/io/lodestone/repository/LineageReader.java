@@ -4,6 +4,7 @@ import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.remedy.RepositoryRemedy;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -33,8 +34,8 @@ record LineageReader(Supplier<EntryLog> logs, Optional<DamageListener> listener)
     }
     throw listener.isPresent()
         ? new DetourFinder(log(), listener.get()).newestIsLost()
-        : new CorruptDataException(
-            damage.get().message(), "'lodestone backup describe' shows what can still be restored");
+        : new CorruptDataException(damage.get().message(), "choose an earlier point")
+            .remediedBy(RepositoryRemedy.DESCRIBE);
   }
 
   /**

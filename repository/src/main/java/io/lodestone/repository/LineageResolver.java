@@ -3,6 +3,8 @@ package io.lodestone.repository;
 import com.google.common.collect.Iterables;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Remedy;
+import io.lodestone.repository.remedy.RepositoryRemedy;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -10,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Decides which lineage and which point a person means. Every front end asks this class.
@@ -114,10 +117,7 @@ public final class LineageResolver {
     return others.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "this is lineage "
-                + lineage
-                + "; choose another with --lineage: "
-                + describe(outlines(others)));
+            "this is lineage " + lineage + "; the others are " + describe(outlines(others)));
   }
 
   private RepositorySource resolve(RecoveryTarget target, boolean restoring) throws IOException {
@@ -147,9 +147,14 @@ public final class LineageResolver {
       return failure;
     }
     String hint = failure.hint() + "; " + others.get();
-    return damage
-        ? new CorruptDataException(failure.getMessage(), hint, failure)
-        : new LodestoneException(failure.getMessage(), hint, failure);
+    LodestoneException extended =
+        damage
+            ? new CorruptDataException(failure.getMessage(), hint, failure)
+            : new LodestoneException(failure.getMessage(), hint, failure);
+    // The remedy for the list at the end of the hint comes first, so that it follows that list.
+    return extended.remediedBy(
+        Stream.concat(Stream.of(RepositoryRemedy.NAME_LINEAGE), failure.remedies().stream())
+            .toArray(Remedy[]::new));
   }
 
   private RepositorySource cut(RepositorySource history, RecoveryTarget target) throws IOException {
@@ -163,7 +168,8 @@ public final class LineageResolver {
   private Optional<Lineage> plainChoice(List<Lineage> all) throws IOException {
     if (all.isEmpty()) {
       throw new LodestoneException(
-          "the repository is empty", "run 'lodestone backup run' first, or check the address");
+              "the repository is empty", "check the address, or start a backup first")
+          .remediedBy(RepositoryRemedy.START_BACKUP);
     }
     if (named.isEmpty()) {
       return Optional.of(all.get(0))
@@ -266,7 +272,7 @@ public final class LineageResolver {
 
   private static LineageChoiceException choice(String why, List<LineageOutline> choices)
       throws IOException {
-    return new LineageChoiceException(why, "choose one with --lineage: " + describe(choices));
+    return new LineageChoiceException(why, "name one of these lineages: " + describe(choices));
   }
 
   private List<LineageOutline> outlines(List<Lineage> lineages) throws IOException {

@@ -15,6 +15,7 @@ import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.EntryHeader.First;
 import io.lodestone.repository.format.EntryHeader.Kind;
 import io.lodestone.repository.format.LogState;
+import io.lodestone.repository.remedy.RepositoryRemedy;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Complete;
 import java.io.IOException;
@@ -438,29 +439,29 @@ final class RecoveryPointIndex {
    */
   LodestoneException uncertain(Instant time, long first, long last) {
     return new LodestoneException(
-        "what there was at "
-            + time
-            + " cannot be told for certain: an agent's clock was wrong or was changed around that"
-            + " time. It was a revision from "
-            + first
-            + " to "
-            + last
-            + " of lineage "
-            + log.names().lineage(),
-        "choose a revision instead of a time; 'lodestone backup history' and 'backup diff' show"
-            + " what changed between two");
+            "what there was at "
+                + time
+                + " cannot be told for certain: an agent's clock was wrong or was changed around that"
+                + " time. It was a revision from "
+                + first
+                + " to "
+                + last
+                + " of lineage "
+                + log.names().lineage(),
+            "choose a revision instead of a time")
+        .remediedBy(RepositoryRemedy.COMPARE_REVISIONS);
   }
 
   /** The error for a time whose revision only a damaged object could tell. */
   private LodestoneException hidden(Instant time, Damage cause, LogState before) {
     return new CorruptDataException(
-        "the revision at " + time + " is unknown: " + cause.message(),
-        "revision "
-            + before.revision()
-            + " was the newest at "
-            + before.at()
-            + ", before the damage: "
-            + RestoreCommandLine.of(log, before.revision()));
+            "the revision at " + time + " is unknown: " + cause.message(),
+            "revision "
+                + before.revision()
+                + " was the newest at "
+                + before.at()
+                + ", before the damage")
+        .remediedBy(DamageErrors.restoreOf(log, before.revision()));
   }
 
   LodestoneException notCaptured(String what) {
@@ -491,9 +492,8 @@ final class RecoveryPointIndex {
 
   LodestoneException empty() {
     if (!damage.isEmpty()) {
-      return new CorruptDataException(
-          "lineage " + log.names().lineage() + " has no intact base: " + damage.get(0).message(),
-          RestoreCommandLine.NOTHING_INTACT);
+      return DamageErrors.nothingIntact(
+          "lineage " + log.names().lineage() + " has no intact base: " + damage.get(0).message());
     }
     return new LodestoneException(
         "lineage " + log.names().lineage() + " has no base to restore from",

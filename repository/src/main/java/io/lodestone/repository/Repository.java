@@ -12,6 +12,7 @@ import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ReadCachingStore;
+import io.lodestone.repository.remedy.RepositoryRemedy;
 import io.lodestone.revisions.RevisionRecord;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -625,8 +626,9 @@ public final class Repository implements AutoCloseable {
   private void requireKeys() throws IOException {
     if (cipher.newest().isEmpty() && root.isEncrypted()) {
       throw new LodestoneException(
-          "the repository at " + store.location() + " is encrypted, and no keyset was given",
-          "give the one that it was written with, with --keyset or LODESTONE_KEYSET");
+              "the repository at " + store.location() + " is encrypted, and no keyset was given",
+              "give the one that it was written with")
+          .remediedBy(RepositoryRemedy.NAME_KEYSET);
     }
   }
 

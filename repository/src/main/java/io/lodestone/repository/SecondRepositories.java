@@ -166,7 +166,7 @@ final class SecondRepositories implements AutoCloseable {
               + address
               + ": "
               + e.getMessage()
-              + "; name it with --second-repository, or restore from it");
+              + "; give its address as the second repository, or restore from it");
     }
   }
 

@@ -1,5 +1,6 @@
 package io.lodestone.repository;
 
+import io.lodestone.api.Remedy;
 import io.lodestone.repository.BackupVerdict.Finding;
 import io.lodestone.repository.BackupVerdict.Kind;
 import io.lodestone.repository.BackupVerdict.Point;
@@ -10,6 +11,8 @@ import io.lodestone.repository.LineageOrigin.Loss;
 import io.lodestone.repository.RecoveryPointIndex.RecoverableRange;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.remedy.LineageRemedy;
+import io.lodestone.repository.remedy.RepositoryRemedy;
 import java.io.IOException;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -54,7 +57,8 @@ final class VerdictReader {
       add(
           Kind.SOURCE_FENCED,
           "the cluster refuses writes because of a CORRUPT alarm, as the source of a migration does after the cutover",
-          "if its clients have moved, back up the new cluster: this backup gets none of their writes. Otherwise run 'lodestone inspect'");
+          "if its clients have moved, back up the new cluster: this backup gets none of their writes. Otherwise inspect it",
+          RepositoryRemedy.INSPECT);
     }
     return new BackupVerdict(
         lineage, restorable, proof(drill), audit.map(Audit::at), findings, List.copyOf(damage));
@@ -77,14 +81,16 @@ final class VerdictReader {
       add(
           Kind.NEWEST_DAMAGED,
           "the newest point needs a damaged object: " + newestOf(damage).message(),
-          "a running agent takes a new base by itself; otherwise run 'lodestone backup snapshot'. Check the bucket's lifecycle rules");
+          "a running agent takes a new base by itself; otherwise take one. Check the bucket's lifecycle rules",
+          RepositoryRemedy.TAKE_BASE);
       newest = RecoveryPointIndex.read(log).without(damage).newest();
     } else if (!damage.isEmpty()) {
       add(
           Kind.HISTORY_DAMAGED,
           "a check has failed, though the newest point needs no damaged object: "
               + newestOf(damage).message(),
-          "'lodestone backup verify' names all damage, and clears this finding once the objects are back or have expired");
+          "a verification clears this finding once the objects are back or have expired",
+          RepositoryRemedy.VERIFY);
     }
     return newest.map(range -> new Point(range.end().revision(), range.end().at()));
   }
@@ -102,7 +108,9 @@ final class VerdictReader {
                 add(
                     Kind.DRILL_FAILED,
                     "the drill of revision " + drill.revision() + " has failed: " + why,
-                    "take a new base with 'lodestone backup snapshot', then run 'lodestone restore drill'"));
+                    "take a new base, then repeat the drill",
+                    RepositoryRemedy.TAKE_BASE,
+                    RepositoryRemedy.RUN_DRILL));
   }
 
   private void judgeOrigin() throws IOException {
@@ -115,9 +123,11 @@ final class VerdictReader {
       add(
           Kind.DATA_LOST,
           loss.describe(),
-          "restore it with 'lodestone restore --lineage "
+          "restore lineage "
               + loss.lineage()
-              + "'. If the cluster is as it should be, run 'lodestone backup accept'");
+              + ". If the cluster is as it should be, accept the loss",
+          new LineageRemedy(LineageRemedy.Action.RESTORE, loss.lineage().toString()),
+          RepositoryRemedy.ACCEPT);
     }
     Optional<Lineage> damaged =
         Optional.of(lineage)
@@ -130,9 +140,9 @@ final class VerdictReader {
               + damaged.get()
               + " was found damaged; the backup began again at "
               + origin.get().beganAt().truncatedTo(ChronoUnit.SECONDS),
-          "find out what has damaged it. Then run 'lodestone backup accept', or delete it with 'lodestone backup drop --lineage "
-              + damaged.get()
-              + "'");
+          "find out what has damaged it. Then accept the damage, or drop that lineage",
+          RepositoryRemedy.ACCEPT,
+          new LineageRemedy(LineageRemedy.Action.DROP, damaged.get().toString()));
     }
   }
 
@@ -149,7 +159,7 @@ final class VerdictReader {
                     proof.provedAt()));
   }
 
-  private void add(Kind kind, String text, String hint) {
-    findings.add(new Finding(kind, text, hint));
+  private void add(Kind kind, String text, String hint, Remedy... remedies) {
+    findings.add(new Finding(kind, text, hint, List.of(remedies)));
   }
 }

@@ -19,6 +19,7 @@ import io.lodestone.repository.format.PartReference;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.remedy.IntactRevisionRemedy;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Complete;
@@ -129,10 +130,17 @@ final class DamageSweepTest {
     return restorable;
   }
 
+  private static List<Long> advisedRevisions(LodestoneException failure) {
+    return failure.remedies().stream()
+        .filter(IntactRevisionRemedy.class::isInstance)
+        .map(remedy -> ((IntactRevisionRemedy) remedy).revision())
+        .toList();
+  }
+
   private static void assertNamesTheNewestOf(Set<Long> earlier, LodestoneException failure) {
     if (!earlier.isEmpty()) {
       assertThat(failure).isInstanceOf(CorruptDataException.class);
-      assertThat(failure.hint()).contains("--to-revision " + Collections.max(earlier) + " ");
+      assertThat(advisedRevisions(failure)).containsExactly(Collections.max(earlier));
     }
   }
 
@@ -331,7 +339,8 @@ final class DamageSweepTest {
               .isEqualTo(whole.at(time).until());
           found++;
         } catch (LodestoneException e) {
-          assertThat(e.hint()).containsAnyOf("--to-revision", "what it has");
+          assertThat(e.hint())
+              .containsAnyOf("can be restored is", "before the damage", "what it has");
         }
       }
       assertThat(found).as(name).isGreaterThanOrEqualTo(5);
@@ -378,7 +387,9 @@ final class DamageSweepTest {
         .isInstanceOfSatisfying(
             CorruptDataException.class,
             e ->
-                assertThat(e.hint())
-                    .contains("--lineage " + LINEAGE + " --to-revision " + (newest - 1)));
+                assertThat(e.remedies())
+                    .containsExactly(
+                        new IntactRevisionRemedy(
+                            intact.location(), LINEAGE.toString(), newest - 1)));
   }
 }

@@ -18,6 +18,7 @@ import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.SharedS3Server;
 import io.lodestone.repository.objects.SharedS3Server.Running;
 import io.lodestone.repository.objects.StoredObject;
+import io.lodestone.repository.remedy.RepositoryRemedy;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Complete;
@@ -141,7 +142,8 @@ final class EncryptionTest {
   private static void needsAKey(ThrowingCallable call) {
     assertThatThrownBy(call)
         .isInstanceOfSatisfying(
-            LodestoneException.class, e -> assertThat(e.hint()).contains("--keyset"))
+            LodestoneException.class,
+            e -> assertThat(e.remedies()).contains(RepositoryRemedy.NAME_KEYSET))
         .hasMessageContaining("encrypted");
   }
 

@@ -112,7 +112,8 @@ final class LineageResolverTest {
         List.of(RecoveryTarget.of(99), RecoveryTarget.of(START.minusSeconds(9)))) {
       assertThatThrownBy(() -> restored(target))
           .isInstanceOfSatisfying(
-              LodestoneException.class, e -> assertThat(e.hint()).contains("--lineage: " + first));
+              LodestoneException.class,
+              e -> assertThat(e.hint()).contains("the others are " + first));
     }
   }
 

@@ -107,10 +107,11 @@ public final class StreamOrder {
 
   private static void refusePart(ByteString prefix) {
     throw new LodestoneException(
-        "this history holds the keys that begin with '"
-            + KeyText.of(prefix)
-            + "' only: it is no state of a cluster, and no complete state can be made of it",
-        "put its keys into a running cluster with 'restore keys', or read them with 'backup get', 'history', 'diff', 'export'");
+            "this history holds the keys that begin with '"
+                + KeyText.of(prefix)
+                + "' only: it is no state of a cluster, and no complete state can be made of it",
+            "put its keys into a running cluster, or read them in the backup")
+        .remediedBy(StreamRemedy.USE_SELECTED_KEYS);
   }
 
   private void record(RevisionRecord record) {

@@ -3,6 +3,7 @@ package io.lodestone.ctl.command;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.LodestoneException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -28,6 +29,11 @@ public interface CtlHost {
 
   /** Where relative paths begin, and where programs run. */
   Path directory();
+
+  /** Returns the hint of a library's failure. The program adds its flags and commands to it. */
+  default String hint(LodestoneException failure) {
+    return failure.hint();
+  }
 
   /** Prints the prompt and reads a line, which a terminal does not show. */
   default String readPassword(String prompt) throws IOException {

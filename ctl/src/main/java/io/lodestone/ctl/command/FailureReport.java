@@ -81,7 +81,7 @@ public final class FailureReport {
       new CtlOutput(host.err(), Presentation.RAW)
           .atomically(
               err -> {
-                cause(failure).ifPresent(err::line);
+                cause(failure, host).ifPresent(err::line);
                 if (!failure.getMessage().isEmpty()) {
                   err.line("Error: ", RedactedAddresses.text(failure.getMessage()));
                 }
@@ -96,7 +96,7 @@ public final class FailureReport {
    * A line with what our libraries know beyond etcdctl's message, such as why no member was
    * connected.
    */
-  static Optional<String> cause(CtlFailure failure) {
+  static Optional<String> cause(CtlFailure failure, CtlHost host) {
     return Throwables.getCausalChain(failure).stream()
         .filter(link -> link instanceof LodestoneException && !(link instanceof StoreException))
         .map(LodestoneException.class::cast)
@@ -104,8 +104,8 @@ public final class FailureReport {
         .map(
             known ->
                 failure.getMessage().contains(known.getMessage())
-                    ? known.hint()
-                    : known.getMessage() + "; " + known.hint())
+                    ? host.hint(known)
+                    : known.getMessage() + "; " + host.hint(known))
         .map(text -> "hint:  " + KeyText.visible(RedactedAddresses.text(text)));
   }
 }

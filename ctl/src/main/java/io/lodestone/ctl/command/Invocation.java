@@ -203,7 +203,7 @@ public final class Invocation {
 
   /** Prints why a call has failed, if its message does not say so. */
   public void printCause(RpcFailure failure) {
-    FailureReport.cause(failure).ifPresent(this::printError);
+    FailureReport.cause(failure, host).ifPresent(this::printError);
   }
 
   private CtlOutput output() {

@@ -2,6 +2,7 @@ package io.lodestone.ctl.shell;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.lodestone.api.LodestoneException;
 import io.lodestone.ctl.command.CtlHost;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -28,6 +29,11 @@ class PipedShellHost implements CtlHost {
     this.process = process;
     this.out = new TerminalSafeOutput(out);
     this.err = new TerminalSafeOutput(err);
+  }
+
+  @Override
+  public String hint(LodestoneException failure) {
+    return process.hint(failure);
   }
 
   @Override

@@ -106,7 +106,7 @@ public final class ApplyPlan {
               revision ->
                   "its deletion began at revision "
                       + revision
-                      + ", so what belongs to it may be gone: try --at "
+                      + ", so what belongs to it may be gone: try revision "
                       + (revision - 1))
           .orElse(vague);
     } catch (IOException | LodestoneException e) {

@@ -12,6 +12,7 @@ import io.lodestone.kubernetes.codec.JsonTrees;
 import io.lodestone.kubernetes.diff.FieldChange;
 import io.lodestone.kubernetes.diff.FieldDiff;
 import io.lodestone.kubernetes.diff.Noise;
+import io.lodestone.kubernetes.remedy.ObjectRemedy;
 import io.lodestone.kubernetes.resource.ObjectRef;
 import java.io.IOException;
 import java.util.List;
@@ -85,16 +86,16 @@ public final class ObjectRestore {
 
   private static ObjectOutcome withNotes(ObjectOutcome outcome, ApplyStep step) {
     KubernetesObject source = step.source();
-    return outcome
-        .withNote(step.note())
-        .withNote(
-            source
-                .value()
-                .problem()
-                .map(
-                    problem ->
-                        KeyText.of(source.key()) + ": " + problem.cause() + "; " + problem.hint())
-                .orElse(""));
+    ObjectOutcome noted = outcome.withNote(step.note());
+    return source
+        .value()
+        .problem()
+        .map(
+            problem ->
+                noted.withNote(
+                    KeyText.of(source.key()) + ": " + problem.cause() + "; " + problem.hint(),
+                    problem.remedies()))
+        .orElse(noted);
   }
 
   /** Deals with an object that the cluster has. */
@@ -116,7 +117,7 @@ public final class ObjectRestore {
     // In a namespace that this run has created, controllers may have been quicker with a default.
     if (!overwrite && !creator.hasCreatedNamespaceOf(ref)) {
       return new ObjectOutcome(
-          ref, RestoreAction.KEPT, "differs in " + fields + "; --overwrite changes it back");
+          ref, RestoreAction.KEPT, "differs in " + fields, List.of(ObjectRemedy.OVERWRITE));
     }
     ApiResponse patched =
         dryRun == DryRun.CLIENT

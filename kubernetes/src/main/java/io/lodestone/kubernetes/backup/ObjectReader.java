@@ -57,10 +57,7 @@ final class ObjectReader {
             .decode(row.getKey(), row.getValue(), discovery)
             .orElseGet(
                 () ->
-                    DecodedValue.unreadable(
-                        JsonTrees.object(),
-                        "the value is no Kubernetes object",
-                        StorageCodec.DAMAGE_HINT));
+                    DecodedValue.damaged(JsonTrees.object(), "the value is no Kubernetes object"));
     DecodedValue served = withResourceVersion(convert(stored, ref, version, definitions), row);
     return new KubernetesObject(ref, row.getKey(), row.getModRevision(), served);
   }

@@ -7,6 +7,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.kubernetes.conversion.ApiDiscovery;
 import io.lodestone.kubernetes.resource.KeyLayout;
 import io.lodestone.repository.BackupState;
+import io.lodestone.repository.remedy.RepositoryRemedy;
 import io.lodestone.revisions.RevisionRecord;
 import java.io.IOException;
 import java.util.HashMap;
@@ -102,9 +103,8 @@ final class StoredDiscovery implements ApiDiscovery {
       return state.covers(KeyRange.single(key)) && lookup.get(key).isPresent();
     } catch (IOException e) {
       throw new LodestoneException(
-          "cannot read " + KeyText.of(key) + " from the backup",
-          "check the repository with 'lodestone backup verify'",
-          e);
+              "cannot read " + KeyText.of(key) + " from the backup", "verify the repository", e)
+          .remediedBy(RepositoryRemedy.VERIFY);
     }
   }
 }

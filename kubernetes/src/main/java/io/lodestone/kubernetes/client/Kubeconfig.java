@@ -3,6 +3,7 @@ package io.lodestone.kubernetes.client;
 import com.google.common.base.Splitter;
 import io.lodestone.api.KeyText;
 import io.lodestone.kubernetes.codec.JsonTrees;
+import io.lodestone.kubernetes.remedy.ObjectRemedy;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.File;
 import java.net.InetSocketAddress;
@@ -48,7 +49,8 @@ public final class Kubeconfig {
     List<Path> files = paths.stream().map(Path::of).filter(Files::exists).toList();
     if (files.isEmpty()) {
       throw new InvalidConfigException(
-          "there is no kubeconfig at " + String.join(" or ", paths), "name one with --kubeconfig");
+              "there is no kubeconfig at " + String.join(" or ", paths), "name one")
+          .remediedBy(ObjectRemedy.NAME_KUBECONFIG);
     }
     return files;
   }
@@ -67,8 +69,9 @@ public final class Kubeconfig {
             .orElseThrow(
                 () ->
                     new InvalidConfigException(
-                        files.get(0) + " has no current-context",
-                        "is it a kubeconfig? Then name a context with --context"));
+                            files.get(0) + " has no current-context",
+                            "is it a kubeconfig? Then name a context")
+                        .remediedBy(ObjectRemedy.NAME_CONTEXT));
     KubeconfigEntry chosen = find(roots, "context", name);
     return new Kubeconfig(
         name,
@@ -153,8 +156,9 @@ public final class Kubeconfig {
       return url;
     } catch (URISyntaxException e) {
       throw new InvalidConfigException(
-          field + " of " + cluster.file() + " cannot be used: " + e.getReason(),
-          "correct it, or let kubectl connect: lodestone backup get ... --for-apply | kubectl apply -f -");
+              field + " of " + cluster.file() + " cannot be used: " + e.getReason(),
+              "correct it, or let kubectl connect")
+          .remediedBy(ObjectRemedy.APPLY_WITH_KUBECTL);
     }
   }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.lodestone.kubernetes.codec.Schema.MessageType;
+import io.lodestone.kubernetes.remedy.ObjectRemedy;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -21,12 +22,7 @@ import java.util.Optional;
  * the key's mod revision.
  */
 public final class StorageCodec {
-  /** What to do about a value that is damaged. */
-  public static final String DAMAGE_HINT =
-      "read an earlier version with --at ('backup history' lists them); --raw shows the bytes of the key";
-
-  private static final String UPDATE_HINT =
-      "a newer Lodestone may know it; --raw shows the bytes of the key";
+  private static final String UPDATE_HINT = "a newer Lodestone may know it";
   private static final ByteString PROTOBUF_MAGIC = ByteString.copyFromUtf8("k8s\0");
   private static final ByteString CBOR_MAGIC = ByteString.fromHex("d9d9f7");
   private static final List<ByteString> JSON_BEGINNINGS =
@@ -94,8 +90,8 @@ public final class StorageCodec {
   private DecodedValue decrypt(ByteString etcdKey, ByteString value, KubernetesRelease release) {
     Optional<EncryptionKeyId> key = EncryptionKeyId.of(value);
     if (key.isEmpty()) {
-      return DecodedValue.unreadable(
-          JsonTrees.object(), "the prefix of the encrypted value is truncated", DAMAGE_HINT);
+      return DecodedValue.damaged(
+          JsonTrees.object(), "the prefix of the encrypted value is truncated");
     }
     if (key.get().provider().equals("kms")) {
       return DecodedValue.encrypted(
@@ -113,7 +109,8 @@ public final class StorageCodec {
                 DecodedValue.encrypted(
                     key.get(),
                     reason,
-                    "give --encryption-provider-config, with the file that the API server had at that time"));
+                    "give the EncryptionConfiguration that the API server had at that time",
+                    ObjectRemedy.NAME_ENCRYPTION_CONFIG));
   }
 
   private Optional<DecodedValue> decodePlain(ByteString value, KubernetesRelease release) {
@@ -122,7 +119,8 @@ public final class StorageCodec {
           DecodedValue.unreadable(
               JsonTrees.object(),
               "the value is CBOR, which this build does not read",
-              UPDATE_HINT));
+              UPDATE_HINT,
+              ObjectRemedy.READ_RAW));
     }
     return value.startsWith(PROTOBUF_MAGIC)
         ? Optional.of(decodeProtobuf(value, release))
@@ -139,23 +137,27 @@ public final class StorageCodec {
       Optional<MessageType> type = messageOf(object);
       if (type.isEmpty()) {
         return DecodedValue.unreadable(
-            header(value), "the kind " + typeOf(object) + " is unknown", UPDATE_HINT);
+            header(value),
+            "the kind " + typeOf(object) + " is unknown",
+            UPDATE_HINT,
+            ObjectRemedy.READ_RAW);
       }
       ProtobufDecoder decoder = new ProtobufDecoder(schema, release);
       DecodedValue decoded =
           DecodedValue.of(object.setAll(decoder.decode(type.get(), envelope.bytes(2))));
       return decoder
           .unknownField()
-          .map(field -> decoded.withProblem(field + " is unknown, and left out", UPDATE_HINT))
+          .map(
+              field ->
+                  decoded.withProblem(
+                      field + " is unknown, and left out", UPDATE_HINT, ObjectRemedy.READ_RAW))
           .orElse(decoded);
     } catch (InvalidProtocolBufferException e) {
-      return DecodedValue.unreadable(
-          header(value),
-          "the protobuf is truncated or damaged (" + value.size() + " bytes)",
-          DAMAGE_HINT);
+      return DecodedValue.damaged(
+          header(value), "the protobuf is truncated or damaged (" + value.size() + " bytes)");
     } catch (IOException e) {
-      return DecodedValue.unreadable(
-          header(value), "the protobuf is truncated or damaged: " + e.getMessage(), DAMAGE_HINT);
+      return DecodedValue.damaged(
+          header(value), "the protobuf is truncated or damaged: " + e.getMessage());
     }
   }
 
@@ -194,10 +196,8 @@ public final class StorageCodec {
     } catch (IOException e) {
       return JSON_BEGINNINGS.stream().anyMatch(value::startsWith)
           ? Optional.of(
-              DecodedValue.unreadable(
-                  JsonTrees.object(),
-                  "the value is truncated or damaged: " + e.getMessage(),
-                  DAMAGE_HINT))
+              DecodedValue.damaged(
+                  JsonTrees.object(), "the value is truncated or damaged: " + e.getMessage()))
           : Optional.empty();
     }
   }

@@ -18,6 +18,7 @@ import io.lodestone.operator.crd.EtcdBackupStatus;
 import io.lodestone.operator.crd.ResourceStatus;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.remedy.RepositoryRemedy;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -195,7 +196,13 @@ public final class BackupReconciler extends ResourceReconciler<BackupResource> {
             found -> {
               String reason =
                   CaseFormat.UPPER_UNDERSCORE.to(CaseFormat.UPPER_CAMEL, found.kind().name());
-              String message = found.text() + "; " + found.hint();
+              String message =
+                  found.text()
+                      + "; "
+                      + found.hint()
+                      + (found.remedies().contains(RepositoryRemedy.ACCEPT)
+                          ? "; 'lodestone backup accept' accepts it"
+                          : "");
               return found.kind().isProblem()
                   ? Assessment.no(reason, message)
                   : Assessment.yes(reason, message);

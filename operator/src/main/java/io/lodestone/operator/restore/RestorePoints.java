@@ -9,6 +9,7 @@ import io.lodestone.operator.crd.EtcdRestoreStatus.RestorePoint;
 import io.lodestone.operator.crd.RestoreResource;
 import io.lodestone.repository.LineageChoiceException;
 import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.remedy.RepositoryRemedy;
 import io.lodestone.restore.BackupPoint;
 import io.lodestone.restore.BackupRepository;
 import io.lodestone.restore.PointNotFoundException;
@@ -91,8 +92,8 @@ record RestorePoints(Optional<String> lineage, Optional<Long> revision, Optional
   }
 
   private static String inSpec(LodestoneException failure) {
-    return failure
-        .hint()
-        .replace("with --lineage", "by creating the restore again with its toTime or lineage");
+    return failure.remedies().contains(RepositoryRemedy.NAME_LINEAGE)
+        ? failure.hint() + "; choose by creating the restore again with its toTime or lineage"
+        : failure.hint();
   }
 }

@@ -2,6 +2,7 @@ package io.lodestone.repository.format;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.remedy.RepositoryRemedy;
 import java.util.Optional;
 
 /**
@@ -28,8 +29,9 @@ public interface ContentCipher {
         public byte[] open(
             String object, Encryption encryption, ByteString sealed, ByteString head) {
           throw new LodestoneException(
-              "object " + object + " is encrypted with key " + encryption.keyId(),
-              "give the keyset that has this key, with --keyset or LODESTONE_KEYSET");
+                  "object " + object + " is encrypted with key " + encryption.keyId(),
+                  "give the keyset that has this key")
+              .remediedBy(RepositoryRemedy.NAME_KEYSET);
         }
       };
 

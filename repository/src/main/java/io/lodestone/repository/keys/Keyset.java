@@ -18,6 +18,7 @@ import io.lodestone.json.JsonMappers;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.CorruptionErrors;
 import io.lodestone.repository.format.Encryption;
+import io.lodestone.repository.remedy.RepositoryRemedy;
 import io.lodestone.tls.ReloadedFiles;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -36,8 +37,7 @@ import java.util.function.Supplier;
  */
 public final class Keyset implements ContentCipher {
   private static final String HINT =
-      "make one with 'lodestone backup keygen', and give it as it is: JSON in Tink's own format,"
-          + " with streaming AEAD keys";
+      "give a keyset as it was made: JSON in Tink's own format, with streaming AEAD keys";
 
   private static final ObjectMapper JSON =
       JsonMappers.builder().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).build();
@@ -134,8 +134,9 @@ public final class Keyset implements ContentCipher {
   private static void requireSuccessor(Keys before, Keys next, String origin) {
     if (!next.ids().contains(before.primaryId())) {
       throw new LodestoneException(
-          origin + " no longer has key " + before.primaryId() + ", which encrypts the backup",
-          "put the old keyset back, and add a key with 'lodestone backup keygen --rotate'");
+              origin + " no longer has key " + before.primaryId() + ", which encrypts the backup",
+              "put the old keyset back, and add a key to it")
+          .remediedBy(RepositoryRemedy.ROTATE_KEYSET);
     }
   }
 
@@ -147,7 +148,8 @@ public final class Keyset implements ContentCipher {
     } catch (GeneralSecurityException | RuntimeException e) {
       // Tink does not catch the exceptions of its JSON parser.
       throw new LodestoneException(
-          "what " + origin + " holds is not a keyset that encrypts contents", HINT, e);
+              "what " + origin + " holds is not a keyset that encrypts contents", HINT, e)
+          .remediedBy(RepositoryRemedy.MAKE_KEYSET);
     }
   }
 
@@ -157,13 +159,15 @@ public final class Keyset implements ContentCipher {
    */
   private static void requireJson(String json, String origin) {
     if (json.isBlank()) {
-      throw new LodestoneException(origin + " is empty, and no keyset", HINT);
+      throw new LodestoneException(origin + " is empty, and no keyset", HINT)
+          .remediedBy(RepositoryRemedy.MAKE_KEYSET);
     }
     try {
       JsonNode unused = JSON.readTree(json);
     } catch (JsonProcessingException e) {
       throw new LodestoneException(
-          origin + " is not JSON (line " + e.getLocation().getLineNr() + ")", HINT);
+              origin + " is not JSON (line " + e.getLocation().getLineNr() + ")", HINT)
+          .remediedBy(RepositoryRemedy.MAKE_KEYSET);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.lodestone.repository.keys;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.remedy.RepositoryRemedy;
 import io.lodestone.settings.FilePaths;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.settings.TextFile;
@@ -85,9 +86,8 @@ public final class Keysets {
         return TextFile.read(file(reference));
       } catch (NoSuchFileException e) {
         throw new LodestoneException(
-            "there is no keyset file " + reference,
-            "make one with 'lodestone backup keygen', or check the path",
-            e);
+                "there is no keyset file " + reference, "check the path, or make a keyset", e)
+            .remediedBy(RepositoryRemedy.MAKE_KEYSET);
       }
     }
   }
@@ -109,8 +109,9 @@ public final class Keysets {
       String value = environment.apply(reference);
       if (value == null || value.isBlank()) {
         throw new LodestoneException(
-            "the variable " + reference + " is not set",
-            "put the keyset's JSON into it, or name a file: --keyset /path");
+                "the variable " + reference + " is not set",
+                "put the keyset's JSON into it, or name a file")
+            .remediedBy(RepositoryRemedy.NAME_KEYSET_FILE);
       }
       return value;
     }

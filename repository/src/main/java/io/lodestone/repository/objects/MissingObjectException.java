@@ -1,6 +1,7 @@
 package io.lodestone.repository.objects;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.remedy.RepositoryRemedy;
 
 /** Reports that a requested object does not exist in the object store. */
 public final class MissingObjectException extends LodestoneException {
@@ -11,7 +12,8 @@ public final class MissingObjectException extends LodestoneException {
   public MissingObjectException(String location, String name) {
     super(
         "object " + name + " is missing from " + location,
-        "check the location. 'lodestone backup describe' shows what can still be restored; a second repository or an older version in the bucket may have the object");
+        "check the location; a second repository or an older version in the bucket may have the object");
+    remediedBy(RepositoryRemedy.DESCRIBE);
     this.name = name;
   }
 

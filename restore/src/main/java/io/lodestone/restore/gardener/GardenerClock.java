@@ -3,6 +3,7 @@ package io.lodestone.restore.gardener;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.restore.gardener.DeltaEvents.Event;
+import io.lodestone.restore.remedy.RestoreRemedy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -114,20 +115,21 @@ final class GardenerClock {
   private static LodestoneException unknown(
       Instant time, long known, Instant knownAt, Optional<GardenerObject> next) {
     return new LodestoneException(
-        "the chain tells no times between "
-            + knownAt
-            + ", when it was at revision "
-            + known
-            + ", and "
-            + next.map(GardenerObject::created).map(Instant::toString).orElse("now")
-            + ": which revision it had at "
-            + time
-            + " is not known",
-        "choose --to-time "
-            + knownAt
-            + ", --to-revision "
-            + known
-            + next.map(object -> ", --to-revision " + object.lastRevision()).orElse("")
-            + ", or leave both out for the newest");
+            "the chain tells no times between "
+                + knownAt
+                + ", when it was at revision "
+                + known
+                + ", and "
+                + next.map(GardenerObject::created).map(Instant::toString).orElse("now")
+                + ": which revision it had at "
+                + time
+                + " is not known",
+            "choose the time "
+                + knownAt
+                + ", revision "
+                + known
+                + next.map(object -> ", revision " + object.lastRevision()).orElse("")
+                + ", or no point for the newest")
+        .remediedBy(RestoreRemedy.CHOOSE_POINT);
   }
 }

@@ -7,6 +7,7 @@ import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.restore.gardener.DeltaEvents.Event;
+import io.lodestone.restore.remedy.RestoreRemedy;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
@@ -155,8 +156,9 @@ final class GardenerStream implements RevisionStream {
     long expected = complete + 1;
     if (revision(event) != expected) {
       throw new LodestoneException(
-          "the chain has revision " + revision(event) + " where " + expected + " is awaited",
-          "an Incr object is missing: restore with --to-revision " + complete + " or below");
+              "the chain has revision " + revision(event) + " where " + expected + " is awaited",
+              "an Incr object is missing: restore revision " + complete + " or below")
+          .remediedBy(RestoreRemedy.CHOOSE_POINT);
     }
     KeyValue row = event.keyValue();
     Revision revision = new Revision(expected, sub++);

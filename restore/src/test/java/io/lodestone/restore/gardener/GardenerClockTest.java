@@ -114,9 +114,9 @@ final class GardenerClockTest {
   @Test
   void whereTheChainTellsNoTimesBothSidesAreNamed() throws Exception {
     assertUnknown("11:59:59", "choose a time from 2026-11-01T12:00:00Z on");
-    assertUnknown("12:05:01", "2026-11-01T12:05:00Z", "and now", "--to-revision 12,");
+    assertUnknown("12:05:01", "2026-11-01T12:05:00Z", "and now", "revision 12,");
     full(15, "12:07:00");
-    assertUnknown("12:06:00", "and 2026-11-01T12:07:00Z", "--to-revision 12, --to-revision 15");
+    assertUnknown("12:06:00", "and 2026-11-01T12:07:00Z", "revision 12, revision 15");
     assertThat(revisionAt("12:07:00")).isEqualTo(15);
     incr(17, 17, "12:12:00", "17 12:11:00");
     assertUnknown("12:08:00", "between 2026-11-01T12:07:00Z, when it was at revision 15");

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Reads the data directory of a stopped etcd member as a stream of revisions. The member's database
@@ -97,28 +98,32 @@ public final class MemberDirectorySource implements RevisionSource {
       }
       return log;
     } catch (CorruptDataException e) {
-      throw new CorruptDataException(e.getMessage(), e.hint() + databaseAlone(), e);
+      throw withDatabaseAlone(e, hint -> new CorruptDataException(e.getMessage(), hint, e));
     } catch (TruncatedDataException e) {
-      throw new TruncatedDataException(e.getMessage(), e.hint() + databaseAlone(), e);
+      throw withDatabaseAlone(e, hint -> new TruncatedDataException(e.getMessage(), hint, e));
     }
   }
 
-  /** The end of a hint that says what can be had without the log; empty if nothing can. */
-  private String databaseAlone() throws IOException {
+  /** Adds to the hint of a failure what can be had without the log, if anything can. */
+  private LodestoneException withDatabaseAlone(
+      LodestoneException failure, Function<String, LodestoneException> withHint)
+      throws IOException {
     Path path = snapDirectory.resolve("db");
     if (!Files.exists(path)) {
-      return "";
+      return failure;
     }
     try (EtcdDatabase database = EtcdDatabase.open(path)) {
-      return "; or restore the database alone, which ends at entry "
-          + database.consistentIndex()
-          + " and revision "
-          + database.revision()
-          + ": --skip-hash-check --from-snapshot-file "
-          + path;
+      return withHint
+          .apply(
+              failure.hint()
+                  + "; or restore the database alone, which ends at entry "
+                  + database.consistentIndex()
+                  + " and revision "
+                  + database.revision())
+          .remediedBy(new DatabaseAloneRemedy(path));
     } catch (LodestoneException e) {
       // The caller is reporting a failure already, and a damaged database offers no way out.
-      return "";
+      return failure;
     }
   }
 
@@ -126,10 +131,9 @@ public final class MemberDirectorySource implements RevisionSource {
     Path database = snapDirectory.resolve("db");
     if (Files.exists(database) && !Files.isDirectory(walDirectory)) {
       throw new LodestoneException(
-          "the member's log is missing: " + walDirectory + " is not a directory",
-          "where it ran with --wal-dir, name that too: --from-wal-dir DIR; if that disk is lost,"
-              + " restore what the database has: --skip-hash-check --from-snapshot-file "
-              + database);
+              "the member's log is missing: " + walDirectory + " is not a directory",
+              "where it ran with --wal-dir, name that too; if that disk is lost, restore the database alone")
+          .remediedBy(MemberRemedy.NAME_WAL_DIRECTORY, new DatabaseAloneRemedy(database));
     }
   }
 

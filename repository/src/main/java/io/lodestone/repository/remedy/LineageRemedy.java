@@ -1,0 +1,13 @@
+package io.lodestone.repository.remedy;
+
+import io.lodestone.api.Remedy;
+
+/** Advises to do something with one lineage, by its name. */
+public record LineageRemedy(Action action, String lineage) implements Remedy {
+  /** What to do with the lineage. */
+  public enum Action {
+    RESTORE,
+    UNMARK,
+    DROP
+  }
+}
