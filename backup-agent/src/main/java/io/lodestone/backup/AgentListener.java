@@ -5,8 +5,8 @@ import io.lodestone.repository.Lineage;
 import java.time.Instant;
 
 /**
- * Receives the events of a {@link BackupAgent}, for example when a revision has become durable. The
- * agent calls the methods on its own thread, so they must not block.
+ * Receives the events of a {@link Backup}, for example when a revision has become durable. The
+ * backup calls the methods on its own thread, so they must not block.
  */
 public interface AgentListener {
   AgentListener SILENT = new AgentListener() {};
@@ -19,7 +19,8 @@ public interface AgentListener {
   default void writing(Lineage lineage, long revision) {}
 
   /**
-   * Reports, after {@link BackupAgent#doubt}, that no other agent has taken over the backup log.
+   * Reports, after {@link Backup#requestWriterCheck}, that no other agent has taken over the backup
+   * log.
    */
   default void confirmedAsWriter() {}
 

@@ -31,8 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Backs up one cluster into one repository. The agent first stores a full snapshot (the base) if
- * the repository has none, and then every change after the last stored revision.
+ * Does the work of a {@link Backup}, which is the way to make one. The agent first stores a full
+ * snapshot (the base) if the repository has none, and then every change after the last stored
+ * revision.
  *
  * <p>The agent keeps its progress only in the repository. So the next run continues from there,
  * however the last one ended. If the object store is unavailable, the agent retries, and continues
@@ -76,7 +77,9 @@ public final class BackupAgent {
    * @param connection to the cluster that {@code cluster} describes; the caller closes it
    * @param holder names this agent to other agents
    * @param writing how the repository is written
+   * @deprecated use {@link Backup#of}
    */
+  @Deprecated
   public BackupAgent(
       EtcdConnection connection,
       RevisionSource cluster,
@@ -103,7 +106,9 @@ public final class BackupAgent {
    *
    * @param prefix the prefix of all keys that {@code cluster} describes; empty for a complete
    *     cluster
+   * @deprecated use {@link Backup#of} and {@link Backup#prefix(ByteString)}
    */
+  @Deprecated
   public BackupAgent(
       EtcdConnection connection,
       RevisionSource cluster,
@@ -132,6 +137,15 @@ public final class BackupAgent {
    * the thread only to give up at once: an interrupt closes the files that are being written.
    */
   public BackupReport run(StopCondition stopCondition) throws IOException, InterruptedException {
+    try {
+      return runWithRetries(stopCondition);
+    } finally {
+      end();
+    }
+  }
+
+  private BackupReport runWithRetries(StopCondition stopCondition)
+      throws IOException, InterruptedException {
     BackupProgress progress = new BackupProgress(listener, this::baseTaken);
     Backoff backoff = Backoff.doubling(FIRST_PAUSE, LONGEST_PAUSE);
     RepairPauses repairPauses = new RepairPauses();
@@ -179,9 +193,13 @@ public final class BackupAgent {
       runSession(stopCondition, progress);
       return progress.report();
     } finally {
-      ended = true;
-      refuseRequests();
+      end();
     }
+  }
+
+  private void end() {
+    ended = true;
+    refuseRequests();
   }
 
   private void refuseRequests() {
@@ -202,7 +220,7 @@ public final class BackupAgent {
 
   /**
    * Requests a new base from an agent that runs with {@link StopCondition#FOLLOW}, from any thread.
-   * The future completes when the base is durable, and fails if {@link #runOnce} ends first.
+   * The future completes when the base is durable, and fails if the run ends first.
    */
   public CompletableFuture<Boolean> requestBase() {
     return asked(base);
@@ -211,7 +229,7 @@ public final class BackupAgent {
   /**
    * Like {@link #requestBase}, but the new base is made from the previous one and the backup log
    * after it. The future completes when the base is durable: with false if there was nothing new to
-   * include, exceptionally if {@link #runOnce} ends first. No changes are flushed meanwhile.
+   * include, exceptionally if the run ends first. No changes are flushed meanwhile.
    *
    * @param spoolDirectory holds rows that do not fit into memory
    */

@@ -4,7 +4,7 @@ import io.lodestone.repository.Lineage;
 import java.time.Duration;
 
 /**
- * The result of one run of a {@link BackupAgent}.
+ * The result of one run of a {@link Backup}.
  *
  * @param resumedAt the revision after which the run continued; 0 if it began with a base (a full
  *     snapshot)

@@ -2,27 +2,14 @@ package io.lodestone.cli;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.backup.AgentListener;
-import io.lodestone.backup.BackupAgent;
+import io.lodestone.backup.Backup;
 import io.lodestone.backup.BackupReport;
-import io.lodestone.backup.FlushPolicy;
-import io.lodestone.backup.StopCondition;
-import io.lodestone.client.ClusterSnapshotSource;
-import io.lodestone.client.EtcdClusterSource;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.client.FollowOptions;
-import io.lodestone.client.PrefixSnapshotSource;
-import io.lodestone.client.PrefixSource;
-import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.repository.Repository;
-import io.lodestone.repository.TakeoverTimeout;
-import io.lodestone.repository.WriterSettings;
-import io.lodestone.repository.format.ThisHost;
-import io.lodestone.repository.format.WriterIdentity;
-import io.lodestone.revisions.RevisionSource;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -30,8 +17,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * The options that {@code backup run} and {@code backup snapshot} share. Also builds and runs the
- * {@link BackupAgent} that they describe.
+ * The options that {@code backup run} and {@code backup snapshot} share. Also runs the {@link
+ * Backup} that they describe.
  */
 final class BackupOptions {
   @Spec(Spec.Target.MIXEE)
@@ -71,8 +58,10 @@ final class BackupOptions {
               + " write")
   private boolean takeOver;
 
-  int run(StopCondition stopCondition, FlushPolicy policy)
-      throws IOException, InterruptedException {
+  /**
+   * @param ofCommand adds the options of the command to the shared ones
+   */
+  int run(UnaryOperator<Backup> ofCommand) throws IOException, InterruptedException {
     if (prefix.filter(ByteString::isEmpty).isPresent()) {
       throw new ParameterException(
           command.commandLine(), "an empty --prefix means all keys: leave it out");
@@ -80,7 +69,7 @@ final class BackupOptions {
     try (EtcdConnection connection = EtcdConnection.open(cluster.toClientOptions());
         Repository opened = repository.openOrCreate();
         ProgressDisplay progress = ProgressDisplay.of("captured", " rows", 1)) {
-      Path spool = spoolDirectory.orElse(Path.of(System.getProperty("java.io.tmpdir")));
+
       AgentListener listener =
           new AgentListener() {
             @Override
@@ -88,41 +77,17 @@ final class BackupOptions {
               progress.at(records);
             }
           };
-      TakeoverTimeout timeout = takeOver ? TakeoverTimeout.FORCED : TakeoverTimeout.WHEN_SILENT;
-      BackupAgent agent =
-          new BackupAgent(
-              connection,
-              source(stopCondition, connection, prefix, FollowOptions.in(spool)),
-              prefix,
-              opened,
-              holder(),
-              timeout,
-              policy,
-              WriterSettings.DEFAULT,
-              listener);
-      ((Lodestone) command.root().userObject()).shutdown().onStop(agent::stop);
-      print(agent.run(stopCondition));
+      Backup backup = ofCommand.apply(Backup.of(connection, opened).listener(listener));
+      prefix.ifPresent(backup::prefix);
+      spoolDirectory.ifPresent(backup::spoolDirectory);
+      agentId.ifPresent(backup::agentId);
+      if (takeOver) {
+        backup.takeOver();
+      }
+      ((Lodestone) command.root().userObject()).shutdown().onStop(backup::stop);
+      print(backup.run());
       return ExitCodes.DONE;
     }
-  }
-
-  private static RevisionSource source(
-      StopCondition stopCondition,
-      EtcdConnection connection,
-      Optional<ByteString> prefix,
-      FollowOptions follow) {
-    if (prefix.isPresent()) {
-      return stopCondition == StopCondition.BASE
-          ? new PrefixSnapshotSource(connection, prefix.get(), follow, Clock.systemUTC())
-          : new PrefixSource(connection, prefix.get(), follow, Clock.systemUTC());
-    }
-    return stopCondition == StopCondition.BASE
-        ? new ClusterSnapshotSource(connection, SnapshotFileSource::new, follow, Clock.systemUTC())
-        : new EtcdClusterSource(connection, SnapshotFileSource::new, follow, Clock.systemUTC());
-  }
-
-  private WriterIdentity holder() {
-    return WriterIdentity.here(agentId.orElseGet(ThisHost::name));
   }
 
   private void print(BackupReport report) {

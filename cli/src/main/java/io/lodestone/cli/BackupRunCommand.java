@@ -2,7 +2,6 @@ package io.lodestone.cli;
 
 import io.lodestone.backup.FlushPolicy;
 import io.lodestone.backup.SourceHashPolicy;
-import io.lodestone.backup.StopCondition;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -32,7 +31,6 @@ final class BackupRunCommand implements Callable<Integer> {
   @Option(
       names = {"--flush-interval", "--seal-interval"},
       paramLabel = "TIME",
-      defaultValue = "1s",
       description =
           "how long a change may wait until it is durable, for example 500ms, 1s, 1m; default: 1s")
   private Duration sealInterval = FlushPolicy.DEFAULT.interval();
@@ -40,15 +38,13 @@ final class BackupRunCommand implements Callable<Integer> {
   @Option(
       names = {"--flush-size", "--seal-size"},
       paramLabel = "MIB",
-      defaultValue = "8",
       converter = Converters.Mebibytes.class,
       description = "how much of changes may wait, in MiB or as 8 MB; default: 8")
-  private long sealSize = 8 << 20;
+  private long sealSize = FlushPolicy.DEFAULT.sizeBytes();
 
   @Option(
       names = "--idle-interval",
       paramLabel = "TIME",
-      defaultValue = "10s",
       description =
           "how often to record, by one small object, that a quiet cluster is still unchanged; default: 10s")
   private Duration idleInterval = FlushPolicy.DEFAULT.idleInterval();
@@ -56,22 +52,20 @@ final class BackupRunCommand implements Callable<Integer> {
   @Option(
       names = "--hash-interval",
       paramLabel = "TIME",
-      defaultValue = "1h",
       converter = Converters.OrNever.class,
       description =
           "how often to keep the source's own HashKV of what is durable, beside at each base, for 'restore drill' "
               + "and 'backup verify' to find again; never: not at all; default: 1h")
-  private Duration hashInterval = Duration.ofHours(1);
+  private Duration hashInterval = SourceHashPolicy.DEFAULT.interval().orElseThrow();
 
   @Option(
       names = "--hash-max-size",
       paramLabel = "MIB",
-      defaultValue = "256",
       converter = Converters.MebibytesAtMost.class,
       description =
           "ask no member with more than this in use for its HashKV: it answers no writes while it computes it, about "
               + "two seconds for each GiB; default: 256")
-  private long hashMaxSize = 256 << 20;
+  private long hashMaxSize = SourceHashPolicy.DEFAULT.maxBytes();
 
   @Option(
       names = "--until-caught-up",
@@ -87,7 +81,7 @@ final class BackupRunCommand implements Callable<Integer> {
             .idle(idle)
             .atMost(sealSize)
             .hashed(new SourceHashPolicy(hashEvery(), hashMaxSize));
-    return plan.run(untilCaughtUp ? StopCondition.CATCH_UP : StopCondition.FOLLOW, policy);
+    return plan.run(backup -> (untilCaughtUp ? backup.untilCaughtUp() : backup).flush(policy));
   }
 
   private Optional<Duration> hashEvery() {

@@ -1,7 +1,6 @@
 package io.lodestone.cli;
 
-import io.lodestone.backup.FlushPolicy;
-import io.lodestone.backup.StopCondition;
+import io.lodestone.backup.Backup;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -23,6 +22,6 @@ final class BackupSnapshotCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    return plan.run(StopCondition.BASE, FlushPolicy.DEFAULT);
+    return plan.run(Backup::snapshot);
   }
 }

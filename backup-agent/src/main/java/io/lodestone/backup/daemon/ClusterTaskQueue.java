@@ -1,6 +1,6 @@
 package io.lodestone.backup.daemon;
 
-import io.lodestone.backup.BackupAgent;
+import io.lodestone.backup.Backup;
 import io.lodestone.backup.config.ClusterSettings;
 import io.lodestone.backup.config.ScheduledTask;
 import io.lodestone.backup.metrics.ClusterMetrics;
@@ -18,15 +18,15 @@ final class ClusterTaskQueue implements AutoCloseable {
   private volatile Optional<Turn> turn = Optional.empty();
 
   /** The cluster that this agent backs up at present. */
-  private record Turn(long clusterId, BackupAgent agent) {}
+  private record Turn(long clusterId, Backup backup) {}
 
   ClusterTaskQueue(ClusterSettings plan, TaskActions work, ClusterMetrics metrics) {
     this.work = work;
     this.executor = new TaskExecutor(plan.name(), "tasks", metrics);
   }
 
-  void begin(long clusterId, BackupAgent agent) {
-    turn = Optional.of(new Turn(clusterId, agent));
+  void begin(long clusterId, Backup backup) {
+    turn = Optional.of(new Turn(clusterId, backup));
   }
 
   void end() {
@@ -41,7 +41,7 @@ final class ClusterTaskQueue implements AutoCloseable {
   private boolean performIfWriting(ScheduledTask task) throws IOException, InterruptedException {
     Optional<Turn> now = turn;
     if (now.isPresent()) {
-      work.perform(task, now.get().clusterId, now.get().agent);
+      work.perform(task, now.get().clusterId, now.get().backup);
     }
     return now.isPresent();
   }

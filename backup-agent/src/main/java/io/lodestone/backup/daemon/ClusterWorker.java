@@ -2,21 +2,17 @@ package io.lodestone.backup.daemon;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.AgentListener;
-import io.lodestone.backup.BackupAgent;
+import io.lodestone.backup.Backup;
 import io.lodestone.backup.BackupDamagedException;
 import io.lodestone.backup.RepairPauses;
-import io.lodestone.backup.StopCondition;
 import io.lodestone.backup.config.ClusterSettings;
 import io.lodestone.backup.config.ScheduledTask;
 import io.lodestone.backup.metrics.ClusterMetrics;
 import io.lodestone.client.ClientOptions;
-import io.lodestone.client.EtcdClusterSource;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.FollowOptions;
-import io.lodestone.client.PrefixSource;
 import io.lodestone.concurrent.Backoff;
 import io.lodestone.concurrent.Threads;
-import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.FencedException;
 import io.lodestone.repository.Lineage;
@@ -25,7 +21,6 @@ import io.lodestone.repository.RepositoryHeldException;
 import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.ObjectStore;
-import io.lodestone.revisions.RevisionSource;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -38,7 +33,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Backs up one cluster on a thread of its own. The worker waits for its turn to write, runs a
- * {@link BackupAgent} until that fails, pauses, and starts again with new connections.
+ * {@link Backup} until that fails, pauses, and starts again with new connections.
  *
  * <p>To get its turn, the worker needs the {@link AgentLease}, and asks the source cluster for it
  * until the cluster grants it. If another agent held the lease at first, that agent has ended or
@@ -71,7 +66,7 @@ final class ClusterWorker {
   private final Backoff backoff = Backoff.doubling(FIRST_PAUSE, LONGEST_PAUSE);
   private final RepairPauses repairPauses = new RepairPauses();
   private final CountDownLatch stopped = new CountDownLatch(1);
-  private volatile Optional<BackupAgent> current = Optional.empty();
+  private volatile Optional<Backup> current = Optional.empty();
 
   ClusterWorker(
       ClusterSettings plan,
@@ -105,7 +100,7 @@ final class ClusterWorker {
   /** Asks the worker to flush all complete revisions, revoke the lease and end. Returns at once. */
   void stop() {
     stopped.countDown();
-    current.ifPresent(BackupAgent::stop);
+    current.ifPresent(Backup::stop);
   }
 
   /** Waits until the worker has ended after {@link #stop}. */
@@ -174,7 +169,7 @@ final class ClusterWorker {
                 store.location(),
                 plan.prefix(),
                 "agent-" + plan.name() + "-lease",
-                () -> current.ifPresent(BackupAgent::doubt))) {
+                () -> current.ifPresent(Backup::requestWriterCheck))) {
       Repository repository = Repository.openOrCreate(store, plan.repository().cipher());
       Optional<TakeoverTimeout> takeover = awaitTurn(lease);
       if (takeover.isPresent()) {
@@ -246,23 +241,26 @@ final class ClusterWorker {
   private void write(
       EtcdConnection connection, Repository repository, AgentLease lease, TakeoverTimeout takeover)
       throws IOException, InterruptedException {
-    RevisionSource cluster = source(connection);
+
     String waitingFor = "";
     while (!isStopped()) {
       boolean waited = takeover.equals(TakeoverTimeout.FORCED) || !waitingFor.isEmpty();
-      BackupAgent agent =
-          new BackupAgent(
-              connection,
-              new LeaseFilteringSource(cluster, lease.id()),
-              plan.prefix(),
-              repository,
-              holder,
-              takeover,
-              plan.flush(),
-              plan.writer(),
-              new Turn(repository, lease, waited));
+      Backup backup =
+          Backup.of(connection, repository)
+              .identity(holder)
+              .flush(plan.flush())
+              .writing(plan.writer())
+              .following(follow)
+              .clock(clock)
+              .ignoreLease(lease.id())
+              .withoutRetries()
+              .listener(new Turn(repository, lease, waited));
+      plan.prefix().ifPresent(backup::prefix);
+      if (takeover.equals(TakeoverTimeout.FORCED)) {
+        backup.takeOver();
+      }
       try {
-        follow(agent);
+        follow(backup);
         return;
       } catch (RepositoryHeldException e) {
         if (!waitingFor.equals(e.holder().toString())) {
@@ -281,19 +279,13 @@ final class ClusterWorker {
     }
   }
 
-  private RevisionSource source(EtcdConnection connection) {
-    return plan.prefix().isPresent()
-        ? new PrefixSource(connection, plan.prefix().get(), follow, clock)
-        : new EtcdClusterSource(connection, SnapshotFileSource::new, follow, clock);
-  }
-
-  private void follow(BackupAgent agent) throws IOException, InterruptedException {
-    current = Optional.of(agent);
+  private void follow(Backup backup) throws IOException, InterruptedException {
+    current = Optional.of(backup);
     if (isStopped()) {
-      agent.stop();
+      backup.stop();
     }
     try {
-      agent.runOnce(StopCondition.FOLLOW);
+      backup.run();
     } finally {
       current = Optional.empty();
       tasks.end();

@@ -1,7 +1,7 @@
 package io.lodestone.backup.daemon;
 
 import io.lodestone.api.LodestoneException;
-import io.lodestone.backup.BackupAgent;
+import io.lodestone.backup.Backup;
 import io.lodestone.backup.SourceHashPolicy;
 import io.lodestone.backup.SourceHashRecorder;
 import io.lodestone.backup.TooLargeToHashException;
@@ -72,24 +72,24 @@ final class TaskActions {
   /**
    * Runs a task to its end. Fails with a reason and a hint if that is not possible.
    *
-   * @param agent the agent that writes the backup log of {@code clusterId}
+   * @param backup writes the backup log of {@code clusterId}
    */
-  void perform(ScheduledTask task, long clusterId, BackupAgent agent)
+  void perform(ScheduledTask task, long clusterId, Backup backup)
       throws IOException, InterruptedException {
     try {
-      run(task, clusterId, agent);
+      run(task, clusterId, backup);
     } finally {
       if (task != ScheduledTask.BASE && task != ScheduledTask.DEFRAGMENT) {
-        agent.requestAudit(); // The task may have found damage, or have refuted it.
+        backup.requestAudit(); // The task may have found damage, or have refuted it.
       }
     }
   }
 
-  private void run(ScheduledTask task, long clusterId, BackupAgent agent)
+  private void run(ScheduledTask task, long clusterId, Backup backup)
       throws IOException, InterruptedException {
     switch (task) {
-      case BASE -> base(agent);
-      case SYNTHESIZE -> synthesize(agent);
+      case BASE -> base(backup);
+      case SYNTHESIZE -> synthesize(backup);
       case COMPACT -> compact(clusterId);
       case EXPIRE -> expire(clusterId);
       case VERIFY -> verify(clusterId);
@@ -100,14 +100,14 @@ final class TaskActions {
     }
   }
 
-  private static void base(BackupAgent agent) throws InterruptedException {
-    boolean unused = made(agent.requestBase());
+  private static void base(Backup backup) throws InterruptedException {
+    boolean unused = made(backup.requestBase());
   }
 
-  private void synthesize(BackupAgent agent) throws InterruptedException {
+  private void synthesize(Backup backup) throws InterruptedException {
     LOG.atInfo()
         .addKeyValue("cluster", plan.name())
-        .addKeyValue("made", made(agent.requestSynthesis(workDirectory)))
+        .addKeyValue("made", made(backup.requestSynthesis(workDirectory)))
         .log("a base out of the log");
   }
 

@@ -55,6 +55,21 @@ public record FollowOptions(
         Long.MAX_VALUE);
   }
 
+  /** The same options with another spool directory. */
+  public FollowOptions withSpoolDirectory(Path directory) {
+    return new FollowOptions(
+        directory,
+        memoryBytes,
+        diskBytes,
+        heartbeatInterval,
+        authInterval,
+        leaseRefreshInterval,
+        stallTimeout,
+        progress,
+        ownAuthChanges,
+        maxRevisionsBehind);
+  }
+
   public FollowOptions withSpool(long memory, long disk) {
     return new FollowOptions(
         spoolDirectory,

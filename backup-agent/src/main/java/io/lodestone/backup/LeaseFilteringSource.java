@@ -1,4 +1,4 @@
-package io.lodestone.backup.daemon;
+package io.lodestone.backup;
 
 import io.lodestone.api.LeaseId;
 import io.lodestone.revisions.RevisionSource;

@@ -1,0 +1,347 @@
+package io.lodestone.backup;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import com.google.protobuf.ByteString;
+import io.lodestone.api.LeaseId;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.client.ClusterSnapshotSource;
+import io.lodestone.client.EtcdClusterSource;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.FollowOptions;
+import io.lodestone.client.PrefixSnapshotSource;
+import io.lodestone.client.PrefixSource;
+import io.lodestone.concurrent.Interrupts;
+import io.lodestone.concurrent.RunningJob;
+import io.lodestone.etcdfile.db.SnapshotFileSource;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.TakeoverTimeout;
+import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.format.ContentCipher;
+import io.lodestone.repository.format.ThisHost;
+import io.lodestone.repository.format.WriterIdentity;
+import io.lodestone.repository.keys.Keysets;
+import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.revisions.RevisionSource;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Backs up a running cluster into a repository. Store all that the cluster has now, and return:
+ *
+ * <pre>{@code
+ * BackupReport report = Backup.of("10.0.0.1:2379", "file:/backups/prod").untilCaughtUp().run();
+ * }</pre>
+ *
+ * <p>Back up one prefix continuously and encrypted, over TLS and with a login:
+ *
+ * <pre>{@code
+ * ClientOptions cluster =
+ *     ClientOptions.of("https://10.0.0.1:2379", "https://10.0.0.2:2379")
+ *         .withTls(TlsOptions.trusting(Path.of("ca.pem")))
+ *         .withUser("backup", password);
+ * try (RunningJob backup =
+ *     Backup.of(cluster, "s3://backups/prod").prefix("/config/").keyset("keyset.json").start()) {
+ *   serveRequests();
+ * }
+ * }</pre>
+ *
+ * <p>The first run stores a base (a full snapshot), then every change. A later run continues where
+ * the repository ends, however the last one ended. Set the options on one thread, then call {@link
+ * #run} or {@link #start} once. Any thread may call {@link #stop} and the {@code request} methods.
+ */
+@NullMarked
+public final class Backup {
+  private final Access access;
+  private Optional<String> keyset = Optional.empty();
+  private Optional<ByteString> prefix = Optional.empty();
+  private StopCondition stopCondition = StopCondition.FOLLOW;
+  private FlushPolicy flush = FlushPolicy.DEFAULT;
+  private WriterSettings writing = WriterSettings.DEFAULT;
+  private FollowOptions follow = FollowOptions.in(Path.of(System.getProperty("java.io.tmpdir")));
+  private Optional<WriterIdentity> identity = Optional.empty();
+  private TakeoverTimeout takeover = TakeoverTimeout.WHEN_SILENT;
+  private Optional<LeaseId> ignoredLease = Optional.empty();
+  private AgentListener listener = AgentListener.SILENT;
+  private Clock clock = Clock.systemUTC();
+  private boolean retries = true;
+
+  private volatile Optional<BackupAgent> agent = Optional.empty();
+  private volatile boolean stopped;
+
+  /** How a backup reaches its cluster and its repository. */
+  private sealed interface Access {}
+
+  private record ByAddress(ClientOptions cluster, String repository) implements Access {}
+
+  private record AlreadyOpen(EtcdConnection cluster, Repository repository) implements Access {}
+
+  private Backup(Access access) {
+    this.access = access;
+  }
+
+  /**
+   * Describes a backup of a cluster that needs no login and no TLS settings.
+   *
+   * @param endpoints client addresses of the members, separated by commas
+   */
+  public static Backup of(String endpoints, String repository) {
+    return of(ClientOptions.of(endpoints.split(",", -1)), repository);
+  }
+
+  /**
+   * Describes a backup that opens and closes its own connections.
+   *
+   * @param repository {@code file:/path}, {@code s3://bucket/prefix} or {@code
+   *     minio://host:port/bucket/prefix}; the run creates the repository if there is none
+   */
+  public static Backup of(ClientOptions cluster, String repository) {
+    return new Backup(new ByAddress(cluster, repository));
+  }
+
+  /** Describes a backup over a connection and a repository that the caller opens and closes. */
+  public static Backup of(EtcdConnection cluster, Repository repository) {
+    return new Backup(new AlreadyOpen(cluster, repository));
+  }
+
+  /**
+   * Encrypts the backup. Without this it is not encrypted, whatever the environment says.
+   *
+   * @param address the path of a keyset in Tink's JSON, or {@code env:NAME} for a variable that
+   *     holds one
+   */
+  @CanIgnoreReturnValue
+  public Backup keyset(String address) {
+    if (access instanceof AlreadyOpen) {
+      throw new IllegalStateException("an open repository keeps the keyset it was opened with");
+    }
+    keyset = Optional.of(address);
+    return this;
+  }
+
+  /** Backs up only the keys that begin with {@code prefix}, which is encoded as UTF-8. */
+  @CanIgnoreReturnValue
+  public Backup prefix(String prefix) {
+    return prefix(ByteString.copyFromUtf8(prefix));
+  }
+
+  /** Backs up only the keys with this prefix. They can be restored as keys, not as a cluster. */
+  @CanIgnoreReturnValue
+  public Backup prefix(ByteString prefix) {
+    if (prefix.isEmpty()) {
+      throw new IllegalArgumentException("an empty prefix means all keys: leave it out");
+    }
+    this.prefix = Optional.of(prefix);
+    return this;
+  }
+
+  /** Ends the run once a new base is durable. */
+  @CanIgnoreReturnValue
+  public Backup snapshot() {
+    stopCondition = StopCondition.BASE;
+    return this;
+  }
+
+  /** Ends the run once everything is durable that the cluster had at its start. */
+  @CanIgnoreReturnValue
+  public Backup untilCaughtUp() {
+    stopCondition = StopCondition.CATCH_UP;
+    return this;
+  }
+
+  /** Sets how long changes may wait. The default is {@link FlushPolicy#DEFAULT}: one second. */
+  @CanIgnoreReturnValue
+  public Backup flush(FlushPolicy policy) {
+    flush = policy;
+    return this;
+  }
+
+  /** Sets compression and parallel uploads. The default is {@link WriterSettings#DEFAULT}. */
+  @CanIgnoreReturnValue
+  public Backup writing(WriterSettings settings) {
+    writing = settings;
+    return this;
+  }
+
+  /** Sets where a snapshot and a backlog wait. The default is the temporary directory. */
+  @CanIgnoreReturnValue
+  public Backup spoolDirectory(Path directory) {
+    return following(follow.withSpoolDirectory(directory));
+  }
+
+  /** Sets the spool directory, the spool's limits and the poll intervals together. */
+  @CanIgnoreReturnValue
+  public Backup following(FollowOptions options) {
+    follow = options;
+    return this;
+  }
+
+  /** Sets the name under which other writers see this one. The default is the host's name. */
+  @CanIgnoreReturnValue
+  public Backup agentId(String id) {
+    return identity(WriterIdentity.here(id));
+  }
+
+  /** Like {@link #agentId}, but also sets the host and the process that other writers see. */
+  @CanIgnoreReturnValue
+  public Backup identity(WriterIdentity writer) {
+    identity = Optional.of(writer);
+    return this;
+  }
+
+  /** Takes the repository from a writer that seems alive. That one stops at its next write. */
+  @CanIgnoreReturnValue
+  public Backup takeOver() {
+    takeover = TakeoverTimeout.FORCED;
+    return this;
+  }
+
+  /** Leaves a lease without keys out of the backup, such as one that elects the writer. */
+  @CanIgnoreReturnValue
+  public Backup ignoreLease(LeaseId lease) {
+    ignoredLease = Optional.of(lease);
+    return this;
+  }
+
+  /** Fails if the repository becomes unreachable or damaged. By default the run tries again. */
+  @CanIgnoreReturnValue
+  public Backup withoutRetries() {
+    retries = false;
+    return this;
+  }
+
+  /** Reports progress to {@code listener}. */
+  @CanIgnoreReturnValue
+  public Backup listener(AgentListener listener) {
+    this.listener = listener;
+    return this;
+  }
+
+  /** Sets the clock that gives each revision its time. */
+  @CanIgnoreReturnValue
+  public Backup clock(Clock clock) {
+    this.clock = clock;
+    return this;
+  }
+
+  /**
+   * Backs up on this thread until {@link #stop}, or until the end that {@link #snapshot} or {@link
+   * #untilCaughtUp} has set. Every failure is a {@link LodestoneException} with a hint, except for
+   * those of local I/O.
+   *
+   * @throws UnavailableException if the cluster cannot be reached at the start
+   * @throws UnreachableStoreException if the repository cannot be reached at the start
+   * @throws RepositoryHeldException if another process backs this cluster up into the repository
+   * @throws FencedException if another process has taken over meanwhile
+   * @throws BackupDamagedException if the backup is damaged, and new bases have not healed it
+   * @throws InterruptedException if the thread is interrupted. The run drops what it has not
+   *     flushed; the repository stays valid, and the next run continues it
+   */
+  public BackupReport run() throws IOException, InterruptedException {
+    if (agent.isPresent()) {
+      throw new IllegalStateException("this backup has run already");
+    }
+    try {
+      return openAndRun();
+    } catch (IOException | RuntimeException e) {
+      Interrupts.throwIfInterrupted(e);
+      throw e;
+    }
+  }
+
+  /** Calls {@link #run} on a new thread. Closing the job stops the backup, and waits for that. */
+  public RunningJob start() {
+    return RunningJob.start("backup", this::run, this::stop);
+  }
+
+  /** Makes {@link #run} flush all complete revisions and return. Does not wait for that. */
+  public void stop() {
+    stopped = true;
+    agent.ifPresent(BackupAgent::stop);
+  }
+
+  /**
+   * Requests a new base from a continuous backup that has begun to write. The future completes when
+   * the base is durable, and fails if the run ends first.
+   */
+  public CompletableFuture<Boolean> requestBase() {
+    return begun().requestBase();
+  }
+
+  /**
+   * Like {@link #requestBase}, but makes the base from the repository alone. The result is false if
+   * there was nothing new to include. No changes are flushed meanwhile.
+   *
+   * @param spoolDirectory holds rows that do not fit into memory
+   */
+  public CompletableFuture<Boolean> requestSynthesis(Path spoolDirectory) {
+    return begun().requestSynthesis(spoolDirectory);
+  }
+
+  /** Makes a running backup renew its verdict soon; see {@link AgentListener#audited}. */
+  public void requestAudit() {
+    agent.ifPresent(BackupAgent::requestAudit);
+  }
+
+  /**
+   * Makes a running backup check soon whether another writer has taken over; see {@link
+   * AgentListener#confirmedAsWriter}.
+   */
+  public void requestWriterCheck() {
+    agent.ifPresent(BackupAgent::doubt);
+  }
+
+  private BackupAgent begun() {
+    return agent.orElseThrow(() -> new IllegalStateException("this backup has not begun"));
+  }
+
+  private BackupReport openAndRun() throws IOException, InterruptedException {
+    if (access instanceof AlreadyOpen open) {
+      return run(open.cluster(), open.repository());
+    }
+    ByAddress addresses = (ByAddress) access;
+    ContentCipher cipher =
+        keyset.isPresent() ? Keysets.open(keyset.get(), System::getenv) : ContentCipher.NONE;
+    try (EtcdConnection cluster = EtcdConnection.open(addresses.cluster());
+        ObjectStore store = ObjectStores.open(addresses.repository())) {
+      return run(cluster, Repository.openOrCreate(store, cipher));
+    }
+  }
+
+  @SuppressWarnings("deprecation") // The constructor is deprecated for all callers but this one.
+  private BackupReport run(EtcdConnection cluster, Repository repository)
+      throws IOException, InterruptedException {
+    RevisionSource all = source(cluster);
+    BackupAgent wired =
+        new BackupAgent(
+            cluster,
+            ignoredLease.isPresent() ? new LeaseFilteringSource(all, ignoredLease.get()) : all,
+            prefix,
+            repository,
+            identity.orElseGet(() -> WriterIdentity.here(ThisHost.name())),
+            takeover,
+            flush,
+            writing,
+            listener);
+    agent = Optional.of(wired);
+    if (stopped) {
+      wired.stop();
+    }
+    return retries ? wired.run(stopCondition) : wired.runOnce(stopCondition);
+  }
+
+  private RevisionSource source(EtcdConnection cluster) {
+    if (prefix.isPresent()) {
+      return stopCondition == StopCondition.BASE
+          ? new PrefixSnapshotSource(cluster, prefix.get(), follow, clock)
+          : new PrefixSource(cluster, prefix.get(), follow, clock);
+    }
+    return stopCondition == StopCondition.BASE
+        ? new ClusterSnapshotSource(cluster, SnapshotFileSource::new, follow, clock)
+        : new EtcdClusterSource(cluster, SnapshotFileSource::new, follow, clock);
+  }
+}
