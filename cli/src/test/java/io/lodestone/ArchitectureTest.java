@@ -104,7 +104,7 @@ final class ArchitectureTest {
         .whereLayer("restore")
         .mayOnlyBeAccessedByLayers("backup", "operator", "console", "ctl", "cli")
         .whereLayer("server")
-        .mayOnlyBeAccessedByLayers("proxy", "replica", "operator", "cli")
+        .mayOnlyBeAccessedByLayers("proxy", "replica", "migrate", "operator", "cli")
         .whereLayer("raft")
         .mayOnlyBeAccessedByLayers("server", "cli")
         .whereLayer("settings")
@@ -145,7 +145,15 @@ final class ArchitectureTest {
             "cli")
         .whereLayer("repository")
         .mayOnlyBeAccessedByLayers(
-            "kubernetes", "restore", "backup", "inspect", "operator", "console", "ctl", "cli")
+            "kubernetes",
+            "restore",
+            "backup",
+            "replica",
+            "inspect",
+            "operator",
+            "console",
+            "ctl",
+            "cli")
         .check(HOUSE);
   }
 

@@ -1,10 +1,6 @@
 package io.lodestone.cli;
 
 import io.lodestone.migrate.Migration;
-import io.lodestone.migrate.MigrationDirectory;
-import io.lodestone.migrate.MigrationListener;
-import io.lodestone.migrate.MigrationOptions;
-import io.lodestone.migrate.MigrationReport;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -27,11 +23,9 @@ final class MigrateAbortCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    MigrationOptions options = settings.toOptions(false);
-    new Migration(options, MigrationListener.SILENT).abort();
-    output.print(
-        MigrateStatusCommand.report(
-            MigrationReport.of(new MigrationDirectory(options.directory()).entries())));
+    Migration migration = settings.builder().build();
+    migration.abort();
+    output.print(MigrateStatusCommand.report(migration.report()));
     return ExitCodes.DONE;
   }
 }

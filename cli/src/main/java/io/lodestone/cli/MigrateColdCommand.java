@@ -2,6 +2,7 @@ package io.lodestone.cli;
 
 import io.lodestone.migrate.ColdMigration;
 import io.lodestone.migrate.ColdMigration.Moved;
+import io.lodestone.migrate.MigrationBuilder;
 import io.lodestone.restore.Restore;
 import java.io.IOException;
 import java.time.Duration;
@@ -52,9 +53,8 @@ final class MigrateColdCommand implements Callable<Integer> {
   @Option(
       names = {"--timeout", "--patience"},
       paramLabel = "TIME",
-      defaultValue = "10m",
       description = "how long the destination may be away; default: 10m")
-  private Duration timeout = Duration.ofMinutes(10);
+  private Duration timeout = MigrationBuilder.DEFAULT_TIMEOUT;
 
   @Override
   public Integer call() throws IOException, InterruptedException {

@@ -1,9 +1,7 @@
 package io.lodestone.cli;
 
 import io.lodestone.migrate.Migration;
-import io.lodestone.migrate.MigrationDirectory;
-import io.lodestone.migrate.MigrationOptions;
-import io.lodestone.migrate.MigrationReport;
+import io.lodestone.migrate.MigrationBuilder;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -30,13 +28,13 @@ final class MigrateCutoverCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    MigrationOptions options = settings.toOptions(true);
+    MigrationBuilder builder = settings.builder().cutoverWhenSteady();
+    Migration migration;
     try (MigrationProgress progress = new MigrationProgress()) {
-      new Migration(options, progress).cutOver();
+      migration = builder.listener(progress).build();
+      migration.cutOver();
     }
-    output.print(
-        MigrateStatusCommand.report(
-            MigrationReport.of(new MigrationDirectory(options.directory()).entries())));
+    output.print(MigrateStatusCommand.report(migration.report()));
     return ExitCodes.DONE;
   }
 }

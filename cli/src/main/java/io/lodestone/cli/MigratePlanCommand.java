@@ -1,7 +1,5 @@
 package io.lodestone.cli;
 
-import io.lodestone.migrate.Migration;
-import io.lodestone.migrate.MigrationListener;
 import io.lodestone.migrate.PreflightCheck;
 import java.io.IOException;
 import java.util.List;
@@ -30,8 +28,7 @@ final class MigratePlanCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    List<PreflightCheck> checks =
-        new Migration(settings.toOptions(false), MigrationListener.SILENT).plan();
+    List<PreflightCheck> checks = settings.builder().build().plan();
     boolean possible =
         checks.stream().noneMatch(check -> check.verdict() == PreflightCheck.Verdict.PROBLEM);
     Report report = new Report().fact("possible", possible).list("checks");

@@ -2,10 +2,6 @@ package io.lodestone.cli;
 
 import io.lodestone.migrate.MergeReport;
 import io.lodestone.migrate.Migration;
-import io.lodestone.migrate.MigrationDirectory;
-import io.lodestone.migrate.MigrationListener;
-import io.lodestone.migrate.MigrationOptions;
-import io.lodestone.migrate.MigrationReport;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -45,17 +41,14 @@ final class MigrateRollbackCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    MigrationOptions options = settings.toOptions(false);
-    Migration migration = new Migration(options, MigrationListener.SILENT);
+    Migration migration = settings.builder().build();
     Optional<MergeReport> merged = Optional.empty();
     if (merge) {
       merged = migration.rollbackMerging();
     } else {
       migration.rollback();
     }
-    Report report =
-        MigrateStatusCommand.report(
-            MigrationReport.of(new MigrationDirectory(options.directory()).entries()));
+    Report report = MigrateStatusCommand.report(migration.report());
     merged.ifPresent(what -> add(what, report));
     output.print(report);
     return ExitCodes.DONE;

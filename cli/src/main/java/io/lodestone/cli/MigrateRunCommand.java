@@ -2,9 +2,7 @@ package io.lodestone.cli;
 
 import io.lodestone.metrics.MetricsServer;
 import io.lodestone.migrate.Migration;
-import io.lodestone.migrate.MigrationDirectory;
-import io.lodestone.migrate.MigrationOptions;
-import io.lodestone.migrate.MigrationReport;
+import io.lodestone.migrate.MigrationBuilder;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -50,18 +48,20 @@ final class MigrateRunCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    MigrationOptions options = settings.toOptions(cutover);
+    MigrationBuilder builder = settings.builder();
+    if (cutover) {
+      builder.cutoverWhenSteady();
+    }
     Optional<MetricsServer> metrics = settings.openMetricsPort();
+    Migration migration;
     try (MigrationProgress progress = new MigrationProgress()) {
-      Migration migration = new Migration(options, progress);
+      migration = builder.listener(progress).build();
       parent.onStop(migration::stop);
       migration.run();
     } finally {
       metrics.ifPresent(MetricsServer::close);
     }
-    output.print(
-        MigrateStatusCommand.report(
-            MigrationReport.of(new MigrationDirectory(options.directory()).entries())));
+    output.print(MigrateStatusCommand.report(migration.report()));
     return ExitCodes.DONE;
   }
 }

@@ -1,5 +1,6 @@
 package io.lodestone.cli;
 
+import io.lodestone.migrate.MigrationBuilder;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
 
@@ -8,10 +9,9 @@ final class MigrationDirOption {
   @Option(
       names = "--dir",
       paramLabel = "DIR",
-      defaultValue = "default.migration",
       description =
           "where the migration keeps its journal and what is on its way; default: default.migration")
-  private Path path = Path.of("default.migration");
+  private Path path = MigrationBuilder.DEFAULT_DIRECTORY;
 
   Path path() {
     return path;

@@ -1,32 +1,23 @@
 package io.lodestone.cli;
 
-import io.lodestone.etcdfile.member.ClusterSpec;
-import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.metrics.MetricsServer;
-import io.lodestone.migrate.DestinationSeed;
 import io.lodestone.migrate.FenceKind;
+import io.lodestone.migrate.Migration;
+import io.lodestone.migrate.MigrationBuilder;
 import io.lodestone.migrate.MigrationDirectory;
 import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.MigrationOptions.Hooks;
-import io.lodestone.migrate.NewEtcdDirectories;
 import io.lodestone.migrate.ProxyFleet;
 import io.lodestone.migrate.metrics.MigrationPages;
 import io.lodestone.restore.InitialCluster;
-import io.lodestone.revisions.RevisionSink;
-import io.lodestone.revisions.StoreImportOptions;
-import io.lodestone.revisions.files.PrivateFiles;
-import io.lodestone.server.DataDirectorySink;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.settings.TextFile;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
@@ -107,12 +98,11 @@ final class MigrationSettings {
   @Option(
       names = "--fence",
       paramLabel = "HOW",
-      defaultValue = "alarm",
       description =
           "how writes on the source are stopped for the cutover: alarm (a CORRUPT alarm, which monitoring "
               + "will report; default), auth (roles lose their permissions to write; root does not, and leases "
               + "still expire), hook (--fence-command), or none (you have stopped the writers)")
-  private FenceKind fence = FenceKind.ALARM;
+  private FenceKind fence = MigrationBuilder.DEFAULT_FENCE;
 
   @Option(
       names = "--fence-command",
@@ -164,26 +154,23 @@ final class MigrationSettings {
   @Option(
       names = {"--timeout", "--patience"},
       paramLabel = "TIME",
-      defaultValue = "10m",
       description =
           "how long to wait for the destination to be started or to come back, and for a command; default: 10m")
-  private Duration timeout = Duration.ofMinutes(10);
+  private Duration timeout = MigrationBuilder.DEFAULT_TIMEOUT;
 
   @Option(
       names = {"--poll-interval", "--look-interval"},
       paramLabel = "TIME",
-      defaultValue = "1s",
       description =
           "how often to poll leases and compactions, which a watch does not report; default: 1s")
-  private Duration pollInterval = Duration.ofSeconds(1);
+  private Duration pollInterval = MigrationBuilder.DEFAULT_POLL_INTERVAL;
 
   @Option(
       names = "--lease-grace",
       paramLabel = "TIME",
-      defaultValue = "30s",
       description =
           "after the cutover, how long leases are kept for clients on their way; default: 30s")
-  private Duration leaseGrace = Duration.ofSeconds(30);
+  private Duration leaseGrace = MigrationBuilder.DEFAULT_LEASE_GRACE;
 
   @Option(
       names = "--listen",
@@ -200,7 +187,7 @@ final class MigrationSettings {
     Converters.register(line, line.getErr());
     try {
       line.parseArgs("--config", file.toString());
-      return settings.toOptions(false);
+      return settings.builder().options();
     } catch (ParameterException | IOException e) {
       if (e.getCause() instanceof InvalidConfigException mistakes) {
         throw mistakes;
@@ -221,27 +208,38 @@ final class MigrationSettings {
                 new MigrationDirectory(directory.path())));
   }
 
-  MigrationOptions toOptions(boolean cutoverWhenSteady) throws IOException {
-    return new MigrationOptions(
-        source.toClientOptions(),
-        destination.toClientOptions(source),
-        directory.path(),
-        seed(),
-        lateSeed,
-        fence,
-        new Hooks(
-            startCommand,
-            stopCommand,
-            fenceCommand,
-            unfenceCommand,
-            cutoverCommand,
-            rollbackCommand),
-        cutoverWhenSteady,
-        keepWayBack,
-        timeout,
-        pollInterval,
-        leaseGrace,
-        proxies());
+  /** Returns a builder with these options. Fails with a usage error if they do not fit together. */
+  MigrationBuilder builder() throws IOException {
+    MigrationBuilder migration =
+        Migration.builder(source.toClientOptions(), destination.toClientOptions(source))
+            .directory(directory.path())
+            .fence(fence)
+            .hooks(
+                new Hooks(
+                    startCommand,
+                    stopCommand,
+                    fenceCommand,
+                    unfenceCommand,
+                    cutoverCommand,
+                    rollbackCommand))
+            .timeout(timeout)
+            .pollInterval(pollInterval)
+            .leaseGrace(leaseGrace);
+    requireConsistentFlags();
+    dataDir.ifPresent(
+        parent -> migration.toDataDir(parent, InitialCluster.parse(token, initialCluster)));
+    storeDir.ifPresent(migration::toStoreDir);
+    if (running) {
+      migration.toRunning();
+    }
+    if (lateSeed) {
+      migration.lateSeed();
+    }
+    if (keepWayBack) {
+      migration.keepRollback();
+    }
+    proxies().ifPresent(migration::proxies);
+    return migration;
   }
 
   private Optional<ProxyFleet> proxies() throws IOException {
@@ -255,7 +253,7 @@ final class MigrationSettings {
     return Optional.of(new ProxyFleet(source.toClientOptions("--proxies", proxies), token));
   }
 
-  private Optional<DestinationSeed> seed() {
+  private void requireConsistentFlags() {
     if (Stream.of(dataDir.isPresent(), storeDir.isPresent(), running).filter(is -> is).count()
         != 1) {
       throw misuse(
@@ -270,54 +268,13 @@ final class MigrationSettings {
     if (lateSeed && fence == FenceKind.AUTH) {
       throw misuse("--late-seed takes users and roles along, so the fence has to leave them alone");
     }
-    if (running) {
-      return Optional.empty();
-    }
-    if (storeDir.isPresent()) {
-      return Optional.of(new StoreSeed(storeDir.get()));
-    }
-    if (initialCluster.isEmpty()) {
+    if (dataDir.isPresent() && initialCluster.isEmpty()) {
       throw misuse(
           "--to-data-dir needs the new members: --to-initial-cluster m1=http://10.0.0.1:2380,m2=...");
     }
-    ClusterSpec cluster = InitialCluster.parse(token, initialCluster);
-    Map<String, Path> directories = new LinkedHashMap<>();
-    for (MemberSpec member : cluster.members()) {
-      directories.put(member.name(), dataDir.get().resolve(member.name()));
-    }
-    return Optional.of(new NewEtcdDirectories(cluster, directories));
   }
 
   private ParameterException misuse(String what) {
     return new ParameterException(command.commandLine(), what);
-  }
-
-  /**
-   * The data directory of a store that becomes the destination. Immutable.
-   *
-   * @param directory names the store's data directory itself
-   */
-  private record StoreSeed(Path directory) implements DestinationSeed {
-    @Override
-    public List<Path> targets() {
-      return List.of(directory);
-    }
-
-    /** Empty, since the store chooses its cluster id when it first starts. */
-    @Override
-    public OptionalLong clusterId() {
-      return OptionalLong.empty();
-    }
-
-    @Override
-    public int members() {
-      return 1;
-    }
-
-    @Override
-    public RevisionSink open(StoreImportOptions rules) throws IOException {
-      PrivateFiles.createDirectories(directory.toAbsolutePath().getParent());
-      return new DataDirectorySink(directory, rules);
-    }
   }
 }

@@ -1,18 +1,14 @@
 package io.lodestone.cli;
 
-import io.lodestone.api.LodestoneException;
 import io.lodestone.replica.Replica;
+import io.lodestone.replica.ReplicaBuilder;
 import io.lodestone.replica.ReplicaMode;
-import io.lodestone.replica.ReplicaOptions;
 import io.lodestone.repository.Repository;
-import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.objects.ObjectStores;
-import io.lodestone.server.config.StoreConfig;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -53,8 +49,7 @@ import picocli.CommandLine.Unmatched;
       "  lodestone replica verify --replica 127.0.0.1:2389 --endpoints 10.0.0.1:2379"
     })
 final class ReplicaCommand implements Callable<Integer> {
-  private static final String LISTEN = "--listen-client-urls";
-  private static final String ADVERTISE = "--advertise-client-urls";
+
   private static final List<String> OF_PEERS =
       List.of("--listen-peer-urls", "--initial-advertise-peer-urls");
 
@@ -68,16 +63,14 @@ final class ReplicaCommand implements Callable<Integer> {
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
-      defaultValue = "default.replica",
       description = "where the copy is kept; default: default.replica")
-  private String dataDir = "default.replica";
+  private String dataDir = ReplicaBuilder.DEFAULT_DATA_DIR;
 
   @Option(
-      names = LISTEN,
+      names = "--listen-client-urls",
       paramLabel = "URLS",
-      defaultValue = "http://127.0.0.1:2389",
       description = "where to serve, by commas, each with a port; default: http://127.0.0.1:2389")
-  private String listen = "http://127.0.0.1:2389";
+  private String listen = ReplicaBuilder.DEFAULT_LISTEN_CLIENT_URLS;
 
   @Option(
       names = "--forward",
@@ -94,10 +87,9 @@ final class ReplicaCommand implements Callable<Integer> {
   @Option(
       names = {"--poll-interval", "--look-interval"},
       paramLabel = "TIME",
-      defaultValue = "1s",
       description =
           "how often to poll leases and compactions, which a watch does not report; default: 1s")
-  private Duration pollInterval = Duration.ofSeconds(1);
+  private Duration pollInterval = ReplicaBuilder.DEFAULT_POLL_INTERVAL;
 
   @Option(
       names = "--verify-interval",
@@ -120,13 +112,12 @@ final class ReplicaCommand implements Callable<Integer> {
   @Option(
       names = "--mode",
       paramLabel = "MODE",
-      defaultValue = "watch",
       converter = ModeConverter.class,
       description =
           "how to follow: watch (default), as any client does, with any number of replicas; or raft, "
               + "as a learner of a cluster of stock etcd, which then sends its log: one for each "
               + "cluster, and other members must reach --initial-advertise-peer-urls")
-  private ReplicaMode mode = ReplicaMode.WATCH;
+  private ReplicaMode mode = ReplicaBuilder.DEFAULT_MODE;
 
   /** etcd's flags, which the server reads itself. */
   @Unmatched private List<String> flags = new ArrayList<>();
@@ -137,11 +128,11 @@ final class ReplicaCommand implements Callable<Integer> {
       requireFlagsOfPeers();
     }
     if (fromRepository.isEmpty()) {
-      return run(Optional.empty());
+      return run(builder());
     }
     try (Repository repository =
         Repository.open(ObjectStores.open(fromRepository.get()), keyset.cipher())) {
-      return run(Optional.of(clusterId -> historyOf(clusterId, repository)));
+      return run(builder().fromRepository(repository));
     }
   }
 
@@ -164,42 +155,23 @@ final class ReplicaCommand implements Callable<Integer> {
     return new ParameterException(command.commandLine(), what);
   }
 
-  private int run(Optional<ReplicaOptions.Seed> seed) throws IOException, InterruptedException {
-    Replica replica =
-        new Replica(
-            new ReplicaOptions(
-                source.toClientOptions(),
-                pollInterval,
-                serving(),
-                forward,
-                verifyInterval,
-                seed,
-                mode));
+  private ReplicaBuilder builder() throws IOException {
+    ReplicaBuilder builder =
+        Replica.builder(source.toClientOptions())
+            .dataDir(dataDir)
+            .listenClientUrls(listen)
+            .flags(flags.toArray(String[]::new))
+            .mode(mode)
+            .pollInterval(pollInterval);
+    verifyInterval.ifPresent(builder::verifyInterval);
+    return forward ? builder : builder.readOnly();
+  }
+
+  private int run(ReplicaBuilder builder) throws IOException, InterruptedException {
+    Replica replica = builder.build();
     program.shutdown().onStop(replica::stop);
     replica.run();
     return ExitCodes.DONE;
-  }
-
-  private static RepositorySource historyOf(long clusterId, Repository repository)
-      throws IOException {
-    return repository
-        .newest(clusterId)
-        .map(repository::source)
-        .map(RepositorySource::withoutDetours)
-        .orElseThrow(
-            () ->
-                new LodestoneException(
-                    "the repository has no backup of cluster " + Long.toHexString(clusterId),
-                    "check --from-repository, or leave it out to copy the cluster itself"));
-  }
-
-  private StoreConfig serving() {
-    List<String> all = new ArrayList<>(List.of("--data-dir", dataDir, LISTEN, listen));
-    if (flags.stream().noneMatch(flag -> flag.startsWith(ADVERTISE))) {
-      all.addAll(List.of(ADVERTISE, listen));
-    }
-    all.addAll(flags);
-    return StoreConfig.read(all, Map.of());
   }
 
   static final class ModeConverter implements ITypeConverter<ReplicaMode> {

@@ -9,21 +9,16 @@ import io.lodestone.api.StoreException;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.migrate.FenceKind;
 import io.lodestone.migrate.Migration;
-import io.lodestone.migrate.MigrationListener;
 import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.replica.Replica;
-import io.lodestone.replica.ReplicaMode;
-import io.lodestone.replica.ReplicaOptions;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.FreePorts;
 import io.lodestone.server.EmbeddedCluster;
-import io.lodestone.server.config.StoreConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -331,7 +326,7 @@ final class ClustersInBrowserTest {
             .inspect("replicas");
         visitor.follow("Migration").sees("not begun", "lodestone migrate run").seesNo("Cut over…");
 
-        Migration migration = new Migration(options, MigrationListener.SILENT);
+        Migration migration = Migration.builder(options).build();
         runUntilClosed(stage, migration::run, migration::stop);
         visitor
             .sees("it keeps up")
@@ -373,13 +368,13 @@ final class ClustersInBrowserTest {
           "console: {clusters: {old: {source: {endpoints: %s}, migration: FOLDER/migration.yaml}}}",
           from);
       stage.console();
-      Migration migration = new Migration(options, MigrationListener.SILENT);
+      Migration migration = Migration.builder(options).build();
       runUntilClosed(stage, migration::run, migration::stop);
       try (Visitor visitor = chromium.visit(stage.link())) {
         visitor.follow("old").follow("Migration").follow("Cut over…").confirm("Cut over");
         visitor.follow("Continue").sees("Roll back…");
 
-        new Migration(options, MigrationListener.SILENT).finish();
+        Migration.builder(options).build().finish();
         visitor
             .sees("The migration is finished")
             .seesNo("Roll back…")
@@ -410,24 +405,16 @@ final class ClustersInBrowserTest {
 
   private static String startReplica(Stage stage, String source) {
     String url = "http://127.0.0.1:" + FreePorts.take();
-    StoreConfig serving =
-        StoreConfig.read(
-            List.of(
-                "--data-dir=" + stage.path("replica"),
-                "--listen-client-urls=" + url,
-                "--advertise-client-urls=" + url),
-            Map.of());
+
     Duration often = Duration.ofMillis(500);
     Replica replica =
-        new Replica(
-            new ReplicaOptions(
-                ClientOptions.of(source),
-                often,
-                serving,
-                false,
-                Optional.of(often),
-                Optional.empty(),
-                ReplicaMode.WATCH));
+        Replica.builder(source)
+            .dataDir(stage.path("replica"))
+            .listenClientUrls(url)
+            .pollInterval(often)
+            .verifyInterval(often)
+            .readOnly()
+            .build();
     runUntilClosed(stage, replica::run, replica::stop);
     return url;
   }

@@ -189,10 +189,10 @@ final class RaftLogFollower implements SourceFollower {
 
   private LodestoneException expelled() {
     return promotion.noticed()
-        ? new LodestoneException(
+        ? new ReplicaRemovedException(
             "somebody had promoted this replica to a member that votes, so it has left the cluster",
             "find out who did; lodestone replica leave, and a new start, let it join again as a learner")
-        : new LodestoneException(
+        : new ReplicaRemovedException(
             "the cluster has removed this replica, its member " + Long.toHexString(self),
             "lodestone replica leave, and a new start, let it join again as a new member");
   }

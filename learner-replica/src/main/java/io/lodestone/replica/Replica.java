@@ -1,11 +1,14 @@
 package io.lodestone.replica;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdClusterSource;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.FollowOptions;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.client.UserGrants;
+import io.lodestone.concurrent.Interrupts;
+import io.lodestone.concurrent.RunningJob;
 import io.lodestone.mvcc.EngineOptions;
 import io.lodestone.mvcc.rocks.DiskFullException;
 import io.lodestone.replica.peer.LearnerNetwork;
@@ -26,8 +29,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies one cluster into a data directory, keeps the copy up to date, and serves it. Confined to
- * the thread that calls {@link #run}, except for {@link #stop}.
+ * Copies one cluster into a data directory, keeps the copy up to date, and serves it:
+ *
+ * <pre>{@code
+ * Replica replica =
+ *     Replica.builder("10.0.0.1:2379,10.0.0.2:2379")
+ *         .dataDir(Path.of("/var/lib/replica"))
+ *         .listenClientUrls("http://127.0.0.1:2389")
+ *         .build();
+ * try (RunningJob job = replica.start()) {
+ *   serveRequests();
+ * }
+ * }</pre>
+ *
+ * <p>Confined to the thread that calls {@link #run}, except for {@link #stop}.
  */
 public final class Replica {
   private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
@@ -42,23 +57,67 @@ public final class Replica {
   private static final long LONGEST_TAIL = 200_000;
 
   private final ReplicaOptions options;
+  private final ReplicaListener listener;
   private Optional<SourceFollower> follower = Optional.empty();
   private Optional<LodestoneException> lost = Optional.empty();
   private boolean stopped;
 
-  /** Makes a replica, which does nothing before {@link #run}. */
+  /**
+   * @deprecated use {@link #builder(ClientOptions)}
+   */
+  @Deprecated
   public Replica(ReplicaOptions options) {
+    this(options, ReplicaListener.SILENT);
+  }
+
+  Replica(ReplicaOptions options, ReplicaListener listener) {
     this.options = options;
+    this.listener = listener;
+  }
+
+  /**
+   * Begins to describe a replica of a cluster that needs no login and no TLS settings.
+   *
+   * @param endpoints client addresses of the members, separated by commas
+   */
+  public static ReplicaBuilder builder(String endpoints) {
+    return builder(ClientOptions.of(endpoints.split(",", -1)));
+  }
+
+  /**
+   * Begins to describe a replica. If the source has authentication on, the user needs the root
+   * role.
+   */
+  public static ReplicaBuilder builder(ClientOptions source) {
+    return new ReplicaBuilder(source);
   }
 
   /**
    * Copies the source, or continues an existing copy, and serves it until {@link #stop}. Lost
-   * connections are retried. Fails if there is no copy yet and the source cannot be reached; if the
-   * source is another cluster than before, or has an earlier state; if the copy cannot be stored,
-   * for example because the data directory was deleted or replaced; and if the cluster has removed
-   * the replica as a member.
+   * connections are retried. Fails if the copy cannot be stored, for example because the data
+   * directory was deleted or replaced.
+   *
+   * @throws UnavailableException if there is no copy yet and the source cannot be reached
+   * @throws SourceMismatchException if the source is another cluster, or a watched source has an
+   *     earlier state
+   * @throws ReplicaRemovedException if the cluster has removed the replica as a member
+   * @throws InterruptedException if the thread is interrupted; another run continues the copy
    */
   public void run() throws IOException, InterruptedException {
+    try {
+      copyAndServe();
+    } catch (IOException | RuntimeException e) {
+      Interrupts.throwIfInterrupted(e);
+      throw e;
+    }
+  }
+
+  /** Calls {@link #run} on a new thread. Closing the job stops the replica, and waits for that. */
+  public RunningJob start() {
+    return RunningJob.start("replica", this::run, this::stop);
+  }
+
+  private void copyAndServe() throws IOException, InterruptedException {
     options.serving().notices().forEach(notice -> LOG.atWarn().log(notice));
     ReplicaServer.requireUsable(options.serving());
     try (ReplicaDirectory directory = ReplicaDirectory.open(options.serving().dataDir());
@@ -112,7 +171,8 @@ public final class Replica {
       ClusterUpstream source,
       StartupPorts startup)
       throws IOException, InterruptedException {
-    try (ServedEngine serving = new ServedEngine(options, identity, source, connection, startup);
+    try (ServedEngine serving =
+            new ServedEngine(options, identity, source, connection, startup, listener);
         EarlySnapshotImport ahead = new EarlySnapshotImport()) {
       WatchFollower following =
           new WatchFollower(
@@ -160,7 +220,8 @@ public final class Replica {
       PeerIdentity self = membership.join();
       Identity identity = new Identity(self.clusterId(), self.memberId());
       PeerInbox inbox = new PeerInbox();
-      try (ServedEngine serving = new ServedEngine(options, identity, source, connection, startup);
+      try (ServedEngine serving =
+              new ServedEngine(options, identity, source, connection, startup, listener);
           PeerQueryResponder copy = new PeerQueryResponder(serving);
           LearnerNetwork network =
               new LearnerNetwork(self, client, socket, directory.emptySpool(), inbox, copy);

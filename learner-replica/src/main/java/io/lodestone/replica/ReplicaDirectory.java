@@ -80,7 +80,7 @@ final class ReplicaDirectory implements AutoCloseable {
   }
 
   private static LodestoneException otherCluster(Path root, long known, long asked) {
-    return new LodestoneException(
+    return new SourceMismatchException(
         root
             + " holds a copy of cluster "
             + Long.toHexString(known)

@@ -29,6 +29,7 @@ final class ServedEngine implements SourceFollower.Listener, AutoCloseable {
   private final ClusterUpstream source;
   private final EtcdConnection connection;
   private final StartupPorts startup;
+  private final ReplicaListener listener;
   private final VerificationMetrics record = new VerificationMetrics(Clock.systemUTC());
   private Optional<Served> now = Optional.empty();
 
@@ -53,12 +54,14 @@ final class ServedEngine implements SourceFollower.Listener, AutoCloseable {
       Identity identity,
       ClusterUpstream source,
       EtcdConnection connection,
-      StartupPorts startup) {
+      StartupPorts startup,
+      ReplicaListener listener) {
     this.options = options;
     this.identity = identity;
     this.source = source;
     this.connection = connection;
     this.startup = startup;
+    this.listener = listener;
   }
 
   @Override
@@ -77,6 +80,8 @@ final class ServedEngine implements SourceFollower.Listener, AutoCloseable {
         .addKeyValue("cluster-id", Long.toHexString(identity.clusterId()))
         .addKeyValue("client-urls", next.server().clientUrls())
         .log("ready to serve client requests");
+    listener.serving(
+        next.server().clientUrls().stream().map(String::valueOf).toList(), engine.revision());
   }
 
   private ReplicaServer server(Engine engine) throws IOException {
@@ -98,6 +103,7 @@ final class ServedEngine implements SourceFollower.Listener, AutoCloseable {
   @Override
   public void reached(long revision) {
     source.reached(revision);
+    listener.reached(revision);
   }
 
   @Override

@@ -306,7 +306,7 @@ final class WatchFollower implements SourceFollower {
   }
 
   private LodestoneException diverged(String what) {
-    return new LodestoneException(
+    return new SourceMismatchException(
         "the source "
             + what
             + ", which is at revision "

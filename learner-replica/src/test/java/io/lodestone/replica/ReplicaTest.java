@@ -546,7 +546,7 @@ final class ReplicaTest {
   @Test
   void anUnusableCertificateIsToldBeforeAnythingIsCopied() throws Exception {
     try (EmbeddedStore store = EmbeddedStore.builder().start()) {
-      ReplicaOptions options =
+      ReplicaBuilder options =
           RunningReplica.options(
               ClientOptions.of(store.target()),
               dataDir(),
@@ -554,7 +554,7 @@ final class ReplicaTest {
               true,
               "--cert-file=" + folder.resolve("missing.crt"),
               "--key-file=" + folder.resolve("missing.key"));
-      assertThatThrownBy(() -> new Replica(options).run())
+      assertThatThrownBy(() -> options.build().run())
           .isInstanceOf(LodestoneException.class)
           .hasMessageContaining("missing.crt cannot be read");
       assertThat(dataDir()).doesNotExist();

@@ -10,14 +10,10 @@ import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.sandbox.FreePorts;
-import io.lodestone.server.config.StoreConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -33,8 +29,8 @@ final class RunningReplica implements AutoCloseable {
   private final String endpoint;
   private final EtcdConnection client;
 
-  private RunningReplica(ReplicaOptions options, String endpoint, ClientOptions client) {
-    this.replica = new Replica(options);
+  private RunningReplica(ReplicaBuilder options, String endpoint, ClientOptions client) {
+    this.replica = options.build();
     this.endpoint = endpoint;
     this.client = EtcdConnection.open(client);
   }
@@ -57,25 +53,12 @@ final class RunningReplica implements AutoCloseable {
       ClientOptions source, Path dataDir, int peerPort, String scheme, String... flags) {
     int port = FreePorts.take();
     String endpoint = "127.0.0.1:" + port;
-    ReplicaOptions options = options(source, dataDir, port, true);
-    List<String> all =
-        new ArrayList<>(
-            List.of(
-                "--data-dir=" + dataDir,
-                "--listen-client-urls=http://" + endpoint,
-                "--advertise-client-urls=http://" + endpoint,
-                "--listen-peer-urls=" + scheme + "://127.0.0.1:" + peerPort,
-                "--initial-advertise-peer-urls=" + scheme + "://127.0.0.1:" + peerPort));
-    all.addAll(List.of(flags));
-    ReplicaOptions learning =
-        new ReplicaOptions(
-            options.source(),
-            options.pollInterval(),
-            StoreConfig.read(all, Map.of()),
-            true,
-            options.verifyInterval(),
-            Optional.empty(),
-            ReplicaMode.RAFT);
+    String peerUrl = scheme + "://127.0.0.1:" + peerPort;
+    ReplicaBuilder learning =
+        options(source, dataDir, port, true)
+            .mode(ReplicaMode.RAFT)
+            .flags("--listen-peer-urls=" + peerUrl, "--initial-advertise-peer-urls=" + peerUrl)
+            .flags(flags);
     RunningReplica running = new RunningReplica(learning, endpoint, clientOf(endpoint, source));
     running.thread.start();
     return running;
@@ -88,25 +71,16 @@ final class RunningReplica implements AutoCloseable {
         : client;
   }
 
-  static ReplicaOptions options(
+  static ReplicaBuilder options(
       ClientOptions source, Path dataDir, int port, boolean forwards, String... flags) {
-    String url = "http://127.0.0.1:" + port;
-    List<String> all =
-        new ArrayList<>(
-            List.of(
-                "--data-dir=" + dataDir,
-                "--listen-client-urls=" + url,
-                "--advertise-client-urls=" + url));
-    all.addAll(List.of(flags));
-    StoreConfig serving = StoreConfig.read(all, Map.of());
-    return new ReplicaOptions(
-        source,
-        Duration.ofMillis(200),
-        serving,
-        forwards,
-        Optional.of(Duration.ofMillis(300)),
-        Optional.empty(),
-        ReplicaMode.WATCH);
+    ReplicaBuilder builder =
+        Replica.builder(source)
+            .dataDir(dataDir)
+            .listenClientUrls("http://127.0.0.1:" + port)
+            .flags(flags)
+            .pollInterval(Duration.ofMillis(200))
+            .verifyInterval(Duration.ofMillis(300));
+    return forwards ? builder : builder.readOnly();
   }
 
   private void run() {

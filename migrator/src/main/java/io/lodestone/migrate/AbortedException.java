@@ -3,7 +3,7 @@ package io.lodestone.migrate;
 import io.lodestone.api.LodestoneException;
 
 /** Thrown when a migration has ended because the user asked to give it up. */
-final class AbortedException extends LodestoneException {
+public final class AbortedException extends LodestoneException {
   private static final long serialVersionUID = 1L;
 
   AbortedException() {

@@ -1,6 +1,5 @@
 package io.lodestone.migrate;
 
-import io.lodestone.api.LodestoneException;
 import io.lodestone.client.CompactionProbe;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.migrate.compare.ClusterComparison;
@@ -69,7 +68,7 @@ final class CutoverVerification {
   void requireSameUsers(String hint) {
     List<String> differences = comparison.users();
     if (!differences.isEmpty()) {
-      throw new LodestoneException(
+      throw new VerificationException(
           "users and roles are not those of the source any more: " + String.join(", ", differences),
           hint);
     }
@@ -111,7 +110,7 @@ final class CutoverVerification {
 
   private static void requireEqual(ComparisonResult result) {
     if (!result.equal()) {
-      throw new LodestoneException(
+      throw new VerificationException(
           "source and destination differ at revision " + result.revision() + ": " + result.shown(),
           "give this destination up and seed another one; the source takes writes");
     }
@@ -120,13 +119,13 @@ final class CutoverVerification {
   private void requireStandstill(long last) {
     long head = source.revision();
     if (head != last) {
-      throw new LodestoneException(
+      throw new VerificationException(
           "the source went on to revision " + head + " behind its fence, which was at " + last,
           "stop all writers, and leases that expire, or let the source be fenced: --fence alarm");
     }
     long reached = destination.revision();
     if (reached != last) {
-      throw new LodestoneException(
+      throw new VerificationException(
           "the destination is at revision "
               + reached
               + " where the source ended at "

@@ -2,9 +2,12 @@ package io.lodestone.migrate;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.authpb.Role;
+import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Credentials;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.UnavailableException;
+import io.lodestone.concurrent.Interrupts;
+import io.lodestone.concurrent.RunningJob;
 import io.lodestone.migrate.MigrationDirectory.Lock;
 import io.lodestone.migrate.journal.Journal;
 import io.lodestone.migrate.journal.JournalEntry;
@@ -23,9 +26,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves a running cluster to a new one. The migration is a state machine with a journal. If a run
- * is killed in any phase, the next run continues. If a run fails before the cutover, the source
- * accepts writes again.
+ * Moves a running cluster to a new one. Move into a cluster that runs and is empty:
+ *
+ * <pre>{@code
+ * Migration.builder("10.0.0.1:2379", "10.0.1.1:2379")
+ *     .directory(Path.of("/var/lib/migration"))
+ *     .toRunning()
+ *     .cutoverWhenSteady()
+ *     .build()
+ *     .run();
+ * }</pre>
+ *
+ * <p>Follow the source in the background, and choose the moment of the cutover:
+ *
+ * <pre>{@code
+ * Migration migration = Migration.builder(source, destination).toRunning().listener(events).build();
+ * try (RunningJob job = migration.start()) {
+ *   awaitPhaseSteadyAndMaintenanceWindow();
+ *   migration.requestCutover();
+ * }
+ * }</pre>
+ *
+ * <p>The migration is a state machine with a journal. If a run is killed in any phase, the next run
+ * continues. If a run fails before the cutover, the source accepts writes again.
  *
  * <p>Only one process at a time runs the migration. If another process calls {@link #cutOver} or
  * {@link #abort}, it sends a request to the running one.
@@ -49,12 +72,29 @@ public final class Migration {
   private volatile Optional<MigrationStateTracker> running = Optional.empty();
   private volatile boolean stopped;
 
-  /** A migration that moves the clients by the commands in its options. */
+  /**
+   * @deprecated use {@link #builder(MigrationOptions)}
+   */
+  @Deprecated
   public Migration(MigrationOptions options, MigrationListener listener) {
-    this(options, listener, new HookClientSwitch(hooks(options), options.hooks()));
+    this(options, listener, Optional.empty());
   }
 
+  /**
+   * @deprecated use {@link #builder(MigrationOptions)} and {@link MigrationBuilder#clients}
+   */
+  @Deprecated
   public Migration(MigrationOptions options, MigrationListener listener, ClientSwitch clients) {
+    this(options, listener, Optional.of(clients));
+  }
+
+  /**
+   * @param ownSwitch moves the clients; if it is empty, the commands in the options do
+   */
+  Migration(
+      MigrationOptions options, MigrationListener listener, Optional<ClientSwitch> ownSwitch) {
+    ClientSwitch clients =
+        ownSwitch.orElseGet(() -> new HookClientSwitch(hooks(options), options.hooks()));
     this.clients =
         options
             .proxies()
@@ -63,6 +103,30 @@ public final class Migration {
     this.options = options;
     this.listener = listener;
     this.directory = new MigrationDirectory(options.directory());
+  }
+
+  /**
+   * Begins to describe a migration between clusters that need no login and no TLS settings. Each
+   * argument has the client addresses of the members, separated by commas.
+   */
+  public static MigrationBuilder builder(String source, String destination) {
+    return builder(
+        ClientOptions.of(source.split(",", -1)), ClientOptions.of(destination.split(",", -1)));
+  }
+
+  /** Begins to describe a migration. The destination need not run yet. */
+  public static MigrationBuilder builder(ClientOptions source, ClientOptions destination) {
+    return new MigrationBuilder(source, destination);
+  }
+
+  /** Returns a builder that has these options already. */
+  public static MigrationBuilder builder(MigrationOptions options) {
+    return new MigrationBuilder(options);
+  }
+
+  /** Summarizes the journal, without asking a cluster. Fails if the migration has not begun. */
+  public MigrationReport report() throws IOException {
+    return MigrationReport.of(directory.entries());
   }
 
   /** Checks whether the migration can succeed. Changes nothing. */
@@ -81,9 +145,41 @@ public final class Migration {
   /**
    * Begins, or continues where the last run ended, until the clients use the destination. Fails
    * with a message for the operator; the source then accepts writes, unless the cutover had begun.
+   *
+   * @throws PreflightException if the migration cannot succeed
+   * @throws VerificationException if both sides cannot be proved equal
+   * @throws UnavailableException if a cluster cannot be reached
+   * @throws SourceFencedException if the run has failed, and could not let the source take writes
+   *     again
+   * @throws AbortedException after {@link #abort}
+   * @throws StoppedException after {@link #stop}; another run continues
+   * @throws InterruptedException if the thread is interrupted; another run continues
    */
   public void run() throws IOException, InterruptedException {
-    run(options.cutoverWhenSteady());
+    try {
+      run(options.cutoverWhenSteady());
+    } catch (SourceFencedException e) {
+      throw e; // Writers are still blocked, which an interrupt must not hide.
+    } catch (IOException | RuntimeException e) {
+      Interrupts.throwIfInterrupted(e);
+      throw e;
+    }
+  }
+
+  /**
+   * Calls {@link #run} on a new thread. Closing the job stops the migration and waits for that; a
+   * {@link StoppedException} then is no failure.
+   */
+  public RunningJob start() {
+    return RunningJob.start("migration", this::runUntilStopped, this::stop);
+  }
+
+  private void runUntilStopped() throws IOException, InterruptedException {
+    try {
+      run();
+    } catch (StoppedException expected) {
+      // The caller has asked for this end, and the journal says where the next run continues.
+    }
   }
 
   /** Makes {@link #run} end soon, so that another run can continue. From any thread. */
@@ -355,10 +451,11 @@ public final class Migration {
 
   /**
    * Allows writes again, and records the failure. Whatever failed, writers must not wait for the
-   * next run.
+   * next run. So a pending interrupt, which would cancel both steps, waits until they are done.
    */
   private void endRun(Journal journal, Fence fence, Exception failure)
       throws IOException, InterruptedException {
+    boolean interrupted = Thread.interrupted();
     try {
       reopen(journal, fence);
       journal.record(Event.FAILED, facts(failure));
@@ -366,6 +463,10 @@ public final class Migration {
       journal.record(Event.FAILED, facts(e));
       e.addSuppressed(failure);
       throw e;
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 
@@ -402,11 +503,7 @@ public final class Migration {
         throw e;
       }
       if (lastAttempt) {
-        throw new LodestoneException(
-            "the source is still fenced and takes no writes, since it cannot be reached: "
-                + e.getMessage(),
-            "as soon as it can be: lodestone migrate abort",
-            e);
+        throw new SourceFencedException(e);
       }
       log.atWarn()
           .addKeyValue("reason", e.getMessage())

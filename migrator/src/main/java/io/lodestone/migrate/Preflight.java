@@ -1,6 +1,5 @@
 package io.lodestone.migrate;
 
-import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
@@ -70,7 +69,7 @@ final class Preflight {
   static void requireNoProblem(List<PreflightCheck> checks) {
     for (PreflightCheck check : checks) {
       if (check.verdict() == PreflightCheck.Verdict.PROBLEM) {
-        throw new LodestoneException(check.name() + ": " + check.detail(), check.hint());
+        throw new PreflightException(check);
       }
     }
   }

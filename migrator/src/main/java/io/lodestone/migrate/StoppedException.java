@@ -3,7 +3,7 @@ package io.lodestone.migrate;
 import io.lodestone.api.LodestoneException;
 
 /** Thrown when a migration ends because it was asked to stop. Another run can continue it. */
-final class StoppedException extends LodestoneException {
+public final class StoppedException extends LodestoneException {
   private static final long serialVersionUID = 1L;
 
   StoppedException() {

@@ -90,7 +90,7 @@ final class HaltingMigration {
                 : Optional.of(Move.seed(peerUrls, Path.of(arguments[4]))),
             Boolean.parseBoolean(arguments[5]),
             true);
-    new Migration(options, new Halting(arguments[6])).run();
+    Migration.builder(options).listener(new Halting(arguments[6])).build().run();
     System.exit(0);
   }
 

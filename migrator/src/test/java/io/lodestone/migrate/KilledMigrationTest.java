@@ -87,7 +87,7 @@ final class KilledMigrationTest {
                 move.directory,
                 Optional.of(move.seed()),
                 true);
-        assertThatThrownBy(() -> new Migration(elsewhere, MigrationListener.SILENT).abort())
+        assertThatThrownBy(() -> Migration.builder(elsewhere).build().abort())
             .hasMessageContaining("the endpoints are of cluster");
       }
       move.migration(false).abort();

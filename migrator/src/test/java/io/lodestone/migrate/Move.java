@@ -247,7 +247,7 @@ final class Move implements AutoCloseable {
             plain.timeout(),
             plain.pollInterval(),
             plain.leaseGrace());
-    return new Migration(options, new Listener());
+    return Migration.builder(options).listener(new Listener()).build();
   }
 
   private final class Listener implements MigrationListener {

@@ -84,7 +84,7 @@ final class PreflightTest {
               move.directory,
               Optional.of(move.seed()),
               true);
-      assertThat(problems(new Migration(options, MigrationListener.SILENT).plan()))
+      assertThat(problems(Migration.builder(options).build().plan()))
           .anyMatch(found -> found.contains("belongs to the source itself"));
       MigrationOptions running =
           Move.options(
@@ -93,7 +93,7 @@ final class PreflightTest {
               move.directory,
               Optional.empty(),
               true);
-      assertThat(problems(new Migration(running, MigrationListener.SILENT).plan()))
+      assertThat(problems(Migration.builder(running).build().plan()))
           .anyMatch(found -> found.contains("belong to the source itself"));
     }
   }
@@ -110,7 +110,7 @@ final class PreflightTest {
               move.directory,
               Optional.empty(),
               true);
-      Migration migration = new Migration(options, MigrationListener.SILENT);
+      Migration migration = Migration.builder(options).build();
       assertThat(problems(migration.plan()))
           .anyMatch(found -> found.contains("is etcd 3.2.32"))
           .anyMatch(found -> found.contains("is etcd 3.3.27"));
@@ -142,7 +142,7 @@ final class PreflightTest {
                 folder.resolve("from-learner-" + isSource),
                 Optional.empty(),
                 true);
-        Migration migration = new Migration(options, MigrationListener.SILENT);
+        Migration migration = Migration.builder(options).build();
         String problem = learner.endpoint() + " is a learner";
         assertThat(problems(migration.plan())).singleElement().asString().contains(problem);
         assertThatThrownBy(migration::run)
@@ -168,7 +168,7 @@ final class PreflightTest {
               folder.resolve("migration"),
               Optional.of(Move.seed(twin.peerUrls(), folder.resolve("new"))),
               true);
-      assertThat(problems(new Migration(options, MigrationListener.SILENT).plan()))
+      assertThat(problems(Migration.builder(options).build().plan()))
           .anyMatch(found -> found.contains("the same cluster as the source"));
     }
   }

@@ -85,7 +85,10 @@ public record CutoverAction(Cluster cluster) implements Action {
 
   @Override
   public String run(Consumer<String> progress) throws IOException, InterruptedException {
-    new Migration(migration(cluster).options(), new OpeningNotice(progress)).requestCutover();
+    Migration.builder(migration(cluster).options())
+        .listener(new OpeningNotice(progress))
+        .build()
+        .requestCutover();
     MigrationOverview after = progress(cluster);
     if (!after.cutOver()) {
       throw new LodestoneException(

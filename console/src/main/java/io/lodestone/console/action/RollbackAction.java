@@ -4,7 +4,6 @@ import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.monitor.MigrationOverview;
 import io.lodestone.console.text.ShellCommand;
 import io.lodestone.migrate.Migration;
-import io.lodestone.migrate.MigrationListener;
 import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.journal.MigrationOutcome;
 import io.lodestone.migrate.journal.Phase;
@@ -62,7 +61,7 @@ public record RollbackAction(Cluster cluster) implements Action {
 
   @Override
   public String run(Consumer<String> progress) throws IOException, InterruptedException {
-    new Migration(CutoverAction.migration(cluster).options(), MigrationListener.SILENT).rollback();
+    Migration.builder(CutoverAction.migration(cluster).options()).build().rollback();
     return "This cluster is in use again.";
   }
 }

@@ -6,8 +6,6 @@ import io.lodestone.migrate.FenceKind;
 import io.lodestone.migrate.MergeReport;
 import io.lodestone.migrate.Migration;
 import io.lodestone.migrate.MigrationDirectory;
-import io.lodestone.migrate.MigrationListener;
-import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.MigrationRequest;
 import io.lodestone.migrate.PreflightCheck;
 import io.lodestone.migrate.journal.MigrationOutcome;
@@ -30,8 +28,6 @@ final class MigrationAttempt {
   /** How long a cluster may be away before the run ends, and the next one takes fresh endpoints. */
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
-
   private final MigrationDirectory directory;
   private final ServiceSwitch clients;
   private final Migration migration;
@@ -41,21 +37,18 @@ final class MigrationAttempt {
       KubernetesClient client, EtcdMigrationSpec spec, MigrationTask task, Path directory) {
     this.directory = new MigrationDirectory(directory);
     this.clients = new ServiceSwitch(client, spec, task);
-    MigrationOptions options =
-        new MigrationOptions(
-            task.source().access().toCluster(SecretEntry.MOUNTED),
-            task.destination().access().toCluster(SecretEntry.MOUNTED),
-            directory,
-            Optional.empty(),
-            /* lateSeed= */ false,
-            FenceKind.valueOf(spec.fence().toUpperCase(Locale.ROOT)),
-            MigrationOptions.Hooks.NONE,
-            /* cutoverWhenSteady= */ false,
-            /* keepWayBack= */ true,
-            TIMEOUT,
-            POLL_INTERVAL,
-            Durations.positive(spec.leaseGrace()));
-    this.migration = new Migration(options, MigrationListener.SILENT, clients);
+    this.migration =
+        Migration.builder(
+                task.source().access().toCluster(SecretEntry.MOUNTED),
+                task.destination().access().toCluster(SecretEntry.MOUNTED))
+            .directory(directory)
+            .toRunning()
+            .fence(FenceKind.valueOf(spec.fence().toUpperCase(Locale.ROOT)))
+            .clients(clients)
+            .keepRollback()
+            .timeout(TIMEOUT)
+            .leaseGrace(Durations.positive(spec.leaseGrace()))
+            .build();
   }
 
   /**

@@ -1,0 +1,21 @@
+package io.lodestone.migrate;
+
+import io.lodestone.api.LodestoneException;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Thrown if a migration has ended before its cutover and cannot reach the source to lift the fence.
+ * The source takes no writes until {@link Migration#abort} succeeds.
+ */
+@NullMarked
+public final class SourceFencedException extends LodestoneException {
+  private static final long serialVersionUID = 1L;
+
+  SourceFencedException(LodestoneException cause) {
+    super(
+        "the source is still fenced and takes no writes, since it cannot be reached: "
+            + cause.getMessage(),
+        "as soon as it can be: lodestone migrate abort",
+        cause);
+  }
+}
