@@ -2,10 +2,13 @@ package io.lodestone.cli;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Remedy;
+import io.lodestone.client.ClientRemedy;
 import io.lodestone.etcdfile.member.DatabaseAloneRemedy;
 import io.lodestone.etcdfile.member.MemberRemedy;
 import io.lodestone.inspect.InspectionRemedy;
 import io.lodestone.kubernetes.remedy.ObjectRemedy;
+import io.lodestone.migrate.remedy.MigrationRemedy;
+import io.lodestone.replica.remedy.ReplicaRemedy;
 import io.lodestone.repository.remedy.IntactRevisionRemedy;
 import io.lodestone.repository.remedy.LineageRemedy;
 import io.lodestone.repository.remedy.RepositoryRemedy;
@@ -31,6 +34,9 @@ final class Hints {
   private static final List<Table<?>> TABLES =
       List.of(
           // One line for each type of remedy.
+          new Table<>(ClientRemedy.class, ClientRemedies::text),
+          new Table<>(ReplicaRemedy.class, ReplicaRemedies::text),
+          new Table<>(MigrationRemedy.class, MigrationRemedies::text),
           new Table<>(RepositoryRemedy.class, RepositoryRemedies::text),
           new Table<>(LineageRemedy.class, RepositoryRemedies::text),
           new Table<>(IntactRevisionRemedy.class, RepositoryRemedies::text),

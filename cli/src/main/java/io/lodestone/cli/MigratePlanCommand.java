@@ -42,7 +42,7 @@ final class MigratePlanCommand implements Callable<Integer> {
           "found",
           check.detail(),
           "hint",
-          check.hint());
+          Hints.of(check.hint(), check.remedies()));
     }
     output.print(report);
     return possible ? ExitCodes.DONE : ExitCodes.FAILED;

@@ -252,6 +252,8 @@ final class MigrateCommandTest {
         JsonNode plan = Cli.report("migrate", "plan", "--config", config);
         assertThat(plan.path("checks").findValuesAsText("found"))
             .anyMatch(found -> found.contains("20 transactions"));
+        assertThat(plan.path("checks").findValuesAsText("hint"))
+            .anyMatch(hint -> hint.contains("--to-data-dir"));
         Cli.Outcome late = Cli.run("migrate", "run", "--config", config, "--late-seed");
         assertThat(late.exitCode()).isEqualTo(2);
         assertThat(late.err()).contains("--late-seed needs data to write");
@@ -377,6 +379,6 @@ final class MigrateCommandTest {
   void withoutAMigrationThereIsNoStatus() {
     Cli.Outcome outcome = status();
     assertThat(outcome.exitCode()).isEqualTo(ExitCodes.FAILED);
-    assertThat(outcome.err()).contains("no migration was begun");
+    assertThat(outcome.err()).contains("no migration was begun", "--dir");
   }
 }

@@ -12,6 +12,7 @@ import io.lodestone.mvcc.log.LogEntry;
 import io.lodestone.mvcc.stream.EngineSink;
 import io.lodestone.replica.peer.PeerMessage.Database;
 import io.lodestone.replica.raft.LogPosition;
+import io.lodestone.replica.remedy.ReplicaRemedy;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StoreImportOptions;
 import io.lodestone.revisions.StreamItem;
@@ -68,11 +69,12 @@ final class LeaderSnapshot {
     try (EtcdDatabase database = EtcdDatabase.open(file)) {
       if (database.consistentIndex() > end.index()) {
         throw new LodestoneException(
-            "the leader sent a database that has entry "
-                + database.consistentIndex()
-                + " of its log, and said that it ends at "
-                + end.index(),
-            "it is from an unknown etcd: use a newer Lodestone, or --mode watch");
+                "the leader sent a database that has entry "
+                    + database.consistentIndex()
+                    + " of its log, and said that it ends at "
+                    + end.index(),
+                "it is from an unknown etcd: use a newer Lodestone, or follow with a watch")
+            .remediedBy(ReplicaRemedy.WATCH_MODE);
       }
     }
   }

@@ -11,6 +11,7 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.replica.peer.PeerClient;
 import io.lodestone.replica.peer.PeerIdentity;
 import io.lodestone.replica.peer.PeerVersion;
+import io.lodestone.replica.remedy.ReplicaRemedy;
 import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;
@@ -89,9 +90,10 @@ final class LearnerMembership {
       } catch (StoreException e) {
         if (e.code() == ErrorCode.TOO_MANY_LEARNERS) {
           throw new LodestoneException(
-              "the cluster has a learner already, and takes no second one",
-              "remove that one, or use --mode watch, which knows no such limit",
-              e);
+                  "the cluster has a learner already, and takes no second one",
+                  "remove that one, or follow with a watch, which has no such limit",
+                  e)
+              .remediedBy(ReplicaRemedy.WATCH_MODE);
         }
         if (!isPassing(e.code()) || attempt == ATTEMPTS) {
           throw e;
@@ -137,16 +139,20 @@ final class LearnerMembership {
     Versions asked = versions(members);
     if (asked.reported().isEmpty()) {
       throw new LodestoneException(
-          "no member answers at its peer URLs as etcd does: " + asked.silent(),
-          "--mode raft is for stock etcd, whose peer URLs must be reachable from here (https:"
-              + " with --peer-cert-file and so on); for a lodestone store use --mode watch, or add"
-              + " a lodestone store as a learner");
+              "no member answers at its peer URLs as etcd does: " + asked.silent(),
+              "a learner needs stock etcd, whose peer URLs must be reachable from here (https:"
+                  + " with --peer-cert-file and so on); follow a Lodestone store with a watch, or add"
+                  + " another store to it as a learner")
+          .remediedBy(ReplicaRemedy.WATCH_MODE);
     }
     String agreed = clusterVersion();
     if (BEFORE_LEARNERS.matcher(agreed).matches()) {
       throw new LodestoneException(
-          "the members have agreed on version " + agreed + ", which knows no learners: all vote",
-          "use --mode watch, or update every member to 3.4 or later");
+              "the members have agreed on version "
+                  + agreed
+                  + ", which knows no learners: all vote",
+              "follow with a watch, or update every member to 3.4 or later")
+          .remediedBy(ReplicaRemedy.WATCH_MODE);
     }
   }
 

@@ -2,6 +2,7 @@ package io.lodestone.replica;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.replica.remedy.ReplicaRemedy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.OptionalLong;
@@ -21,8 +22,9 @@ public final class LearnerRemoval {
     OptionalLong id = ReplicaDirectory.memberId(dataDir);
     if (id.isEmpty()) {
       throw new LodestoneException(
-          dataDir + " holds no replica that is a learner of a cluster",
-          "name the --data-dir of a replica that runs, or ran, with --mode raft");
+              dataDir + " holds no replica that is a learner of a cluster",
+              "name the data directory of a replica that runs, or ran, as a Raft learner")
+          .remediedBy(ReplicaRemedy.DATA_DIR, ReplicaRemedy.RAFT_MODE);
     }
     ReplicaDirectory.requireCluster(dataDir, source.clusterId());
     LearnerMembership.remove(source, id.getAsLong());

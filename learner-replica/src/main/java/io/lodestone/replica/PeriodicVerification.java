@@ -124,8 +124,8 @@ final class PeriodicVerification implements AutoCloseable {
           .addKeyValue("source", theirs)
           .addKeyValue(
               "hint",
-              "lodestone replica verify names the keys; check the source's members, then start again"
-                  + " with an empty --data-dir")
+              "verify the replica to find the keys; check the source's members,"
+                  + " then start again with an empty data directory")
           .log("the copy is not what its source is");
     }
   }

@@ -18,6 +18,7 @@ import io.lodestone.replica.peer.PeerMessage.StorageFailure;
 import io.lodestone.replica.raft.EntryReader;
 import io.lodestone.replica.raft.Learner;
 import io.lodestone.replica.raft.LogPosition;
+import io.lodestone.replica.remedy.ReplicaRemedy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -190,11 +191,13 @@ final class RaftLogFollower implements SourceFollower {
   private LodestoneException expelled() {
     return promotion.noticed()
         ? new ReplicaRemovedException(
-            "somebody had promoted this replica to a member that votes, so it has left the cluster",
-            "find out who did; lodestone replica leave, and a new start, let it join again as a learner")
+                "somebody had promoted this replica to a member that votes, so it has left the cluster",
+                "find out who did; let it leave, then start it again to join as a learner")
+            .remediedBy(ReplicaRemedy.LEAVE)
         : new ReplicaRemovedException(
-            "the cluster has removed this replica, its member " + Long.toHexString(self),
-            "lodestone replica leave, and a new start, let it join again as a new member");
+                "the cluster has removed this replica, its member " + Long.toHexString(self),
+                "let it leave, then start it again to join as a new member")
+            .remediedBy(ReplicaRemedy.LEAVE);
   }
 
   private void requireMember(Set<Long> removed) {

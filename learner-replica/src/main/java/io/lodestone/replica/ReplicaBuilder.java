@@ -3,6 +3,7 @@ package io.lodestone.replica;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.ClientOptions;
+import io.lodestone.replica.remedy.ReplicaRemedy;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
 import io.lodestone.server.config.StoreConfig;
@@ -164,7 +165,8 @@ public final class ReplicaBuilder {
         .orElseThrow(
             () ->
                 new LodestoneException(
-                    "the repository has no backup of cluster " + Long.toHexString(clusterId),
-                    "check --from-repository, or leave it out to copy the cluster itself"));
+                        "the repository has no backup of cluster " + Long.toHexString(clusterId),
+                        "check the repository, or leave it out to copy the cluster itself")
+                    .remediedBy(ReplicaRemedy.REPOSITORY));
   }
 }

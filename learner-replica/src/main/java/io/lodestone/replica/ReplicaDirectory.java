@@ -3,6 +3,7 @@ package io.lodestone.replica;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.mvcc.rocks.DirectoryLock;
+import io.lodestone.replica.remedy.ReplicaRemedy;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.revisions.files.InPlaceDirectory;
 import io.lodestone.revisions.files.PrivateFiles;
@@ -81,12 +82,14 @@ final class ReplicaDirectory implements AutoCloseable {
 
   private static LodestoneException otherCluster(Path root, long known, long asked) {
     return new SourceMismatchException(
-        root
-            + " holds a copy of cluster "
-            + Long.toHexString(known)
-            + ", but the endpoints are of cluster "
-            + Long.toHexString(asked),
-        "check --endpoints; to copy the other cluster, name another --data-dir");
+            root
+                + " holds a copy of cluster "
+                + Long.toHexString(known)
+                + ", but the endpoints are of cluster "
+                + Long.toHexString(asked),
+            "check the source's endpoints; to copy the other cluster, use another data"
+                + " directory")
+        .remediedBy(ReplicaRemedy.SOURCE, ReplicaRemedy.DATA_DIR);
   }
 
   private Identity begin(long clusterId) throws IOException {
@@ -100,7 +103,8 @@ final class ReplicaDirectory implements AutoCloseable {
     if (InPlaceDirectory.isUnfinished(root)
         || InPlaceDirectory.content(root).stream().anyMatch(file -> !file.equals(bases))) {
       throw new LodestoneException(
-          root + " is not empty and holds no replica", "name a new or empty --data-dir");
+              root + " is not empty and holds no replica", "use a new or empty data directory")
+          .remediedBy(ReplicaRemedy.DATA_DIR);
     }
   }
 
@@ -110,13 +114,15 @@ final class ReplicaDirectory implements AutoCloseable {
     boolean filled = newest().isPresent();
     if (mode == ReplicaMode.WATCH && learner) {
       throw new LodestoneException(
-          root + " belongs to a replica that follows with --mode raft",
-          "start it with --mode raft, or name another --data-dir");
+              root + " belongs to a replica that follows as a Raft learner",
+              "start it as a learner, or use another data directory")
+          .remediedBy(ReplicaRemedy.RAFT_MODE, ReplicaRemedy.DATA_DIR);
     }
     if (mode == ReplicaMode.RAFT && filled && !learner) {
       throw new LodestoneException(
-          root + " belongs to a replica that follows with --mode watch",
-          "start it without --mode raft, or name another --data-dir");
+              root + " belongs to a replica that follows with a watch",
+              "let it follow with a watch, or use another data directory")
+          .remediedBy(ReplicaRemedy.WATCH_MODE, ReplicaRemedy.DATA_DIR);
     }
   }
 

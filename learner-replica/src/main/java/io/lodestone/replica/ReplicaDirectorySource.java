@@ -2,6 +2,7 @@ package io.lodestone.replica;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.mvcc.stream.StoreSource;
+import io.lodestone.replica.remedy.ReplicaRemedy;
 import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
@@ -28,7 +29,8 @@ public final class ReplicaDirectorySource implements RevisionSource {
   public RevisionStream openAtBase(Reason reason) throws IOException {
     if (!Files.isDirectory(root.resolve("bases"))) {
       throw new LodestoneException(
-          "there is no replica in " + root, "name the --data-dir of a replica");
+              "there is no replica in " + root, "name the data directory of a replica")
+          .remediedBy(ReplicaRemedy.DATA_DIR);
     }
     ReplicaDirectory directory = ReplicaDirectory.open(root);
     try {

@@ -3,6 +3,7 @@ package io.lodestone.replica;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.replica.remedy.ReplicaRemedy;
 import java.util.List;
 
 /**
@@ -33,8 +34,10 @@ public final class SourceAvailability {
       return answering();
     }
     throw new LodestoneException(
-        "the source answers, and is at revision " + revision,
-        "stop it first, so that nobody writes to it any more; or --force, if its clients cannot reach it");
+            "the source answers, and is at revision " + revision,
+            "stop it first, so that nobody writes to it any more; or force the promotion, if"
+                + " its clients cannot reach it")
+        .remediedBy(ReplicaRemedy.FORCE_PROMOTION);
   }
 
   private List<String> answering() {

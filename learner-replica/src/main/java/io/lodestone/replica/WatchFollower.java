@@ -7,6 +7,7 @@ import io.lodestone.mvcc.Durability;
 import io.lodestone.mvcc.Engine;
 import io.lodestone.mvcc.EngineOptions;
 import io.lodestone.mvcc.stream.EngineSink;
+import io.lodestone.replica.remedy.ReplicaRemedy;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.RevisionStream;
@@ -307,12 +308,14 @@ final class WatchFollower implements SourceFollower {
 
   private LodestoneException diverged(String what) {
     return new SourceMismatchException(
-        "the source "
-            + what
-            + ", which is at revision "
-            + engine.map(Engine::revision).orElse(0L)
-            + ": it was restored or rebuilt meanwhile",
-        "check the source; to copy it as it is now, start again with an empty --data-dir");
+            "the source "
+                + what
+                + ", which is at revision "
+                + engine.map(Engine::revision).orElse(0L)
+                + ": it was restored or rebuilt meanwhile",
+            "check the source; to copy it as it is now, start again with an empty data"
+                + " directory")
+        .remediedBy(ReplicaRemedy.DATA_DIR);
   }
 
   private void open(Path directoryOfBase) throws IOException {

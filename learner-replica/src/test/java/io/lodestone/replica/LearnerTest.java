@@ -694,14 +694,14 @@ final class LearnerTest {
       }
       try (RunningReplica replica =
           RunningReplica.learn(clientOf(cluster), folder.resolve("w"), peerPort, "http")) {
-        assertThat(replica.failure()).hasMessageContaining("follows with --mode watch");
+        assertThat(replica.failure()).hasMessageContaining("follows with a watch");
       }
       try (RunningReplica replica = learn(cluster)) {
         replica.awaitRevision(source.revision());
       }
       try (RunningReplica replica =
           RunningReplica.start(cluster.endpoints(), folder.resolve("replica"))) {
-        assertThat(replica.failure()).hasMessageContaining("follows with --mode raft");
+        assertThat(replica.failure()).hasMessageContaining("follows as a Raft learner");
       }
     }
   }

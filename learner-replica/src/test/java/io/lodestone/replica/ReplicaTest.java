@@ -607,7 +607,7 @@ final class ReplicaTest {
       Throwable failure = replica.failure();
       assertThat(failure).isInstanceOf(LodestoneException.class);
       assertThat(failure).hasMessageContaining("at revision 11");
-      assertThat(((LodestoneException) failure).hint()).contains("empty --data-dir");
+      assertThat(((LodestoneException) failure).hint()).contains("empty data directory");
     }
   }
 

@@ -1,6 +1,7 @@
 package io.lodestone.migrate;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.migrate.remedy.MigrationRemedy;
 
 /** Thrown when a migration has ended because the user asked to give it up. */
 public final class AbortedException extends LodestoneException {
@@ -9,6 +10,7 @@ public final class AbortedException extends LodestoneException {
   AbortedException() {
     super(
         "the migration was given up, as was asked for; the source takes writes",
-        "stop the destination and remove its data; another attempt needs another --dir");
+        "stop the destination and remove its data; another attempt needs another directory");
+    remediedBy(MigrationRemedy.DIRECTORY);
   }
 }

@@ -8,6 +8,7 @@ import io.lodestone.api.etcdserverpb.AlarmType;
 import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.migrate.remedy.MigrationRemedy;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -48,11 +49,11 @@ final class AlarmFence implements Fence {
     List<AlarmMember> left = corruptAlarms(cluster);
     if (!left.isEmpty()) {
       throw new LodestoneException(
-          "the cluster still has a CORRUPT alarm of member "
-              + Long.toHexString(left.get(0).getMemberID())
-              + " and refuses writes",
-          "see whether its data are sound (lodestone migrate verify), then disarm it: etcdctl alarm"
-              + " disarm");
+              "the cluster still has a CORRUPT alarm of member "
+                  + Long.toHexString(left.get(0).getMemberID())
+                  + " and refuses writes",
+              "verify that its data are sound, then disarm it: etcdctl alarm disarm")
+          .remediedBy(MigrationRemedy.VERIFY);
     }
   }
 

@@ -10,6 +10,7 @@ import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.api.etcdserverpb.RangeResponse;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.migrate.remedy.MigrationRemedy;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -81,18 +82,20 @@ final class AuthFence implements Fence {
   List<Role> requirePossible() {
     if (!isAuthenticationOn()) {
       throw new LodestoneException(
-          "authentication is off on the source: everybody may write, and no role can be taken away",
-          "choose another fence: --fence alarm");
+              "authentication is off on the source: everybody may write, and no role can be taken away",
+              "choose another fence, such as an alarm")
+          .remediedBy(MigrationRemedy.ALARM_FENCE);
     }
     List<String> others =
         roles.usersWithRoot().stream().filter(name -> !name.equals(user)).toList();
     if (!others.isEmpty()) {
       throw new LodestoneException(
-          "the writes of "
-              + String.join(", ", others)
-              + " cannot be fenced: they have the role root",
-          "take that role from them (etcdctl user revoke-role), or choose another fence: --fence"
-              + " alarm");
+              "the writes of "
+                  + String.join(", ", others)
+                  + " cannot be fenced: they have the role root",
+              "take that role from them (etcdctl user revoke-role), or fence the source with an"
+                  + " alarm")
+          .remediedBy(MigrationRemedy.ALARM_FENCE);
     }
     return roles.thatMayWrite();
   }

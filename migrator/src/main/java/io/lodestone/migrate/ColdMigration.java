@@ -16,6 +16,7 @@ import io.lodestone.migrate.journal.MigrationOutcome;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.migrate.lockstep.HistorySynthesisOptions;
 import io.lodestone.migrate.lockstep.RevisionReplaySink;
+import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StoreImportOptions;
 import io.lodestone.revisions.StreamItem;
@@ -110,19 +111,22 @@ public final class ColdMigration {
   private void begin(Journal journal, String name) throws IOException {
     if (journal.state().outcome().isPresent()) {
       throw new LodestoneException(
-          "the migration in " + directory + " is over", "begin another one with another --dir");
+              "the migration in " + directory + " is over",
+              "begin another one in another directory")
+          .remediedBy(MigrationRemedy.DIRECTORY);
     }
     if (journal.state().source().isEmpty()) {
       journal.begin(name);
     } else if (!journal.state().source().get().equals(name)) {
       throw new LodestoneException(
-          "the migration in "
-              + directory
-              + " moves "
-              + journal.state().source().get()
-              + ", not "
-              + name,
-          "name the source it was begun with, or another --dir");
+              "the migration in "
+                  + directory
+                  + " moves "
+                  + journal.state().source().get()
+                  + ", not "
+                  + name,
+              "name the source it was begun with, or another directory")
+          .remediedBy(MigrationRemedy.DIRECTORY);
     }
   }
 
@@ -178,16 +182,17 @@ public final class ColdMigration {
         HashKVResponse found = destination.hashKv(member, compacted == revision ? 0 : revision);
         if (found.getHash() != newer && found.getHash() != older) {
           throw new LodestoneException(
-              "member "
-                  + member
-                  + " hashes to "
-                  + Integer.toUnsignedLong(found.getHash())
-                  + " at revision "
-                  + revision
-                  + ", where the source's rows hash to "
-                  + Integer.toUnsignedLong(newer),
-              "somebody else has written to the destination: give it up, and begin with a new one"
-                  + " and another --dir");
+                  "member "
+                      + member
+                      + " hashes to "
+                      + Integer.toUnsignedLong(found.getHash())
+                      + " at revision "
+                      + revision
+                      + ", where the source's rows hash to "
+                      + Integer.toUnsignedLong(newer),
+                  "somebody else has written to the destination: give it up, and begin with a new"
+                      + " one and another directory")
+              .remediedBy(MigrationRemedy.DIRECTORY);
         }
       }
       return compacted;

@@ -1,5 +1,6 @@
 package io.lodestone.migrate;
 
+import io.lodestone.api.Remedy;
 import io.lodestone.client.CompactionProbe;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.migrate.compare.ClusterComparison;
@@ -7,6 +8,7 @@ import io.lodestone.migrate.compare.ComparisonResult;
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.migrate.lockstep.RevisionReplaySink;
+import io.lodestone.migrate.remedy.MigrationRemedy;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -65,12 +67,14 @@ final class CutoverVerification {
   }
 
   /** Fails, with {@code hint}, if users or roles are not those of the source. */
-  void requireSameUsers(String hint) {
+  void requireSameUsers(String hint, Remedy... remedies) {
     List<String> differences = comparison.users();
     if (!differences.isEmpty()) {
       throw new VerificationException(
-          "users and roles are not those of the source any more: " + String.join(", ", differences),
-          hint);
+              "users and roles are not those of the source any more: "
+                  + String.join(", ", differences),
+              hint)
+          .remediedBy(remedies);
     }
   }
 
@@ -120,8 +124,9 @@ final class CutoverVerification {
     long head = source.revision();
     if (head != last) {
       throw new VerificationException(
-          "the source went on to revision " + head + " behind its fence, which was at " + last,
-          "stop all writers, and leases that expire, or let the source be fenced: --fence alarm");
+              "the source went on to revision " + head + " behind its fence, which was at " + last,
+              "stop all writers, and leases that expire, or fence the source with an alarm")
+          .remediedBy(MigrationRemedy.ALARM_FENCE);
     }
     long reached = destination.revision();
     if (reached != last) {

@@ -2,6 +2,7 @@ package io.lodestone.migrate;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.migrate.remedy.MigrationRemedy;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -38,14 +39,15 @@ final class HookFence implements Fence {
     long after = cluster.revision();
     if (after != before) {
       throw new LodestoneException(
-          "the source is still written to: from revision "
-              + before
-              + " to "
-              + after
-              + " within "
-              + STILL_MILLIS
-              + " ms",
-          "stop all writers, and leases that expire, or let the source be fenced: --fence alarm");
+              "the source is still written to: from revision "
+                  + before
+                  + " to "
+                  + after
+                  + " within "
+                  + STILL_MILLIS
+                  + " ms",
+              "stop all writers, and leases that expire, or fence the source with an alarm")
+          .remediedBy(MigrationRemedy.ALARM_FENCE);
     }
   }
 

@@ -15,6 +15,7 @@ import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.journal.MigrationOutcome;
 import io.lodestone.migrate.journal.MigrationState;
 import io.lodestone.migrate.journal.Phase;
+import io.lodestone.migrate.remedy.MigrationRemedy;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,8 +63,8 @@ public final class Migration {
       "point the backup agent at the destination: one that follows the source backs up no new write";
 
   static final String MERGE_HINT =
-      "stay with the destination; or bring its changes to the source key by key, with what both"
-          + " have changed kept in a file: lodestone migrate rollback --merge";
+      "stay with the destination; or roll back with a merge, which brings its changes to"
+          + " the source key by key, and keeps what both have changed in a file";
 
   private final MigrationOptions options;
   private final MigrationListener listener;
@@ -201,8 +202,8 @@ public final class Migration {
   /** Like {@link #cutOver}, but fails if no other process runs the migration. */
   public void requestCutover() throws IOException, InterruptedException {
     if (!askAndWait(MigrationRequest.CUTOVER)) {
-      throw new LodestoneException(
-          "no process runs the migration", "start it with lodestone migrate run");
+      throw new LodestoneException("no process runs the migration", "start the migration")
+          .remediedBy(MigrationRemedy.RUN);
     }
   }
 
@@ -238,9 +239,9 @@ public final class Migration {
   private static void requireNotOpened(MigrationState state) {
     if (state.opened()) {
       throw new LodestoneException(
-          "the cutover has begun: clients may write to the destination already",
-          "continue with lodestone migrate run, or undo the move with lodestone migrate"
-              + " rollback");
+              "the cutover has begun: clients may write to the destination already",
+              "continue the migration, or roll it back")
+          .remediedBy(MigrationRemedy.RUN, MigrationRemedy.ROLLBACK);
     }
   }
 
@@ -329,7 +330,8 @@ public final class Migration {
 
   private static void requireCutover(MigrationState state) {
     if (!state.opened() || state.outcome().equals(Optional.of(MigrationOutcome.ROLLED_BACK))) {
-      throw new LodestoneException("there is no cutover to undo", "see lodestone migrate status");
+      throw new LodestoneException("there is no cutover to undo", "look at the migration's status")
+          .remediedBy(MigrationRemedy.STATUS);
     }
   }
 
@@ -343,7 +345,8 @@ public final class Migration {
   public void finish() throws IOException, InterruptedException {
     if (!askAndWait(MigrationRequest.FINISH)) {
       throw new LodestoneException(
-          "no process keeps a way back open", "see lodestone migrate status");
+              "no process keeps a way back open", "look at the migration's status")
+          .remediedBy(MigrationRemedy.STATUS);
     }
   }
 
@@ -377,14 +380,8 @@ public final class Migration {
   /** Fails with the message and the hint with which the other process has failed. */
   private void requireNoFailure(MigrationRequest request) throws IOException {
     List<JournalEntry> entries = directory.entries();
-    Optional<String> message = MigrationReport.of(entries).lastFailure();
-    if (message.isPresent()) {
-      String otherwise =
-          request == MigrationRequest.ROLLBACK
-              ? MERGE_HINT
-              : "the process that ran the migration says more; mend it and run again";
-      throw new LodestoneException(
-          message.get(), entries.get(entries.size() - 1).facts().getOrDefault("hint", otherwise));
+    if (MigrationReport.of(entries).lastFailure().isPresent()) {
+      throw JournaledFailure.of(entries.get(entries.size() - 1).facts(), request);
     }
   }
 
@@ -445,7 +442,9 @@ public final class Migration {
         .ifPresent(
             outcome -> {
               throw new LodestoneException(
-                  "this migration is over: " + outcome, "begin another one with another --dir");
+                      "this migration is over: " + outcome,
+                      "begin another one in another directory")
+                  .remediedBy(MigrationRemedy.DIRECTORY);
             });
   }
 
@@ -458,9 +457,9 @@ public final class Migration {
     boolean interrupted = Thread.interrupted();
     try {
       reopen(journal, fence);
-      journal.record(Event.FAILED, facts(failure));
+      journal.record(Event.FAILED, JournaledFailure.facts(failure));
     } catch (LodestoneException e) {
-      journal.record(Event.FAILED, facts(e));
+      journal.record(Event.FAILED, JournaledFailure.facts(e));
       e.addSuppressed(failure);
       throw e;
     } finally {
@@ -468,12 +467,6 @@ public final class Migration {
         Thread.currentThread().interrupt();
       }
     }
-  }
-
-  private static Map<String, String> facts(Exception failure) {
-    return failure instanceof LodestoneException known
-        ? Map.of("message", known.getMessage(), "hint", known.hint())
-        : Map.of("message", String.valueOf(failure.getMessage()));
   }
 
   /**
@@ -520,13 +513,14 @@ public final class Migration {
       journal.begin(source);
     } else if (!begunWith.get().equals(source)) {
       throw new LodestoneException(
-          "the migration in "
-              + directory
-              + " moves cluster "
-              + begunWith.get()
-              + ", the endpoints are of cluster "
-              + source,
-          "name the endpoints it was begun with, or another --dir");
+              "the migration in "
+                  + directory
+                  + " moves cluster "
+                  + begunWith.get()
+                  + ", the endpoints are of cluster "
+                  + source,
+              "name the endpoints it was begun with, or another directory")
+          .remediedBy(MigrationRemedy.DIRECTORY);
     }
   }
 
@@ -557,7 +551,7 @@ public final class Migration {
           "keep root from writing then, and long-lived leases from expiring: neither can be fenced"
               + " by roles; an abort or a rollback gives the permissions back");
     } catch (LodestoneException e) {
-      return PreflightCheck.problem("fence", e.getMessage(), e.hint());
+      return PreflightCheck.problem("fence", e);
     }
   }
 

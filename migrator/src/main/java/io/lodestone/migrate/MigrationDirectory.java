@@ -6,6 +6,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.json.JsonMappers;
 import io.lodestone.migrate.journal.Journal;
 import io.lodestone.migrate.journal.JournalEntry;
+import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.revisions.files.PrivateFiles;
 import java.io.CharConversionException;
@@ -85,8 +86,10 @@ public final class MigrationDirectory {
         .orElseThrow(
             () ->
                 new LodestoneException(
-                    "another process runs the migration in " + path,
-                    "ask it with lodestone migrate status, cutover or abort"));
+                        "another process runs the migration in " + path,
+                        "ask that process for its status, the cutover or an abort")
+                    .remediedBy(
+                        MigrationRemedy.STATUS, MigrationRemedy.CUTOVER, MigrationRemedy.ABORT));
   }
 
   private final class LockedDirectory implements Lock {
@@ -112,7 +115,8 @@ public final class MigrationDirectory {
     List<JournalEntry> entries = entriesIfBegun();
     if (entries.isEmpty()) {
       throw new LodestoneException(
-          "no migration was begun in " + path, "name its directory: --dir DIR");
+              "no migration was begun in " + path, "name the directory that it was begun in")
+          .remediedBy(MigrationRemedy.DIRECTORY);
     }
     return entries;
   }

@@ -8,6 +8,7 @@ import io.lodestone.client.RetryingCalls;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.migrate.journal.Journal;
 import io.lodestone.migrate.journal.JournalEntry.Event;
+import io.lodestone.migrate.remedy.MigrationRemedy;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -69,11 +70,12 @@ final class MigrationRollback {
     long reached = destination.revision();
     if (reached != last) {
       throw new LodestoneException(
-          "the destination has made "
-              + (reached - last)
-              + " revisions since the cutover, which the source does not have: "
-              + WritesAfterRevision.of(history(destination), last, reached, row -> true),
-          Migration.MERGE_HINT);
+              "the destination has made "
+                  + (reached - last)
+                  + " revisions since the cutover, which the source does not have: "
+                  + WritesAfterRevision.of(history(destination), last, reached, row -> true),
+              Migration.MERGE_HINT)
+          .remediedBy(MigrationRemedy.MERGE);
     }
   }
 

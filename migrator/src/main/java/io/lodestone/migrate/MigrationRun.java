@@ -13,6 +13,7 @@ import io.lodestone.migrate.journal.MigrationState;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.migrate.lockstep.HistorySynthesisOptions;
 import io.lodestone.migrate.lockstep.RevisionReplaySink;
+import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem.Reason;
 import java.io.IOException;
@@ -256,8 +257,10 @@ final class MigrationRun {
 
   private static LodestoneException wentAnotherWay(String what) {
     return new LodestoneException(
-        what + ": while no run kept its leases, one expired, or somebody else wrote to it",
-        "abort, and begin again with another --dir and fresh directories");
+            what + ": while no run kept its leases, one expired, or somebody else wrote to it",
+            "abort, and begin again with another migration directory and fresh data"
+                + " directories")
+        .remediedBy(MigrationRemedy.ABORT, MigrationRemedy.DIRECTORY);
   }
 
   private void follow(RevisionStream stream, RevisionReplaySink sink, boolean atOnce)
@@ -277,8 +280,9 @@ final class MigrationRun {
       verification.rehearse();
       if (options.seed().isPresent()) {
         verification.requireSameUsers(
-            "make the same change on the destination, or begin again with another --dir and fresh"
-                + " directories, which also brings passwords");
+            "make the same change on the destination, or begin again with another migration"
+                + " directory and fresh data directories, which also brings passwords",
+            MigrationRemedy.DIRECTORY);
       }
       hooks.run("rehearsal", Optional.of(NOTHING));
       replication.closeUp();

@@ -7,6 +7,7 @@ import io.lodestone.client.UnavailableException;
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.journal.MigrationState;
 import io.lodestone.migrate.journal.Phase;
+import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.revisions.RevisionStream;
 import java.io.IOException;
 import java.util.Map;
@@ -64,11 +65,12 @@ final class OfflineSeeding {
     for (Endpoint endpoint : destination.endpoints()) {
       if (answers(endpoint)) {
         throw new LodestoneException(
-            "the destination's member at "
-                + endpoint
-                + " still runs on data that have to be written anew",
-            "stop every member of the destination, then run again; with --stop-command that needs"
-                + " nobody");
+                "the destination's member at "
+                    + endpoint
+                    + " still runs on data that have to be written anew",
+                "stop every member of the destination, then run again; with a stop command, the"
+                    + " migration does that itself")
+            .remediedBy(MigrationRemedy.STOP_COMMAND);
       }
     }
   }

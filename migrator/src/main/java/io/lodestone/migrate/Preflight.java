@@ -4,6 +4,7 @@ import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.UnavailableException;
+import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.revisions.files.InPlaceDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -161,10 +162,11 @@ final class Preflight {
     checks.add(
         rate > FAST_SOURCE && !options.lateSeed()
             ? PreflightCheck.warning(
-                "rate",
-                what,
-                "a destination repeats some 1000 a second, one after the other: migrate at a"
-                    + " quieter time, on faster disks, or with --late-seed")
+                    "rate",
+                    what,
+                    "a destination repeats some 1000 a second, one after the other: migrate at a"
+                        + " quieter time, on faster disks, or with a late seed")
+                .remediedBy(MigrationRemedy.LATE_SEED)
             : PreflightCheck.fine("rate", what));
   }
 
@@ -174,7 +176,10 @@ final class Preflight {
         options.hooks().start().isPresent()
             ? PreflightCheck.fine("seed", what)
             : PreflightCheck.warning(
-                "seed", what + ", and has to be started by hand", "name a --start-command"));
+                    "seed",
+                    what + ", and has to be started by hand",
+                    "give a command that starts it")
+                .remediedBy(MigrationRemedy.START_COMMAND));
   }
 
   private void target(DestinationSeed seed, long bytes) throws IOException {
@@ -191,9 +196,10 @@ final class Preflight {
     if (seed.clusterId().isPresent() && seed.clusterId().getAsLong() == source.clusterId()) {
       checks.add(
           PreflightCheck.problem(
-              "destination",
-              "its peer URLs and token make it the same cluster as the source",
-              "give the destination another --to-initial-cluster-token"));
+                  "destination",
+                  "its peer URLs and token make it the same cluster as the source",
+                  "give the destination another cluster token")
+              .remediedBy(MigrationRemedy.CLUSTER_TOKEN));
     }
     if (seed.members() != destination.endpoints().size()) {
       checks.add(

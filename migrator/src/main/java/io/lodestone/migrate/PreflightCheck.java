@@ -1,11 +1,25 @@
 package io.lodestone.migrate;
 
+import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Remedy;
+import java.util.List;
+
 /**
  * The result of one check before a migration. Immutable.
  *
  * @param hint what to do about it; empty where all is well
+ * @param remedies what the hint advises
  */
-public record PreflightCheck(String name, Verdict verdict, String detail, String hint) {
+public record PreflightCheck(
+    String name, Verdict verdict, String detail, String hint, List<Remedy> remedies) {
+  public PreflightCheck {
+    remedies = List.copyOf(remedies);
+  }
+
+  /** A result whose hint names no remedy. */
+  public PreflightCheck(String name, Verdict verdict, String detail, String hint) {
+    this(name, verdict, detail, hint, List.of());
+  }
 
   /** The result's severity. */
   public enum Verdict {
@@ -26,5 +40,14 @@ public record PreflightCheck(String name, Verdict verdict, String detail, String
 
   static PreflightCheck problem(String name, String detail, String hint) {
     return new PreflightCheck(name, Verdict.PROBLEM, detail, hint);
+  }
+
+  static PreflightCheck problem(String name, LodestoneException failure) {
+    return new PreflightCheck(
+        name, Verdict.PROBLEM, failure.getMessage(), failure.hint(), failure.remedies());
+  }
+
+  PreflightCheck remediedBy(Remedy remedy) {
+    return new PreflightCheck(name, verdict, detail, hint, List.of(remedy));
   }
 }

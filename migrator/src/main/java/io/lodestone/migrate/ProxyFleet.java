@@ -43,7 +43,7 @@ public record ProxyFleet(ClientOptions proxies, String adminToken) {
                 : PreflightCheck.warning(
                     "proxy", uses + ", where no member is healthy", "see the proxy's log"));
       } catch (LodestoneException e) {
-        checks.add(PreflightCheck.problem("proxy", e.getMessage(), e.hint()));
+        checks.add(PreflightCheck.problem("proxy", e));
       }
     }
     return checks;

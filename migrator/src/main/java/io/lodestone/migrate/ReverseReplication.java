@@ -15,6 +15,7 @@ import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.journal.MigrationOutcome;
 import io.lodestone.migrate.lockstep.DivergedException;
 import io.lodestone.migrate.lockstep.RevisionReplaySink;
+import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionStream;
 import java.io.IOException;
@@ -123,11 +124,12 @@ final class ReverseReplication implements AutoCloseable {
             ? WritesAfterRevision.of(sourceHistory, repeated, head, this::isForeign)
             : "a lease expired there";
     return new LodestoneException(
-        "somebody else wrote to the source, which therefore cannot repeat the destination's"
-            + " revisions: "
-            + written,
-        Migration.MERGE_HINT,
-        cause);
+            "somebody else wrote to the source, which therefore cannot repeat the destination's"
+                + " revisions: "
+                + written,
+            Migration.MERGE_HINT,
+            cause)
+        .remediedBy(MigrationRemedy.MERGE);
   }
 
   /**
@@ -157,9 +159,10 @@ final class ReverseReplication implements AutoCloseable {
   private void requireEqual(ComparisonResult result) {
     if (!result.equal() || source.revision() != result.revision()) {
       throw new LodestoneException(
-          "the source, with the destination's writes repeated, is not its equal at revision "
-              + result.revision(),
-          Migration.MERGE_HINT);
+              "the source, with the destination's writes repeated, is not its equal at revision "
+                  + result.revision(),
+              Migration.MERGE_HINT)
+          .remediedBy(MigrationRemedy.MERGE);
     }
   }
 

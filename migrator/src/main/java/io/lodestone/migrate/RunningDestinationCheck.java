@@ -11,6 +11,7 @@ import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.migrate.lockstep.HistorySynthesisCost;
+import io.lodestone.migrate.remedy.MigrationRemedy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -118,10 +119,11 @@ final class RunningDestinationCheck {
         there.getCount() == 0 && leases == 0
             ? PreflightCheck.fine("destination", "it is empty")
             : PreflightCheck.problem(
-                "destination",
-                "it has " + there.getCount() + " keys and " + leases + " leases",
-                "begin with a new cluster; keys of several clusters are put together by lodestone"
-                    + " migrate copy"));
+                    "destination",
+                    "it has " + there.getCount() + " keys and " + leases + " leases",
+                    "begin with a new cluster; to put the keys of several clusters together, copy them"
+                        + " instead")
+                .remediedBy(MigrationRemedy.COPY));
   }
 
   /** Checks that the history that the source still has follows the destination's revision. */
@@ -168,10 +170,11 @@ final class RunningDestinationCheck {
                 + " s on usual disks, and what the source writes meanwhile"));
     checks.add(
         PreflightCheck.warning(
-            "cost",
-            "users, roles and passwords are not taken over, nor how much of its TTL a lease has"
-                + " used up",
-            "set users up on the destination before the cutover, or let the migration write its"
-                + " data: --to-data-dir, --to-store-dir"));
+                "cost",
+                "users, roles and passwords are not taken over, nor how much of its TTL a lease has"
+                    + " used up",
+                "set users up on the destination before the cutover, or let the migration write"
+                    + " its data")
+            .remediedBy(MigrationRemedy.WRITE_DATA));
   }
 }

@@ -1,6 +1,7 @@
 package io.lodestone.migrate;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.migrate.remedy.MigrationRemedy;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -15,7 +16,8 @@ public final class SourceFencedException extends LodestoneException {
     super(
         "the source is still fenced and takes no writes, since it cannot be reached: "
             + cause.getMessage(),
-        "as soon as it can be: lodestone migrate abort",
+        "abort the migration as soon as the source can be reached",
         cause);
+    remediedBy(MigrationRemedy.ABORT);
   }
 }

@@ -1,6 +1,7 @@
 package io.lodestone.migrate;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.migrate.remedy.MigrationRemedy;
 
 /**
  * Thrown if the source writes faster than a running destination can replay, for half a minute. The
@@ -19,7 +20,9 @@ final class SourceTooFastException extends LodestoneException {
             + writtenPerSecond
             + " revisions a second, the destination repeats "
             + replayedPerSecond,
-        "seed it late: --late-seed, or --stop-command");
+        "seed the destination late, or give a stop command, with which the migration does"
+            + " that itself");
+    remediedBy(MigrationRemedy.LATE_SEED, MigrationRemedy.STOP_COMMAND);
     this.writtenPerSecond = writtenPerSecond;
     this.replayedPerSecond = replayedPerSecond;
   }

@@ -1,12 +1,14 @@
 package io.lodestone.migrate;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.migrate.remedy.MigrationRemedy;
 
 /** Thrown when a migration ends because it was asked to stop. Another run can continue it. */
 public final class StoppedException extends LodestoneException {
   private static final long serialVersionUID = 1L;
 
   StoppedException() {
-    super("the migration was stopped", "continue it: lodestone migrate run");
+    super("the migration was stopped", "run it again to continue");
+    remediedBy(MigrationRemedy.RUN);
   }
 }

@@ -13,6 +13,7 @@ import io.lodestone.api.mvccpb.Event;
 import io.lodestone.migrate.journal.MigrationOutcome;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.migrate.lockstep.DivergedException;
+import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.sandbox.Workload;
@@ -281,7 +282,7 @@ final class MigrationTest {
       assertThatThrownBy(() -> move.migration(false).run())
           .isInstanceOfSatisfying(
               LodestoneException.class,
-              failure -> assertThat(failure.hint()).contains("begin again with another --dir"))
+              failure -> assertThat(failure.remedies()).contains(MigrationRemedy.DIRECTORY))
           .hasMessageContaining("is at revision 4, the source at 2")
           .hasMessageContaining("somebody else wrote");
       move.assertSourceTakesWrites();

@@ -118,7 +118,10 @@ final class ScheduledInspections implements AutoCloseable {
       LOG.atWarn()
           .addKeyValue("cluster", plan.name())
           .addKeyValue("kinds", String.join(",", kinds))
-          .addKeyValue("hint", "see 'lodestone inspect history', or run 'lodestone inspect'")
+          .addKeyValue(
+              "hint",
+              "read the findings in the repository's history of inspections, or inspect the"
+                  + " cluster again")
           .log("an inspection has found problems");
     }
   }

@@ -240,7 +240,8 @@ final class TaskActions {
                 + found.problems().get(0).object()
                 + ": "
                 + found.problems().get(0).message(),
-            "'lodestone backup verify' names them all; a new base makes what follows restorable");
+            "a verification of the backup names them all; a new base makes what follows"
+                + " restorable");
       }
       LOG.atInfo()
           .addKeyValue("cluster", plan.name())
@@ -312,7 +313,7 @@ final class TaskActions {
             .filter(captured -> !captured.agrees())
             .map(captured -> what + ": " + captured.hash().describeDifference(captured.ours()))
             .orElse(what),
-        "take a new base; 'lodestone restore drill' on this repository tells what else differs");
+        "take a new base; a restore drill on this repository tells what else differs");
   }
 
   private void predict(Repository repository, long clusterId) throws IOException {

@@ -117,15 +117,20 @@ public final class ProxyAdminClient implements AutoCloseable {
     return switch (e.getStatus().getCode()) {
       case UNIMPLEMENTED ->
           new LodestoneException(
-              proxy + " is no lodestone proxy", "name the --listen-addr of a proxy");
+                  proxy + " is no lodestone proxy", "name the address at which a proxy listens")
+              .remediedBy(ClientRemedy.PROXY_ADDRESS);
       case PERMISSION_DENIED ->
           new LodestoneException(
-              said,
-              "start the proxy with --admin-token-file, and name a file with the same token here");
+                  said, "start the proxy with an admin token, and give the same token here")
+              .remediedBy(ClientRemedy.PROXY_ADMIN_TOKEN);
       case OUT_OF_RANGE ->
           new LodestoneException(
-              said, "check --to-endpoints; --force switches anyway, and watches then miss changes");
-      case ABORTED -> new LodestoneException(said, "see lodestone proxy status, and try again");
+                  said,
+                  "check the new cluster's endpoints; after a forced switch, watches miss changes")
+              .remediedBy(ClientRemedy.FORCE_PROXY_SWITCH);
+      case ABORTED ->
+          new LodestoneException(said, "look at the proxy's status, and try again")
+              .remediedBy(ClientRemedy.PROXY_STATUS);
       case INVALID_ARGUMENT, FAILED_PRECONDITION ->
           new LodestoneException(
               said, "this proxy has not changed; remove the cause, and try again");

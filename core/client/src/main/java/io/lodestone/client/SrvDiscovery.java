@@ -52,8 +52,9 @@ public final class SrvDiscovery {
     }
     if (urls.isEmpty()) {
       throw new LodestoneException(
-          "no SRV record names a member: " + String.join("; ", failures),
-          "check the domain, or name the members with --endpoints");
+              "no SRV record names a member: " + String.join("; ", failures),
+              "check the domain, or give the members' endpoints")
+          .remediedBy(ClientRemedy.NAME_ENDPOINTS);
     }
     return urls;
   }

@@ -14,6 +14,7 @@ import io.lodestone.etcdfile.db.MemberJson;
 import io.lodestone.replica.peer.PeerMessage.Database;
 import io.lodestone.replica.peer.PeerMessage.RaftMessage;
 import io.lodestone.replica.peer.PeerMessage.StorageFailure;
+import io.lodestone.replica.remedy.ReplicaRemedy;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -211,9 +212,11 @@ final class PeerServer implements AutoCloseable {
       out.write(part, 0, length);
     } catch (IOException e) {
       throw new LodestoneException(
-          "the leader's database cannot be kept in " + file + ": " + e.getMessage(),
-          "give --data-dir a disk with space for the database and for the copy, and start again",
-          e);
+              "the leader's database cannot be kept in " + file + ": " + e.getMessage(),
+              "put the data directory on a disk with space for the database and for the copy,"
+                  + " and start again",
+              e)
+          .remediedBy(ReplicaRemedy.DATA_DIR);
     }
   }
 

@@ -2,6 +2,7 @@ package io.lodestone.replica.raft;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.lodestone.api.CorruptDataException;
+import io.lodestone.api.LodestoneException;
 import io.lodestone.api.UnsupportedFormatException;
 import io.lodestone.api.etcdserverpb.InternalRaftRequest;
 import io.lodestone.api.etcdserverpb.Member;
@@ -15,6 +16,7 @@ import io.lodestone.mvcc.members.MemberChange;
 import io.lodestone.mvcc.members.MemberChange.Present;
 import io.lodestone.mvcc.members.MemberChange.Removed;
 import io.lodestone.mvcc.members.MemberTable;
+import io.lodestone.replica.remedy.ReplicaRemedy;
 import java.util.Optional;
 
 /**
@@ -125,10 +127,11 @@ public final class EntryReader {
     return members.all().stream().filter(Member::getIsLearner).count();
   }
 
-  private static CorruptDataException unreadable(Entry entry, InvalidProtocolBufferException e) {
+  private static LodestoneException unreadable(Entry entry, InvalidProtocolBufferException e) {
     return new CorruptDataException(
-        "raft entry " + entry.getIndex() + " cannot be decoded: " + e.getMessage(),
-        "it is from an unknown etcd: use a newer Lodestone, or --mode watch",
-        e);
+            "raft entry " + entry.getIndex() + " cannot be decoded: " + e.getMessage(),
+            "it is from an unknown etcd: use a newer Lodestone, or follow with a watch",
+            e)
+        .remediedBy(ReplicaRemedy.WATCH_MODE);
   }
 }

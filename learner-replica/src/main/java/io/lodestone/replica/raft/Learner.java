@@ -6,6 +6,7 @@ import io.lodestone.api.raftpb.Entry;
 import io.lodestone.api.raftpb.EntryType;
 import io.lodestone.api.raftpb.Message;
 import io.lodestone.api.raftpb.MessageType;
+import io.lodestone.replica.remedy.ReplicaRemedy;
 import java.util.List;
 import java.util.Optional;
 
@@ -131,11 +132,13 @@ public final class Learner {
   private Message heartbeat(Message message) {
     if (message.getCommit() > log.before().index() && !promoted) {
       throw new LodestoneException(
-          "the cluster knows that this replica had entry "
-              + message.getCommit()
-              + " of its log, but the data directory ends at entry "
-              + log.before().index(),
-          "the directory was restored, or lost: run lodestone replica leave, then start again");
+              "the cluster knows that this replica had entry "
+                  + message.getCommit()
+                  + " of its log, but the data directory ends at entry "
+                  + log.before().index(),
+              "the directory was restored, or lost: let the replica leave its cluster, then"
+                  + " start again")
+          .remediedBy(ReplicaRemedy.LEAVE);
     }
     return reply(MessageType.MsgHeartbeatResp).setContext(message.getContext()).build();
   }
@@ -180,13 +183,14 @@ public final class Learner {
     boolean remembered = told.index() >= log.before().index() && told.index() <= commit;
     if (remembered && !log.holds(told)) {
       throw new LodestoneException(
-          "entry "
-              + told.index()
-              + " of the cluster's log is of term "
-              + told.term()
-              + ", which is not what this replica knows to be committed there",
-          "the cluster was restored or rebuilt meanwhile; to copy it as it is now, start again"
-              + " with an empty --data-dir");
+              "entry "
+                  + told.index()
+                  + " of the cluster's log is of term "
+                  + told.term()
+                  + ", which is not what this replica knows to be committed there",
+              "the cluster was restored or rebuilt meanwhile; to copy it as it is now, start"
+                  + " again with an empty data directory")
+          .remediedBy(ReplicaRemedy.DATA_DIR);
     }
   }
 

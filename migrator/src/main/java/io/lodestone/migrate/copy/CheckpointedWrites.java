@@ -13,6 +13,7 @@ import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.RetryingCalls;
 import io.lodestone.client.UnavailableException;
+import io.lodestone.migrate.remedy.MigrationRemedy;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -62,14 +63,15 @@ final class CheckpointedWrites {
         found.map(kv -> CopyCheckpoint.of(kv.getValue(), KeyText.of(key))).orElse(fresh);
     if (!there.source().equals(fresh.source()) || !there.prefix().equals(fresh.prefix())) {
       throw new LodestoneException(
-          "the destination's key "
-              + KeyText.of(key)
-              + " belongs to a copy of cluster "
-              + there.source()
-              + ", prefix \""
-              + there.prefix()
-              + "\"",
-          "name another one with --checkpoint-key");
+              "the destination's key "
+                  + KeyText.of(key)
+                  + " belongs to a copy of cluster "
+                  + there.source()
+                  + ", prefix \""
+                  + there.prefix()
+                  + "\"",
+              "choose another key for the checkpoint")
+          .remediedBy(MigrationRemedy.CHECKPOINT_KEY);
     }
     checkpoint = there.by(run, 0);
   }
@@ -97,10 +99,11 @@ final class CheckpointedWrites {
       }
       if (there.map(KeyValue::getModRevision).orElse(0L) != modRevision) {
         throw new LodestoneException(
-            "another copy writes to the same place: it has taken "
-                + KeyText.of(key)
-                + " over, and this one ends",
-            "run one copy for each place, or give each its --checkpoint-key");
+                "another copy writes to the same place: it has taken "
+                    + KeyText.of(key)
+                    + " over, and this one ends",
+                "run one copy for each place, or give each its own checkpoint key")
+            .remediedBy(MigrationRemedy.CHECKPOINT_KEY);
       }
     }
     checkpoint = stamped;

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.json.JsonMappers;
+import io.lodestone.migrate.remedy.MigrationRemedy;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
@@ -51,9 +52,10 @@ record CopyCheckpoint(
 
   private static LodestoneException notOne(String key, Throwable cause) {
     return new LodestoneException(
-        "the destination's key " + key + " holds something else than what a copy remembers",
-        "name another one with --checkpoint-key",
-        cause);
+            "the destination's key " + key + " holds something else than what a copy remembers",
+            "choose another key for the checkpoint",
+            cause)
+        .remediedBy(MigrationRemedy.CHECKPOINT_KEY);
   }
 
   ByteString value() {

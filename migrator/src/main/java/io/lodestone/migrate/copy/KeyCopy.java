@@ -12,6 +12,7 @@ import io.lodestone.client.KeyspaceWatch;
 import io.lodestone.client.RetryingCalls;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.migrate.compare.KeyPages;
+import io.lodestone.migrate.remedy.MigrationRemedy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -55,8 +56,10 @@ public final class KeyCopy {
   public KeyCopy(KeyCopyOptions options, Consumer<KeyCopyReport> progress) {
     if (options.maxTxnOps() < SMALLEST_TXN) {
       throw new LodestoneException(
-          "transactions of " + options.maxTxnOps() + " operations cannot copy anything",
-          "give --max-txn-ops the destination's, which is 128 unless its members say otherwise");
+              "transactions of " + options.maxTxnOps() + " operations cannot copy anything",
+              "use the destination's limit of operations in a transaction, which is 128 unless"
+                  + " its members say otherwise")
+          .remediedBy(MigrationRemedy.MAX_TXN_OPS);
     }
     this.options = options;
     this.progress = progress;
@@ -113,8 +116,9 @@ public final class KeyCopy {
     if (source.clusterId() == destination.clusterId()
         && options.mapping().from().equals(options.mapping().to())) {
       throw new LodestoneException(
-          "source and destination are the same keys of the same cluster",
-          "name the endpoints of another cluster, or another --to-prefix");
+              "source and destination are the same keys of the same cluster",
+              "name the endpoints of another cluster, or another prefix at the destination")
+          .remediedBy(MigrationRemedy.DESTINATION_PREFIX);
     }
     requireApart();
     writes =
@@ -130,8 +134,9 @@ public final class KeyCopy {
         mapping.to().startsWith(mapping.from()) || mapping.from().startsWith(mapping.to());
     if (source.clusterId() == destination.clusterId() && nested) {
       throw new LodestoneException(
-          "within one cluster, a prefix cannot be copied into itself",
-          "choose a --to-prefix that does not begin with --prefix, nor the other way round");
+              "within one cluster, a prefix cannot be copied into itself",
+              "choose two prefixes of which neither begins with the other")
+          .remediedBy(MigrationRemedy.DESTINATION_PREFIX);
     }
   }
 

@@ -18,5 +18,6 @@ public final class DivergedException extends LodestoneException {
             + ", then "
             + direction.lastResort()
             + "; a revision that others used up cannot be taken back");
+    remediedBy(direction.lastResortRemedies());
   }
 }

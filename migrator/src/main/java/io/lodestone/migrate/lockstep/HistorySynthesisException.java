@@ -1,6 +1,7 @@
 package io.lodestone.migrate.lockstep;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.migrate.remedy.MigrationRemedy;
 
 /**
  * Reports that no history of writes can bring the destination cluster to the state of the source
@@ -12,7 +13,7 @@ public final class HistorySynthesisException extends LodestoneException {
   HistorySynthesisException(String why) {
     super(
         "the destination cannot be brought to the source's state through its API: " + why,
-        "let the migration write the destination's data: --to-data-dir or --to-store-dir with an"
-            + " empty directory");
+        "let the migration write the destination's data into an empty directory");
+    remediedBy(MigrationRemedy.WRITE_DATA);
   }
 }

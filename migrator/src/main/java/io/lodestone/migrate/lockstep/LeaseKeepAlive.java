@@ -9,6 +9,7 @@ import io.lodestone.api.etcdserverpb.LeaseKeepAliveResponse;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.concurrent.Threads;
+import io.lodestone.migrate.remedy.MigrationRemedy;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -82,8 +83,9 @@ public final class LeaseKeepAlive implements AutoCloseable {
     requests.onCompleted();
     if (!inTime || answers.failed) {
       throw new LodestoneException(
-          "the cluster did not renew its " + leases.size() + " leases",
-          "check the member at " + endpoint + ", then go on: lodestone migrate run");
+              "the cluster did not renew its " + leases.size() + " leases",
+              "check the member at " + endpoint + ", then continue the migration")
+          .remediedBy(MigrationRemedy.RUN);
     }
   }
 

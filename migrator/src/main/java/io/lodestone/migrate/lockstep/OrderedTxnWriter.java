@@ -146,9 +146,10 @@ final class OrderedTxnWriter {
     String what = "revision " + revision + " cannot be repeated: ";
     if (failure instanceof StoreException refused && refused.code() == ErrorCode.NO_SPACE) {
       return new LodestoneException(
-          what + direction.target() + "'s quota is reached",
-          "start its members with a larger --quota-backend-bytes, " + direction.afterQuota(),
-          failure);
+              what + direction.target() + "'s quota is reached",
+              "start its members with a larger --quota-backend-bytes, " + direction.afterQuota(),
+              failure)
+          .remediedBy(direction.afterQuotaRemedies());
     }
     if (failure instanceof StoreException refused && refused.code() == ErrorCode.LEASE_NOT_FOUND) {
       return new DivergedException(

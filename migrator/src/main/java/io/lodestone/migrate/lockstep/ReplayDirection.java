@@ -1,5 +1,8 @@
 package io.lodestone.migrate.lockstep;
 
+import io.lodestone.api.Remedy;
+import io.lodestone.migrate.remedy.MigrationRemedy;
+
 /** The way in which revisions are replayed. It gives each cluster its name in messages. */
 enum ReplayDirection {
   /** From a migration's source to its destination. */
@@ -12,9 +15,9 @@ enum ReplayDirection {
   ROLLBACK(
       "destination",
       "source",
-      "keep clients away from it, and run etcdctl alarm disarm, which also lifts its fence; then"
-          + " lodestone migrate run, and lodestone migrate rollback again",
-      "merge: lodestone migrate rollback --merge");
+      "keep clients away from it, and run etcdctl alarm disarm, which also lifts its"
+          + " fence; then continue the migration, and roll back again",
+      "roll back with a merge");
 
   private final String origin;
   private final String target;
@@ -46,5 +49,17 @@ enum ReplayDirection {
   /** What to do if the replay cannot continue. */
   String lastResort() {
     return lastResort;
+  }
+
+  /** The remedies that {@link #afterQuota} advises. */
+  Remedy[] afterQuotaRemedies() {
+    return this == ROLLBACK
+        ? new Remedy[] {MigrationRemedy.RUN, MigrationRemedy.ROLLBACK}
+        : new Remedy[0];
+  }
+
+  /** The remedies that {@link #lastResort} advises. */
+  Remedy[] lastResortRemedies() {
+    return this == ROLLBACK ? new Remedy[] {MigrationRemedy.MERGE} : new Remedy[0];
   }
 }

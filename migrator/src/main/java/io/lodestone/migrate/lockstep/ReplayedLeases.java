@@ -10,6 +10,7 @@ import io.lodestone.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.lodestone.api.etcdserverpb.LeaseTimeToLiveResponse;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.RetryingCalls;
+import io.lodestone.migrate.remedy.MigrationRemedy;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -187,13 +188,14 @@ final class ReplayedLeases implements AutoCloseable {
     for (LeaseId lease : surplus) {
       if (!revokeIfEmpty(lease)) {
         throw new LodestoneException(
-            "lease "
-                + lease
-                + " has keys on "
-                + direction.target()
-                + ", but is gone from "
-                + direction.origin(),
-            "verify both sides: lodestone migrate verify names the keys that differ");
+                "lease "
+                    + lease
+                    + " has keys on "
+                    + direction.target()
+                    + ", but is gone from "
+                    + direction.origin(),
+                "verify both sides to find the keys that differ")
+            .remediedBy(MigrationRemedy.VERIFY);
       }
     }
   }

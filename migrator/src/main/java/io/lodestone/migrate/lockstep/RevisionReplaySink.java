@@ -1,6 +1,7 @@
 package io.lodestone.migrate.lockstep;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.ObjectArrays;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.LeaseId;
@@ -10,6 +11,7 @@ import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.RetryingCalls;
+import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionSink;
 import io.lodestone.revisions.RevisionStream;
@@ -189,17 +191,20 @@ public final class RevisionReplaySink implements RevisionSink {
             .orElseThrow(
                 () ->
                     new LodestoneException(
-                        direction.origin()
-                            + " cannot be followed after revision "
-                            + order.completeRevision()
-                            + " any more ("
-                            + start.reason()
-                            + "): a new base is needed",
-                        "if "
-                            + direction.origin()
-                            + " has deleted very many keys at once, run it again with"
-                            + " LODESTONE_JAVA_OPTS=-Xmx2g; otherwise "
-                            + direction.lastResort()));
+                            direction.origin()
+                                + " cannot be followed after revision "
+                                + order.completeRevision()
+                                + " any more ("
+                                + start.reason()
+                                + "): a new base is needed",
+                            "if "
+                                + direction.origin()
+                                + " has deleted very many keys at once, run it again with"
+                                + " a larger heap; otherwise "
+                                + direction.lastResort())
+                        .remediedBy(
+                            ObjectArrays.concat(
+                                MigrationRemedy.LARGER_HEAP, direction.lastResortRemedies())));
     closeBase();
     open = new RevisionChanges();
     base = Optional.of(options.snapshotBuffer().put());

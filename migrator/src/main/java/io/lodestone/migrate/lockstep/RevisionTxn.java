@@ -6,6 +6,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.Compare;
 import io.lodestone.api.etcdserverpb.RequestOp;
 import io.lodestone.api.etcdserverpb.TxnRequest;
+import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.revisions.RevisionRecord;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -115,8 +116,9 @@ final class RevisionTxn {
   /** The failure of a revision whose changes do not fit in one transaction. */
   static LodestoneException tooLarge(long revision) {
     return new LodestoneException(
-        "revision " + revision + " has more changes than one transaction can replay",
-        "seed the destination again after this revision; in a rollback, use --merge");
+            "revision " + revision + " has more changes than one transaction can replay",
+            "seed the destination again after this revision; in a rollback, merge instead")
+        .remediedBy(MigrationRemedy.MERGE);
   }
 
   private static List<RequestOp> nest(List<List<RequestOp>> segments, int size) {

@@ -15,6 +15,7 @@ import io.lodestone.api.etcdserverpb.TxnResponse;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.PagedRange;
+import io.lodestone.migrate.remedy.MigrationRemedy;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -59,12 +60,13 @@ public final class V2Migration {
     Map<ByteString, KeyValue> present = present();
     if (!again && !present.isEmpty()) {
       throw new LodestoneException(
-          "the destination has "
-              + present.size()
-              + " keys below "
-              + KeyText.of(mapping.range().start())
-              + " already",
-          "choose another --to-prefix, or let them be replaced: --again");
+              "the destination has "
+                  + present.size()
+                  + " keys below "
+                  + KeyText.of(mapping.range().start())
+                  + " already",
+              "choose another prefix, or let them be replaced")
+          .remediedBy(MigrationRemedy.DESTINATION_PREFIX, MigrationRemedy.V2_AGAIN);
     }
     List<RequestOp> operations = new ArrayList<>();
     long keys = 0;
@@ -158,11 +160,12 @@ public final class V2Migration {
     long index = source.read(mapping.path()).index();
     if (index != tree.index()) {
       throw new LodestoneException(
-          "v2 was written to meanwhile, or a key expired: its index went from "
-              + tree.index()
-              + " to "
-              + index,
-          "stop the writers, then take over what has changed: --again");
+              "v2 was written to meanwhile, or a key expired: its index went from "
+                  + tree.index()
+                  + " to "
+                  + index,
+              "stop the writers, then take the keys over again")
+          .remediedBy(MigrationRemedy.V2_AGAIN);
     }
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.revisions.RandomHistory;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RowScan;
@@ -191,7 +192,7 @@ final class HistorySynthesizerTest {
         assertThatThrownBy(() -> Destination.replay(sink, MadeBase.of(history, 2).items()))
             .isInstanceOfSatisfying(
                 LodestoneException.class,
-                failure -> assertThat(failure.hint()).contains("--to-data-dir"))
+                failure -> assertThat(failure.remedies()).contains(MigrationRemedy.WRITE_DATA))
             .hasMessageContaining("early");
       }
       assertThat(destination.connection.revision()).isEqualTo(2);

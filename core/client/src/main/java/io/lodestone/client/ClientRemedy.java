@@ -1,0 +1,19 @@
+package io.lodestone.client;
+
+import io.lodestone.api.Remedy;
+import org.jspecify.annotations.NullMarked;
+
+/** What the hints of the client advise. */
+@NullMarked
+public enum ClientRemedy implements Remedy {
+  /** Name the members' client addresses. */
+  NAME_ENDPOINTS,
+  /** Name the address at which a proxy listens. */
+  PROXY_ADDRESS,
+  /** Give a proxy and its caller the same admin token. */
+  PROXY_ADMIN_TOKEN,
+  /** Switch a proxy although the new cluster is behind. */
+  FORCE_PROXY_SWITCH,
+  /** Look at a proxy's status. */
+  PROXY_STATUS
+}
