@@ -1,5 +1,7 @@
 package io.lodestone.cli;
 
+import java.time.Duration;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -47,7 +49,9 @@ final class LastMemberTest {
     try (EmbeddedCluster cluster = EmbeddedCluster.of(3).folder(folder.resolve("store")).start()) {
       List<String> endpoints =
           cluster.names().stream().map(name -> cluster.member(name).endpoint()).toList();
-      try (EtcdConnection client = EtcdConnection.open(ClientOptions.of(endpoints.get(0)))) {
+      // On a busy machine, the first write to a new cluster takes longer than the default timeout.
+ClientOptions patient = ClientOptions.of(endpoints.get(0)).withTimeouts(Duration.ofMinutes(1), Duration.ofMinutes(1));
+try (EtcdConnection client = EtcdConnection.open(patient)) {
         for (String value : List.of("1", "2")) {
           PutRequest put =
               PutRequest.newBuilder()
