@@ -544,7 +544,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Adds a jar of sources and one of Javadoc to each module. -->
+      <!-- Adds a jar of sources and one of Javadoc to each module. Front ends and test support have no Javadoc. -->
       <id>sources-and-javadoc</id>
       <build>
         <plugins>
@@ -570,7 +570,9 @@
               <legacyMode>true</legacyMode>
               <detectOfflineLinks>false</detectOfflineLinks>
               <use>false</use>
-              <additionalJOptions>-J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC</additionalJOptions>
+              <!-- Generated from etcd's protos, which document them. -->
+              <excludePackageNames>io.lodestone.api.*</excludePackageNames>
+              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
             </configuration>
             <executions>
               <execution>

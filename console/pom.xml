@@ -17,6 +17,7 @@
 
   <properties>
     <module.name>io.lodestone.console</module.name>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
     <jte.version>3.2.5</jte.version>
   </properties>
 

@@ -17,6 +17,7 @@
 
   <properties>
     <module.name>io.lodestone.sandbox</module.name>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>
 
   <dependencies>

@@ -17,6 +17,7 @@
 
   <properties>
     <module.name>io.lodestone.testkit</module.name>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>
 
   <dependencies>
