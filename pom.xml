@@ -26,6 +26,7 @@
     <module>core/auth</module>
     <module>core/etcdfile</module>
     <module>core/client</module>
+    <module>core/compare</module>
     <module>store/raft</module>
     <module>store/mvcc</module>
     <module>store/server</module>

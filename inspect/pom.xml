@@ -27,17 +27,17 @@
     </dependency>
     <dependency>
       <groupId>io.lodestone</groupId>
-      <artifactId>lodestone-migrator</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.lodestone</groupId>
       <artifactId>lodestone-repository</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.lodestone</groupId>
       <artifactId>lodestone-kubernetes</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.lodestone</groupId>
+      <artifactId>lodestone-compare</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

@@ -16,7 +16,7 @@ import io.lodestone.api.etcdserverpb.TxnRequest;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.RetryingCalls;
-import io.lodestone.migrate.compare.KeyPages;
+import io.lodestone.compare.KeyPages;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.compare.ClusterComparison;
+import io.lodestone.compare.ComparisonResult;
 import io.lodestone.migrate.MigrationOptions.Hooks;
-import io.lodestone.migrate.compare.ClusterComparison;
-import io.lodestone.migrate.compare.ComparisonResult;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdMember;

@@ -11,7 +11,7 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.KeyspaceWatch;
 import io.lodestone.client.RetryingCalls;
 import io.lodestone.client.UnavailableException;
-import io.lodestone.migrate.compare.KeyPages;
+import io.lodestone.compare.KeyPages;
 import io.lodestone.migrate.remedy.MigrationRemedy;
 import java.time.Duration;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.lodestone.migrate.compare;
+package io.lodestone.compare;
 
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.etcdserverpb.RangeResponse;

@@ -1,4 +1,4 @@
-package io.lodestone.migrate.compare;
+package io.lodestone.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.lodestone.migrate.compare;
+package io.lodestone.compare;
 
 /**
  * The HashKV that one member returned. Immutable.

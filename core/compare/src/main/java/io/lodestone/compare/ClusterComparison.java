@@ -1,4 +1,4 @@
-package io.lodestone.migrate.compare;
+package io.lodestone.compare;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.ErrorCode;
@@ -8,7 +8,7 @@ import io.lodestone.client.CommonRevision;
 import io.lodestone.client.CompactionProbe;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.migrate.compare.ComparisonResult.Proof;
+import io.lodestone.compare.ComparisonResult.Proof;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.lodestone.migrate.compare;
+package io.lodestone.compare;
 
 import com.google.common.collect.Lists;
 import io.lodestone.api.ErrorCode;

@@ -1,4 +1,4 @@
-package io.lodestone.migrate.compare;
+package io.lodestone.compare;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;

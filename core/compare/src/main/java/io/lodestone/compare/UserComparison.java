@@ -1,4 +1,4 @@
-package io.lodestone.migrate.compare;
+package io.lodestone.compare;
 
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.StoreException;

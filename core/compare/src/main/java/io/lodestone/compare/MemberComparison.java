@@ -1,4 +1,4 @@
-package io.lodestone.migrate.compare;
+package io.lodestone.compare;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.ErrorCode;
@@ -10,8 +10,8 @@ import io.lodestone.client.CommonRevision;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.UnavailableException;
-import io.lodestone.migrate.compare.ComparisonResult.Proof;
-import io.lodestone.migrate.compare.RangeDifferences.Cursor;
+import io.lodestone.compare.ComparisonResult.Proof;
+import io.lodestone.compare.RangeDifferences.Cursor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
