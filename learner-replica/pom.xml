@@ -57,6 +57,11 @@
     </dependency>
     <dependency>
       <groupId>io.lodestone</groupId>
+      <artifactId>lodestone-compare</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.lodestone</groupId>
       <artifactId>lodestone-testkit</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

@@ -3,6 +3,7 @@ package io.lodestone.cli;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Remedy;
 import io.lodestone.client.ClientRemedy;
+import io.lodestone.compare.ComparisonRemedy;
 import io.lodestone.etcdfile.member.DatabaseAloneRemedy;
 import io.lodestone.etcdfile.member.MemberRemedy;
 import io.lodestone.inspect.InspectionRemedy;
@@ -41,6 +42,7 @@ final class Hints {
           new Table<>(LineageRemedy.class, RepositoryRemedies::text),
           new Table<>(IntactRevisionRemedy.class, RepositoryRemedies::text),
           new Table<>(InspectionRemedy.class, InspectRemedies::text),
+          new Table<>(ComparisonRemedy.class, ComparisonRemedies::text),
           new Table<>(ObjectRemedy.class, ObjectRemedies::text),
           new Table<>(StreamRemedy.class, RestoreRemedies::text),
           new Table<>(MemberRemedy.class, RestoreRemedies::text),

@@ -2,7 +2,8 @@ package io.lodestone.cli;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.replica.ReplicaComparison;
+import io.lodestone.compare.ClusterComparison;
+import io.lodestone.compare.ComparisonResult;
 import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -31,21 +32,21 @@ final class ReplicaVerifyCommand implements Callable<Integer> {
         EtcdConnection theirs = EtcdConnection.open(source.toClientOptions());
         EtcdConnection ours =
             EtcdConnection.open(source.toClientOptions("--replica", replica.endpoints()))) {
-      ReplicaComparison.Outcome outcome =
-          new ReplicaComparison(theirs, ours, work.path()).compare();
+      ComparisonResult outcome =
+          ClusterComparison.ofReplica(theirs, ours, work.path()).newestKeys();
       output.print(report(outcome));
       return outcome.equal() ? ExitCodes.DONE : ExitCodes.DAMAGE;
     }
   }
 
-  private static Report report(ReplicaComparison.Outcome outcome) {
+  private static Report report(ComparisonResult outcome) {
     Report report =
         new Report()
             .fact("equal", outcome.equal())
             .fact("proof", outcome.proof())
-            .fact("revision", outcome.revision())
+            .fact("revision", outcome.lastRevision())
             .fact("compactRevision", outcome.compactRevision())
-            .fact("apart", outcome.apart())
+            .fact("apart", !outcome.nonKeyDifferences().isEmpty())
             .list("differingKeys");
     for (ByteString key : outcome.keys()) {
       report.row("differingKeys", "key", key);

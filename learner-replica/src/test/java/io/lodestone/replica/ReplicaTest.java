@@ -612,6 +612,7 @@ final class ReplicaTest {
   }
 
   @Test
+  @SuppressWarnings("deprecation") // the front of ClusterComparison
   void aComparisonProvesEquality() throws Exception {
     try (EtcdCluster cluster = stock("3.5", 1);
         EtcdConnection source = Keyspaces.connect(cluster.endpoints());
@@ -627,6 +628,7 @@ final class ReplicaTest {
   }
 
   @Test
+  @SuppressWarnings("deprecation") // the front of ClusterComparison
   void aComparisonNamesTheKeysThatDiffer() throws Exception {
     try (EmbeddedStore one = EmbeddedStore.builder().start();
         EmbeddedStore other = EmbeddedStore.builder().start();
@@ -645,6 +647,7 @@ final class ReplicaTest {
   }
 
   @Test
+  @SuppressWarnings("deprecation") // the front of ClusterComparison
   void aSideThatHoldsMoreThanTheOtherDiffers() throws Exception {
     try (EmbeddedStore one = EmbeddedStore.builder().start();
         EmbeddedStore other = EmbeddedStore.builder().start();

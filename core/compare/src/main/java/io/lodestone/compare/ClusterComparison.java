@@ -3,9 +3,9 @@ package io.lodestone.compare;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.LeaseId;
+import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
 import io.lodestone.client.CommonRevision;
-import io.lodestone.client.CompactionProbe;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.compare.ComparisonResult.Proof;
@@ -20,19 +20,21 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * Compares two running clusters at one revision. Each member reads its whole database for a hash.
- * If the hashes do not show that the clusters are equal, a snapshot of each cluster is compared.
- * Confined to one thread.
+ * Compares two running clusters, or a replica and its source, at one revision. Each member reads
+ * its whole database for a hash. If the hashes do not show that the clusters are equal, a snapshot
+ * of each cluster is compared. Confined to one thread.
  */
 public final class ClusterComparison {
   private static final int MOST_KEYS = 20;
+  private static final int ATTEMPTS = 5;
 
-  private final EtcdConnection source;
-  private final EtcdConnection destination;
+  private final Side source;
+  private final Side destination;
   private final Path workDirectory;
 
   /**
@@ -41,9 +43,70 @@ public final class ClusterComparison {
    * @param workDirectory an existing folder, with free space for both databases twice
    */
   public ClusterComparison(EtcdConnection source, EtcdConnection destination, Path workDirectory) {
+    this(Side.of(Side.SOURCE, source), Side.of(Side.DESTINATION, destination), workDirectory);
+  }
+
+  private ClusterComparison(Side source, Side destination, Path workDirectory) {
     this.source = source;
     this.destination = destination;
     this.workDirectory = workDirectory;
+  }
+
+  /**
+   * Returns a comparison of the first endpoint of {@code replica} with the endpoints of {@code
+   * source} that answer now. The parameters are otherwise those of the constructor.
+   *
+   * @throws LodestoneException if the replica follows another cluster
+   */
+  public static ClusterComparison ofReplica(
+      EtcdConnection source, EtcdConnection replica, Path workDirectory) {
+    if (source.clusterId() != replica.clusterId()) {
+      throw new LodestoneException(
+              "the replica is of cluster "
+                  + Long.toHexString(replica.clusterId())
+                  + ", the endpoints are of cluster "
+                  + Long.toHexString(source.clusterId()),
+              "compare the replica with its own source")
+          .remediedBy(ComparisonRemedy.NAME_OWN_SOURCE);
+    }
+    return new ClusterComparison(
+        Side.of(Side.SOURCE, source).reachable(),
+        new Side(Side.REPLICA, replica, replica.endpoints().subList(0, 1)),
+        workDirectory);
+  }
+
+  /**
+   * Compares the keyspaces at the newest revision that all members have, while clients may be
+   * writing and compacting. A member that is stuck at an earlier revision differs. Tries again if a
+   * compaction interferes, since that reaches one side a moment before the other.
+   */
+  public ComparisonResult newestKeys() throws IOException, InterruptedException {
+    for (int attempt = 1; attempt < ATTEMPTS; attempt++) {
+      Optional<ComparisonResult> result = keysUnlessCompacting(commonRevision());
+      if (result.isPresent()) {
+        return result.get();
+      }
+      TimeUnit.SECONDS.sleep(1);
+    }
+    return keysAt(commonRevision());
+  }
+
+  private Optional<ComparisonResult> keysUnlessCompacting(CommonRevision common)
+      throws IOException, InterruptedException {
+    if (common.apart()) {
+      return Optional.of(keysAt(common));
+    }
+    long revision = common.revision();
+    try {
+      return source.compactRevision() == revision && destination.compactRevision() == revision
+          ? Optional.of(keysAt(revision))
+          : keysIfComparableAt(revision);
+    } catch (LodestoneException e) {
+      if (compactRevision() > revision) {
+        return Optional.empty(); // a compaction has overtaken the snapshots
+      }
+      throw e;
+    }
   }
 
   /**
@@ -61,19 +124,24 @@ public final class ClusterComparison {
         : byDigest(revision, revision, hashes.stream().filter(firstOfItsSide()).toList());
   }
 
+  private ComparisonResult keysAt(CommonRevision common) throws IOException, InterruptedException {
+    return common.apart() ? keysAtRest(common.revision()) : keysAt(common.revision());
+  }
+
   /**
    * Compares everything at the newest revision that all members of both sides have. A member that
    * is stuck at an earlier revision differs, and the keys that it lacks are named.
    */
   public ComparisonResult everything() throws IOException, InterruptedException {
+    return keysAt(commonRevision()).with(nonKeyDifferences());
+  }
+
+  private CommonRevision commonRevision() throws InterruptedException {
     List<LongSupplier> members = new ArrayList<>();
-    for (EtcdConnection side : List.of(source, destination)) {
-      side.endpoints().forEach(member -> members.add(() -> side.revision(member)));
+    for (Side side : List.of(source, destination)) {
+      side.members().forEach(member -> members.add(() -> side.cluster().revision(member)));
     }
-    CommonRevision common = CommonRevision.of(members);
-    return common.apart()
-        ? keysAtRest(common.revision()).with(nonKeyDifferences())
-        : everythingAt(common.revision());
+    return CommonRevision.of(members);
   }
 
   /**
@@ -123,23 +191,20 @@ public final class ClusterComparison {
   }
 
   private List<String> nonKeyDifferences() {
-    List<String> besides = new ArrayList<>(new LeaseComparison(source, destination).differences());
+    List<String> besides =
+        new ArrayList<>(new LeaseComparison(source.cluster(), destination.cluster()).differences());
     besides.addAll(users());
     return besides;
   }
 
   /** Users and roles that are not the same on both sides; passwords cannot be seen. */
   public List<String> users() {
-    return new UserComparison(source, destination).differences();
+    return new UserComparison(source.cluster(), destination.cluster()).differences();
   }
 
   /** The higher compact revision of both sides, -1 for none. */
   private long compactRevision() throws InterruptedException {
-    return Math.max(compactRevision(source), compactRevision(destination));
-  }
-
-  private static long compactRevision(EtcdConnection side) throws InterruptedException {
-    return new CompactionProbe(side).compactRevision();
+    return Math.max(source.compactRevision(), destination.compactRevision());
   }
 
   private static Predicate<MemberHash> firstOfItsSide() {
@@ -203,14 +268,14 @@ public final class ClusterComparison {
 
   private MemberSnapshotFile copy(MemberHash member, long revision)
       throws IOException, InterruptedException {
-    EtcdConnection side = member.side().equals(MemberHashes.SOURCE) ? source : destination;
+    Side side = member.side().equals(source.name()) ? source : destination;
     Endpoint endpoint =
-        side.endpoints().stream()
+        side.members().stream()
             .filter(one -> one.toString().equals(member.member()))
             .findFirst()
             .orElseThrow();
     return MemberSnapshotFile.of(
-        side, endpoint, Math.max(revision, member.revision()), workDirectory);
+        side.cluster(), endpoint, Math.max(revision, member.revision()), workDirectory);
   }
 
   /**

@@ -41,6 +41,11 @@ public record ComparisonResult(
     return keys.isEmpty() && nonKeyDifferences.isEmpty();
   }
 
+  /** Returns the last revision that was compared: above {@link #revision} if a member is stuck. */
+  public long lastRevision() {
+    return hashes.stream().mapToLong(MemberHash::revision).max().orElse(revision);
+  }
+
   ComparisonResult with(List<String> differences) {
     List<String> all = new ArrayList<>(nonKeyDifferences);
     all.addAll(differences);

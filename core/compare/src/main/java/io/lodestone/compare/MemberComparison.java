@@ -173,7 +173,7 @@ public final class MemberComparison {
           new Answer(
               member,
               new MemberHash(
-                  MemberHashes.SOURCE,
+                  Side.SOURCE,
                   endpoint.toString(),
                   asked == NEWEST ? answer.getHeader().getRevision() : asked,
                   Integer.toUnsignedLong(answer.getHash()),

@@ -6,7 +6,6 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.HashKVResponse;
 import io.lodestone.client.Endpoint;
-import io.lodestone.client.EtcdConnection;
 import io.lodestone.concurrent.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,20 +27,17 @@ import java.util.stream.Collectors;
  * member that is slightly behind is asked again until it has caught up.
  */
 final class MemberHashes {
-  static final String SOURCE = "source";
-  static final String DESTINATION = "destination";
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final long PAUSE_MILLIS = 5;
   private static final long NEWEST = 0;
 
-  private final EtcdConnection source;
-  private final EtcdConnection destination;
+  private final Side source;
+  private final Side destination;
   private final long asked;
   private final long reached;
 
-  private MemberHashes(
-      EtcdConnection source, EtcdConnection destination, long asked, long reached) {
+  private MemberHashes(Side source, Side destination, long asked, long reached) {
     this.source = source;
     this.destination = destination;
     this.asked = asked;
@@ -49,7 +45,7 @@ final class MemberHashes {
   }
 
   /** The hashes at {@code revision}, which members may answer from memory if it is compacted. */
-  static MemberHashes at(EtcdConnection source, EtcdConnection destination, long revision) {
+  static MemberHashes at(Side source, Side destination, long revision) {
     return new MemberHashes(source, destination, revision, revision);
   }
 
@@ -57,7 +53,7 @@ final class MemberHashes {
    * The hashes of each member's state once it has {@code revision}; of exactly that revision if
    * neither side is written. Always read from the members, never cached.
    */
-  static MemberHashes atRest(EtcdConnection source, EtcdConnection destination, long revision) {
+  static MemberHashes atRest(Side source, Side destination, long revision) {
     return new MemberHashes(source, destination, NEWEST, revision);
   }
 
@@ -88,8 +84,8 @@ final class MemberHashes {
 
   private List<MemberHash> askOnce() throws InterruptedException {
     List<Callable<List<MemberHash>>> questions = new ArrayList<>();
-    questions.addAll(requests(SOURCE, source));
-    questions.addAll(requests(DESTINATION, destination));
+    questions.addAll(requests(source));
+    questions.addAll(requests(destination));
     ExecutorService threads =
         Executors.newFixedThreadPool(questions.size(), task -> Threads.named("migrate-hash", task));
     try {
@@ -105,18 +101,17 @@ final class MemberHashes {
   }
 
   /** The requests that are made at the same time. */
-  private List<Callable<List<MemberHash>>> requests(String side, EtcdConnection cluster) {
-    List<Endpoint> members = cluster.endpoints();
+  private List<Callable<List<MemberHash>>> requests(Side side) {
+    List<Endpoint> members = side.members();
     return Lists.partition(members, asked == NEWEST ? 1 : members.size()).stream()
-        .<Callable<List<MemberHash>>>map(some -> () -> ask(side, cluster, some))
+        .<Callable<List<MemberHash>>>map(some -> () -> ask(side, some))
         .toList();
   }
 
-  private List<MemberHash> ask(String side, EtcdConnection cluster, List<Endpoint> members)
-      throws InterruptedException {
+  private List<MemberHash> ask(Side side, List<Endpoint> members) throws InterruptedException {
     List<MemberHash> hashes = new ArrayList<>();
     for (Endpoint member : members) {
-      hashes.add(ask(side, cluster, member));
+      hashes.add(ask(side, member));
     }
     return hashes;
   }
@@ -134,16 +129,15 @@ final class MemberHashes {
   }
 
   /** Requests the hash of a member, again and again until the member has reached the revision. */
-  private MemberHash ask(String side, EtcdConnection cluster, Endpoint endpoint)
-      throws InterruptedException {
+  private MemberHash ask(Side side, Endpoint endpoint) throws InterruptedException {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (true) {
       try {
-        HashKVResponse answer = cluster.hashKv(endpoint, asked);
+        HashKVResponse answer = side.cluster().hashKv(endpoint, asked);
         long found = answer.getHeader().getRevision();
         if (found >= reached) {
           return new MemberHash(
-              side,
+              side.name(),
               endpoint.toString(),
               asked == NEWEST ? found : asked,
               Integer.toUnsignedLong(answer.getHash()),
@@ -152,7 +146,9 @@ final class MemberHashes {
         if (System.nanoTime() - deadline > 0) {
           throw new LodestoneException(
               endpoint + " is still at revision " + found + ", not at " + reached,
-              "see why this member of the " + side + " is behind the others, then try again");
+              "see why this member of the "
+                  + side.name()
+                  + " is behind the others, then try again");
         }
       } catch (StoreException e) {
         boolean behind = e.code() == ErrorCode.FUTURE_REVISION;

@@ -1,9 +1,13 @@
 /**
- * Proofs that two running clusters are the same: {@link io.lodestone.compare.ClusterComparison}. By
- * {@code HashKV} on every member of both sides; where hashes differ, by our own digest over a
- * snapshot of each side, which names the keys. Leases and users are compared too.
+ * Compares running clusters. {@link io.lodestone.compare.ClusterComparison} compares two clusters,
+ * or a replica with its source; {@link io.lodestone.compare.MemberComparison} compares the members
+ * of one cluster. Both ask every member for its {@code HashKV}. Where hashes differ, a digest over
+ * a snapshot of each side decides, and names the keys.
  *
  * <p>Invariant: a hash counts only together with its compact revision, and never where a member may
  * have answered from a cache of an earlier compaction.
  */
+@NullMarked
 package io.lodestone.compare;
+
+import org.jspecify.annotations.NullMarked;

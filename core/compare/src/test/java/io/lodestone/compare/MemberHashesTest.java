@@ -38,13 +38,15 @@ final class MemberHashesTest {
         EtcdConnection destination = connect(cluster.endpoints().get(2))) {
       cluster.etcdctl("put", "key", "value");
       silent.silence();
+      Side ours = Side.of(Side.SOURCE, source);
+      Side theirs = Side.of(Side.DESTINATION, destination);
 
-      assertThatThrownBy(() -> MemberHashes.at(source, destination, 2).ask())
+      assertThatThrownBy(() -> MemberHashes.at(ours, theirs, 2).ask())
           .isInstanceOf(UnavailableException.class);
       assertThat(asked(cluster.endpoints().get(1))).isZero();
       assertThat(asked(cluster.endpoints().get(2))).isOne();
 
-      assertThatThrownBy(() -> MemberHashes.atRest(source, destination, 2).ask())
+      assertThatThrownBy(() -> MemberHashes.atRest(ours, theirs, 2).ask())
           .isInstanceOf(UnavailableException.class);
       assertThat(asked(cluster.endpoints().get(1))).isOne();
     }

@@ -1,0 +1,55 @@
+package io.lodestone.compare;
+
+import io.lodestone.client.CompactionProbe;
+import io.lodestone.client.Endpoint;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.UnavailableException;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One side of a comparison.
+ *
+ * @param name the side's name in results and hints
+ * @param members the members of {@code cluster} that are compared
+ */
+record Side(String name, EtcdConnection cluster, List<Endpoint> members) {
+  static final String SOURCE = "source";
+  static final String DESTINATION = "destination";
+  static final String REPLICA = "replica";
+
+  private static final Logger LOG = LoggerFactory.getLogger(Side.class);
+
+  Side {
+    members = List.copyOf(members);
+  }
+
+  /** Returns the side with all endpoints of {@code cluster}. */
+  static Side of(String name, EtcdConnection cluster) {
+    return new Side(name, cluster, cluster.endpoints());
+  }
+
+  /** Leaves out the members that cannot be reached, unless that would leave none. */
+  Side reachable() {
+    List<Endpoint> answering = new ArrayList<>();
+    for (Endpoint member : members) {
+      try {
+        long unused = cluster.revision(member);
+        answering.add(member);
+      } catch (UnavailableException e) {
+        LOG.atWarn()
+            .addKeyValue("member", member)
+            .addKeyValue("reason", e.getMessage())
+            .log("a member of the source is not compared");
+      }
+    }
+    return answering.isEmpty() ? this : new Side(name, cluster, answering);
+  }
+
+  /** Returns the compact revision, -1 for none. */
+  long compactRevision() throws InterruptedException {
+    return new CompactionProbe(cluster).compactRevision();
+  }
+}
