@@ -39,11 +39,6 @@
     </dependency>
     <dependency>
       <groupId>io.lodestone</groupId>
-      <artifactId>lodestone-learner-replica</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.lodestone</groupId>
       <artifactId>lodestone-migrator</artifactId>
       <version>${project.version}</version>
     </dependency>
@@ -60,6 +55,11 @@
     <dependency>
       <groupId>io.lodestone</groupId>
       <artifactId>lodestone-json</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.lodestone</groupId>
+      <artifactId>lodestone-compare</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
@@ -113,6 +113,12 @@
       <artifactId>lodestone-revisions</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.lodestone</groupId>
+      <artifactId>lodestone-learner-replica</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

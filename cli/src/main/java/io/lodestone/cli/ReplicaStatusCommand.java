@@ -2,7 +2,7 @@ package io.lodestone.cli;
 
 import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.replica.LastVerification;
+import io.lodestone.compare.ReplicaProof;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -41,7 +41,7 @@ final class ReplicaStatusCommand implements Callable<Integer> {
               .fact("sourceRevision", sourceRevision)
               .fact("lagRevisions", Math.max(0, sourceRevision - applied))
               .fact("lagMillis", applied >= sourceRevision ? 0 : catchUpMillis(ours));
-      LastVerification.of(ours)
+      ReplicaProof.of(ours)
           .ifPresent(
               proof ->
                   report.fact("provedRevision", proof.revision()).fact("provedAt", proof.at()));

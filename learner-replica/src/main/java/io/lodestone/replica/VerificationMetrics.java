@@ -1,5 +1,6 @@
 package io.lodestone.replica;
 
+import io.lodestone.compare.ReplicaProof;
 import io.lodestone.server.ReplicaServer;
 import java.time.Clock;
 import java.time.Instant;
@@ -35,16 +36,16 @@ final class VerificationMetrics {
     return differences;
   }
 
-  /** The last proved revision and its time, as text for {@link LastVerification}. */
+  /** The last proved revision and its time, as text for {@link ReplicaProof}. */
   private Optional<String> proof() {
     long revision = provedRevision;
     return revision == 0
         ? Optional.empty()
-        : Optional.of(new LastVerification(revision, provedAt).toText());
+        : Optional.of(new ReplicaProof(revision, provedAt).toText());
   }
 
   void describe(ReplicaServer server) {
-    server.statusFact(LastVerification.NAME, this::proof);
+    server.statusFact(ReplicaProof.NAME, this::proof);
     server.gauge(
         "lodestone_replica_proved_revision",
         "The last revision at which the copy was compared with its source and was equal.",

@@ -5,9 +5,9 @@ import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.compare.ReplicaProof;
 import io.lodestone.console.monitor.ClusterStatus.Sighting;
 import io.lodestone.console.request.Failure;
-import io.lodestone.replica.LastVerification;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -34,15 +34,15 @@ final class ReplicaProbe {
     try {
       StatusResponse status = connection.status(endpoint);
       long revision = status.getHeader().getRevision();
-      Optional<LastVerification> proof = LastVerification.of(connection);
+      Optional<ReplicaProof> proof = ReplicaProof.of(connection);
       return new ReplicaHealth(
           endpoint.toString(),
           revision,
           source.map(seen -> Math.max(0, seen.revision() - revision)).orElse(0L),
           status.getDbSize(),
           source.map(seen -> seen.clusterId() == status.getHeader().getClusterId()).orElse(true),
-          proof.map(LastVerification::revision),
-          proof.map(LastVerification::at),
+          proof.map(ReplicaProof::revision),
+          proof.map(ReplicaProof::at),
           Optional.empty());
     } catch (LodestoneException e) {
       Failure failure = Failure.of(e);

@@ -3,10 +3,10 @@ package io.lodestone.operator.replica;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.compare.ReplicaProof;
 import io.lodestone.operator.crd.Assessment;
 import io.lodestone.operator.crd.EtcdBackupStatus;
 import io.lodestone.operator.crd.EtcdReplicaStatus;
-import io.lodestone.replica.LastVerification;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -22,18 +22,18 @@ import java.util.Optional;
 record ReplicaLag(
     int answering,
     Optional<Long> lagRevisions,
-    Optional<LastVerification> comparison,
+    Optional<ReplicaProof> comparison,
     Optional<Assessment> failure) {
   /** Asks the source, and then each copy. */
   static ReplicaLag read(ClientOptions source, List<ClientOptions> copies) {
     List<Assessment> failures = new ArrayList<>();
     Optional<Long> head = head(source, failures);
     List<Long> revisions = new ArrayList<>();
-    List<LastVerification> comparisons = new ArrayList<>();
+    List<ReplicaProof> comparisons = new ArrayList<>();
     for (ClientOptions options : copies) {
       try (EtcdConnection copy = EtcdConnection.open(options)) {
         revisions.add(copy.status(copy.endpoints().get(0)).getHeader().getRevision());
-        LastVerification.of(copy).ifPresent(comparisons::add);
+        ReplicaProof.of(copy).ifPresent(comparisons::add);
       } catch (LodestoneException e) {
         failures.add(Assessment.failure("Starting", e));
       }
@@ -46,7 +46,7 @@ record ReplicaLag(
                     .min(Long::compare)
                     .map(slowest -> Math.max(0, newest - slowest))),
         comparisons.stream()
-            .min(Comparator.comparing(LastVerification::at))
+            .min(Comparator.comparing(ReplicaProof::at))
             .filter(oldest -> comparisons.size() == copies.size()),
         failures.stream().findFirst());
   }
