@@ -8,7 +8,7 @@ import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.api.mvccpb.KeyValue;
-import io.lodestone.client.tree.TreeLevel;
+import io.lodestone.api.tree.TreeLevel;
 import io.lodestone.console.monitor.BackupHealth;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.request.Parameters;

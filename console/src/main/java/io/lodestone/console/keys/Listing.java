@@ -1,6 +1,6 @@
 package io.lodestone.console.keys;
 
-import io.lodestone.client.tree.TreeLevel;
+import io.lodestone.api.tree.TreeLevel;
 import java.util.Optional;
 
 /**

@@ -2,7 +2,7 @@ package io.lodestone.console.keys;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.client.tree.TreeLevel;
+import io.lodestone.api.tree.TreeLevel;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.console.monitor.Cluster;
 import java.util.Map;

@@ -4,7 +4,7 @@ import com.google.common.util.concurrent.Futures;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
-import io.lodestone.client.tree.TreeLevel;
+import io.lodestone.api.tree.TreeLevel;
 import io.lodestone.repository.BackupState;
 import io.lodestone.revisions.RevisionRecord;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.lodestone.console.keys;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
-import io.lodestone.client.tree.TreeEntry;
+import io.lodestone.api.tree.TreeEntry;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.spill.EntryCursor;
 import io.lodestone.revisions.spill.SpillingMap;

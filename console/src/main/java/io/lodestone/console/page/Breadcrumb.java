@@ -2,7 +2,7 @@ package io.lodestone.console.page;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyText;
-import io.lodestone.client.tree.TreeEntry;
+import io.lodestone.api.tree.TreeEntry;
 import io.lodestone.console.text.Formats;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.io.MoreFiles;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
-import io.lodestone.client.tree.TreeEntry;
+import io.lodestone.api.tree.TreeEntry;
 import io.lodestone.repository.BackupContents;
 import io.lodestone.repository.BackupState;
 import io.lodestone.repository.Lineage;

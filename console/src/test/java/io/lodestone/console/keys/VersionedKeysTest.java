@@ -6,7 +6,7 @@ import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.Revision;
 import io.lodestone.api.mvccpb.KeyValue;
-import io.lodestone.client.tree.TreeEntry;
+import io.lodestone.api.tree.TreeEntry;
 import io.lodestone.revisions.RevisionRecord;
 import java.io.IOException;
 import java.nio.file.Path;

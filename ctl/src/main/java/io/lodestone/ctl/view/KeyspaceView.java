@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.api.etcdserverpb.RangeResponse;
 import io.lodestone.api.mvccpb.KeyValue;
-import io.lodestone.client.tree.TreeLevel;
+import io.lodestone.api.tree.TreeLevel;
 import io.lodestone.kubernetes.codec.DecodedValue;
 import java.io.IOException;
 import java.util.Optional;

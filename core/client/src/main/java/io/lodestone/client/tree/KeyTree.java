@@ -2,6 +2,7 @@ package io.lodestone.client.tree;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
+import io.lodestone.api.tree.TreeLevel;
 import io.lodestone.client.EtcdConnection;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -3,6 +3,7 @@ package io.lodestone.client.tree;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.ByteString;
+import io.lodestone.api.tree.TreeEntry;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;

@@ -13,6 +13,8 @@ import io.lodestone.api.etcdserverpb.ResponseOp;
 import io.lodestone.api.etcdserverpb.TxnRequest;
 import io.lodestone.api.etcdserverpb.TxnResponse;
 import io.lodestone.api.mvccpb.KeyValue;
+import io.lodestone.api.tree.TreeEntry;
+import io.lodestone.api.tree.TreeLevel;
 import io.lodestone.client.EtcdConnection;
 import java.util.ArrayList;
 import java.util.Collections;

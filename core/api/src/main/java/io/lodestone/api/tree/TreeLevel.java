@@ -1,4 +1,4 @@
-package io.lodestone.client.tree;
+package io.lodestone.api.tree;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
