@@ -110,13 +110,6 @@
     </dependency>
     <dependency>
       <groupId>io.lodestone</groupId>
-      <artifactId>lodestone-revisions</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.lodestone</groupId>
       <artifactId>lodestone-learner-replica</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

@@ -186,6 +186,11 @@ public final class BackupState {
     }
   }
 
+  /** The folder for temporary files of whatever reads this state. */
+  public Path spoolDirectory() {
+    return spoolDirectory;
+  }
+
   /** A map for sorting rows, which keeps what exceeds its memory in the spool directory. */
   public SpillingMap newSorter() {
     return new SpillingMap(spoolDirectory, BackupContents.SORTED_BYTES);

@@ -1,7 +1,5 @@
 package io.lodestone.ctl.view;
 
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.etcdserverpb.RangeRequest;
@@ -10,42 +8,38 @@ import io.lodestone.api.etcdserverpb.RangeRequest.SortTarget;
 import io.lodestone.api.etcdserverpb.RangeResponse;
 import io.lodestone.api.etcdserverpb.ResponseHeader;
 import io.lodestone.api.mvccpb.KeyValue;
-import io.lodestone.api.tree.TreeEntry;
 import io.lodestone.api.tree.TreeLevel;
 import io.lodestone.ctl.exit.CtlFailure;
 import io.lodestone.kubernetes.backup.ClusterObjects;
 import io.lodestone.kubernetes.backup.KubernetesBackup;
 import io.lodestone.kubernetes.codec.DecodedValue;
 import io.lodestone.repository.BackupContents;
+import io.lodestone.repository.tree.BackupTree;
 import io.lodestone.revisions.RevisionRecord;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
- * The keys of a backup at one revision. Each range and each level that was not read before takes a
- * pass over the backup. Confined to one thread.
+ * The keys of a backup at one revision. Each range takes a pass over the backup; levels come from
+ * one {@link BackupTree}. Confined to one thread.
  */
 public final class BackupView implements KeyspaceView {
-  private static final int MOST_LEVELS = 64;
+
   private static final Comparator<ByteString> BYTES =
       ByteString.unsignedLexicographicalComparator();
 
   private final BackupContents contents;
   private final ClusterObjects objects;
-  private final Cache<Listing, TreeLevel> levels =
-      CacheBuilder.newBuilder().maximumSize(MOST_LEVELS).build();
-
-  private record Listing(ByteString prefix, int size) {}
+  private final BackupTree tree;
 
   BackupView(BackupContents contents, long revision, KubernetesStorage storage) throws IOException {
     this.contents = contents;
     this.objects =
         new KubernetesBackup(contents, storage.layout(), storage.codec()).at(contents.at(revision));
+    this.tree = new BackupTree(objects.state());
   }
 
   public long revision() {
@@ -111,23 +105,7 @@ public final class BackupView implements KeyspaceView {
 
   @Override
   public TreeLevel level(ByteString prefix, int size) throws IOException {
-    Listing listing = new Listing(prefix, size);
-    TreeLevel known = levels.getIfPresent(listing);
-    if (known != null) {
-      return known;
-    }
-    Set<TreeEntry> entries = new LinkedHashSet<>();
-    contents.sortedKeys(
-        KeyRange.prefix(prefix),
-        revision(),
-        row -> {
-          if (entries.size() <= size) {
-            entries.add(TreeEntry.of(prefix, row.getKey(), row.getModRevision()));
-          }
-        });
-    TreeLevel level = TreeLevel.page(revision(), List.copyOf(entries), size);
-    levels.put(listing, level);
-    return level;
+    return tree.level(prefix, size);
   }
 
   @Override
@@ -136,6 +114,7 @@ public final class BackupView implements KeyspaceView {
   }
 
   void close() throws IOException {
+    tree.close();
     objects.close();
   }
 }

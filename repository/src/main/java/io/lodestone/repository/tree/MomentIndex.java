@@ -1,4 +1,4 @@
-package io.lodestone.console.keys;
+package io.lodestone.repository.tree;
 
 import com.google.common.util.concurrent.Futures;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
@@ -67,12 +67,37 @@ final class MomentIndex implements AutoCloseable {
   }
 
   MomentIndex(BackupState around, ByteString prefix, Path spoolDirectory, Clock clock) {
+    this(around, REACH, prefix, spoolDirectory, clock);
+  }
+
+  private MomentIndex(
+      BackupState around, long reach, ByteString prefix, Path spoolDirectory, Clock clock) {
     this.prefix = prefix;
     this.clock = clock;
     this.baseSeq = around.baseSeq();
-    this.firstRevision = Math.max(around.firstRevision(), around.revision() - REACH);
-    this.lastRevision = around.revision() + REACH;
+    this.firstRevision = Math.max(around.firstRevision(), around.revision() - reach);
+    this.lastRevision = around.revision() + reach;
     this.keys = new VersionedKeys(spoolDirectory, firstRevision);
+  }
+
+  /** Returns a complete index of one state alone, which the calling thread has read. */
+  static MomentIndex of(BackupState state, ByteString prefix, Path spoolDirectory)
+      throws IOException {
+    MomentIndex index = new MomentIndex(state, 0, prefix, spoolDirectory, Clock.systemUTC());
+    synchronized (index) {
+      index.wantedUntil = Instant.MAX;
+    }
+    try {
+      index.read(state);
+      return index;
+    } catch (IOException | RuntimeException e) {
+      index.close();
+      throw e;
+    }
+  }
+
+  ByteString prefix() {
+    return prefix;
   }
 
   /** Whether it can list these keys now. */
@@ -96,7 +121,12 @@ final class MomentIndex implements AutoCloseable {
    * Returns the pass, which may be one that ends before that state.
    */
   Future<?> extendTo(BackupState state, Duration atLeast, Executor thread) {
-    FutureTask<Void> started = new FutureTask<>(() -> read(state));
+    FutureTask<?> started =
+        new FutureTask<>(
+            () -> {
+              read(state);
+              return state;
+            });
     synchronized (this) {
       wantedUntil = Collections.max(List.of(wantedUntil, clock.instant().plus(atLeast)));
       // A pass that has failed stays, so that whoever asks next gets its failure.
@@ -109,13 +139,13 @@ final class MomentIndex implements AutoCloseable {
     return started;
   }
 
-  private Void read(BackupState state) throws IOException {
+  private void read(BackupState state) throws IOException {
     try {
       state.changesAfter(resume(), KeyRange.prefix(prefix), this::add);
       Optional<VersionedKeys.Zoning> zoning = complete(state.revision());
       for (boolean more = zoning.isPresent(); more; ) {
         more = step(zoning.get());
-        LockSupport.parkNanos(1); // the lock is not fair, and a page may be waiting for it
+        LockSupport.parkNanos(1); // the lock is not fair, and a reader may be waiting for it
       }
     } catch (Paused e) {
       LOG.atDebug().log("nobody waits for the keys of a moment any more");
@@ -123,7 +153,6 @@ final class MomentIndex implements AutoCloseable {
       fail();
       throw e;
     }
-    return null;
   }
 
   private synchronized long resume() throws Paused {
@@ -161,14 +190,17 @@ final class MomentIndex implements AutoCloseable {
   }
 
   /** A page of a level, or the progress if it does not have that revision yet. */
-  synchronized Listing level(long revision, ByteString below, ByteString from, int size)
+  synchronized IndexedLevel level(long revision, ByteString below, ByteString from, int size)
       throws IOException {
     Optional<TreeLevel> level =
         has(revision, below)
             ? Optional.of(
-                TreeLevel.page(revision, keys.level(revision, below, from, size + 1), size))
+                TreeLevel.page(
+                    revision,
+                    keys.level(revision, below, from, (int) Math.min(Integer.MAX_VALUE, size + 1L)),
+                    size))
             : Optional.empty();
-    return new Listing(level, changesRead, false);
+    return new IndexedLevel(level, changesRead);
   }
 
   /** Breaks the pass off, and deletes the temporary files. */

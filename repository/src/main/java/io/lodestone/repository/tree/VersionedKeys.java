@@ -1,4 +1,4 @@
-package io.lodestone.console.keys;
+package io.lodestone.repository.tree;
 
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
@@ -109,8 +109,8 @@ final class VersionedKeys implements AutoCloseable {
   List<TreeEntry> level(long revision, ByteString prefix, ByteString from, int most)
       throws IOException {
     KeyRange range = KeyRange.prefix(prefix);
-    Scan scan = new Scan(revision);
-    scan.seek(Collections.max(List.of(range.start(), from), SpillingMap.ORDER));
+    Scan scan =
+        new Scan(revision, Collections.max(List.of(range.start(), from), SpillingMap.ORDER));
     List<TreeEntry> entries = new ArrayList<>();
     while (entries.size() < most && scan.nextKey() && range.contains(scan.key)) {
       if (scan.modRevision != DELETED) {
@@ -134,8 +134,10 @@ final class VersionedKeys implements AutoCloseable {
     private ByteString key = ByteString.EMPTY;
     private long modRevision;
 
-    Scan(long revision) {
+    Scan(long revision, ByteString firstKey) throws IOException {
       this.revision = revision;
+      this.cursor = entriesFrom(name(firstKey, Long.MAX_VALUE));
+      this.hasEntry = cursor.next();
     }
 
     void seek(ByteString toKey) throws IOException {
@@ -178,8 +180,12 @@ final class VersionedKeys implements AutoCloseable {
     }
 
     private void seekName(ByteString name) throws IOException {
-      cursor = versions.entries(new KeyRange(name, KeyRange.all().end()));
+      cursor = entriesFrom(name);
       hasEntry = cursor.next();
+    }
+
+    private EntryCursor entriesFrom(ByteString name) {
+      return versions.entries(new KeyRange(name, KeyRange.all().end()));
     }
   }
 

@@ -1,4 +1,4 @@
-package io.lodestone.console.keys;
+package io.lodestone.repository.tree;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.revisions.spill.SpillingMap;

@@ -1,4 +1,4 @@
-package io.lodestone.console.keys;
+package io.lodestone.repository.tree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

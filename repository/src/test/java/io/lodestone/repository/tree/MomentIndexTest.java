@@ -1,8 +1,9 @@
-package io.lodestone.console.keys;
+package io.lodestone.repository.tree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Iterables;
 import com.google.common.io.MoreFiles;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
@@ -124,16 +125,47 @@ final class MomentIndexTest {
     }
   }
 
+  @Test
+  void aTreeListsEveryPrefixAsASortedReadDoes() throws Exception {
+    for (long revision : List.of(backup.at(60).firstRevision(), 45L, 60L)) {
+      try (BackupTree tree = new BackupTree(backup.at(revision))) {
+        for (TreeEntry key : sorted(revision, ALL)) {
+          assertThat(tree.level(key.path(), 100).entries()).isEqualTo(sorted(revision, key.path()));
+        }
+        assertThat(tree.level(ALL, Integer.MAX_VALUE).entries())
+            .isNotEmpty()
+            .isEqualTo(sorted(revision, ALL));
+      }
+    }
+  }
+
+  @Test
+  void aTreeReadsTheBackupOnceForAllLevelsBelowTheFirst() throws Exception {
+    ByteString last = Iterables.getLast(sorted(60, ALL)).path();
+    List<TreeEntry> expected = sorted(60, last);
+    try (BackupTree tree = new BackupTree(backup.at(60))) {
+      assertThat(tree.level(ALL, 1).next()).isPresent();
+      MoreFiles.deleteDirectoryContents(folder.resolve("backups"));
+
+      assertThat(tree.level(last, 100).entries()).isEqualTo(expected);
+    }
+  }
+
+  private List<TreeEntry> sorted(long revision, ByteString prefix) throws IOException {
+    List<TreeEntry> entries = new ArrayList<>();
+    backup.sortedKeys(
+        KeyRange.prefix(prefix),
+        revision,
+        key -> entries.add(TreeEntry.of(prefix, key.getKey(), key.getModRevision())));
+    return entries;
+  }
+
   private void assertListsUpTo(MomentIndex index, long last) throws IOException {
     for (long revision = backup.at(last).firstRevision(); revision <= last; revision++) {
-      List<TreeEntry> expected = new ArrayList<>();
-      backup.sortedKeys(
-          KeyRange.all(),
-          revision,
-          key -> expected.add(TreeEntry.of(ALL, key.getKey(), key.getModRevision())));
+
       assertThat(index.level(revision, ALL, ALL, 100).level().orElseThrow().entries())
           .isNotEmpty()
-          .isEqualTo(expected);
+          .isEqualTo(sorted(revision, ALL));
     }
   }
 }
