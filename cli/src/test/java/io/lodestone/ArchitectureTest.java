@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("once")
 final class ArchitectureTest {
-  private static final JavaClasses HOUSE =
+  static final JavaClasses HOUSE =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
           .importPackages("io.lodestone");
