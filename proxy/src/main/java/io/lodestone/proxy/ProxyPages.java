@@ -11,7 +11,6 @@ import io.lodestone.server.http.HttpPages;
 import io.lodestone.server.http.HttpReply;
 import io.lodestone.server.http.PageRequest;
 import io.lodestone.server.metrics.MetricList;
-import io.lodestone.server.metrics.ServerMetrics;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -93,8 +92,7 @@ final class ProxyPages {
 
   private CompletableFuture<HttpReply> withOwn(CompletableFuture<String> others) {
     return others.thenApplyAsync(
-        text -> HttpReply.ok(ServerMetrics.CONTENT_TYPE, withoutOwnNames(text) + own.print()),
-        thread);
+        text -> HttpReply.ok(MetricList.CONTENT_TYPE, withoutOwnNames(text) + own.print()), thread);
   }
 
   /** The member may be a proxy too, and a page must have each name once. */

@@ -249,7 +249,7 @@ public final class ProxyServer implements AutoCloseable {
     Listeners listeners =
         closeables.add(
             new Listeners(
-                config.listeners(), services, List.of(), pages.pages(), process.addServer()));
+                config.listeners(), services, List.of(), pages.pages(), process.addServer(false)));
     self = member(ListenUrl.of(config.listeners().clientUrls().get(0)));
     listeners.start(loops);
     closeables.add(listeners::drain);

@@ -10,19 +10,11 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.server.call.CallerInterceptor;
 import io.lodestone.server.call.MemoryLimiter;
 import io.lodestone.server.config.ListenerConfig;
-import io.lodestone.server.config.StoreConfig;
 import io.lodestone.server.http.AllowedOrigins;
-import io.lodestone.server.http.HealthPages;
-import io.lodestone.server.http.HttpPage;
 import io.lodestone.server.http.HttpPages;
-import io.lodestone.server.http.HttpReply;
 import io.lodestone.server.http.HttpServerHandlers;
-import io.lodestone.server.http.InfoPages;
 import io.lodestone.server.http.JsonGateway;
-import io.lodestone.server.http.StoreHealth;
-import io.lodestone.server.maintenance.ReportedVersion;
 import io.lodestone.server.metrics.GrpcMetrics;
-import io.lodestone.server.metrics.ServerMetrics;
 import io.lodestone.server.tls.ServerTls;
 import io.lodestone.server.transport.ClientListener;
 import io.lodestone.server.transport.EventLoops;
@@ -35,7 +27,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -88,21 +79,10 @@ public final class Listeners implements AutoCloseable {
     this.tls = tls(config);
   }
 
-  /** The listeners of a store, with its pages for health, version and metrics. */
-  Listeners(
-      StoreConfig config,
-      List<BindableService> services,
-      List<ServerInterceptor> interceptors,
-      StoreHealth health,
-      ServerMetrics metrics)
-      throws IOException {
-    this(config.listeners(), services, interceptors, pages(health, metrics), metrics.grpc());
-  }
-
   /**
    * The TLS context for client connections, from the present certificate files; empty without TLS.
    */
-  static Optional<Supplier<SslContext>> tls(ListenerConfig config) throws IOException {
+  public static Optional<Supplier<SslContext>> tls(ListenerConfig config) throws IOException {
     return ServerTls.context(
         config.clientTls(),
         config.selfSignedDir(),
@@ -155,19 +135,8 @@ public final class Listeners implements AutoCloseable {
     return all.map(service -> ServerInterceptors.intercept(service.bindService(), chain)).toList();
   }
 
-  private static HttpPages pages(StoreHealth health, ServerMetrics metrics) {
-    Map<String, HttpPage> all = new HashMap<>(new HealthPages(health).pages());
-    all.putAll(
-        new InfoPages(
-                ReportedVersion.SERVER,
-                ReportedVersion.CLUSTER,
-                () -> HttpReply.ok(ServerMetrics.CONTENT_TYPE, metrics.print()))
-            .pages());
-    return new HttpPages(all);
-  }
-
   /** Opens all ports. When this returns, clients can connect. */
-  void start() throws IOException {
+  public void start() throws IOException {
     start(closeables.add(new EventLoops(Math.max(2, Runtime.getRuntime().availableProcessors()))));
   }
 

@@ -82,11 +82,11 @@ public final class ReplicaServer implements AutoCloseable {
     closeables.add(services.watches);
     services.watches.start();
     return new Listeners(
-        config,
+        config.listeners(),
         services.all.stream().map(forwarding::over).map(facts::over).toList(),
         List.of(),
-        new Health(engine, proposals, () -> false, source::fault, metrics),
-        metrics);
+        StorePages.of(new Health(engine, proposals, () -> false, source::fault, metrics), metrics),
+        metrics.grpc());
   }
 
   private void describe(Identity identity, SourceCluster source, SourceProposals proposals) {

@@ -88,15 +88,17 @@ final class RunningServices implements AutoCloseable {
       every(config.electionTimeout(), leader::tick);
       ports =
           new Listeners(
-              config,
+              config.listeners(),
               services.all,
               List.of(
                   new TokenInterceptor(
                       tokens::neededIndex, engine::appliedIndex, loginTimeout(config), pools.timer),
                   leader,
                   new LearnerInterceptor(proposals::learns)),
-              new Health(engine, proposals, proposals::learns, Optional::empty, metrics),
-              metrics);
+              StorePages.of(
+                  new Health(engine, proposals, proposals::learns, Optional::empty, metrics),
+                  metrics),
+              metrics.grpc());
       startTicks();
     } catch (IOException | RuntimeException e) {
       closeables.close();

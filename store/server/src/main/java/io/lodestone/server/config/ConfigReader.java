@@ -53,11 +53,11 @@ final class ConfigReader {
         values.on(Flags.STRICT_RECONFIG_CHECK),
         values.number(Flags.SNAPSHOT_COUNT),
         values.number(Flags.SNAPSHOT_CATCHUP_ENTRIES),
-        RequestLimits.of(values),
+        LimitFlags.of(values),
         CompactionConfig.of(values),
         CorruptionConfig.of(values),
-        TlsConfig.ofClients(values),
-        TlsConfig.ofPeers(values),
+        TlsFlags.ofClients(values),
+        TlsFlags.ofPeers(values),
         values.list(Flags.CORS),
         values.list(Flags.HOST_WHITELIST),
         values.on(Flags.ENABLE_GRPC_GATEWAY),
@@ -78,7 +78,7 @@ final class ConfigReader {
     serving.addAll(listened(Flags.LISTEN_CLIENT_HTTP_URLS));
     List<String> notices = new ArrayList<>(values.notices());
     notices.addAll(TlsNotices.of(values, serving, listened(Flags.LISTEN_PEER_URLS)));
-    notices.addAll(RequestLimits.of(values).notices());
+    notices.addAll(LimitFlags.notices(LimitFlags.of(values)));
     return notices;
   }
 
@@ -186,7 +186,7 @@ final class ConfigReader {
 
     static List<String> of(FlagValues values, List<URI> clientUrls, List<URI> peerUrls) {
       List<String> notices = new ArrayList<>();
-      TlsConfig clients = TlsConfig.ofClients(values);
+      TlsConfig clients = TlsFlags.ofClients(values);
       for (URI url : plain(clientUrls)) {
         if (clients.enabled()) {
           notices.add(
@@ -201,7 +201,7 @@ final class ConfigReader {
                   + url);
         }
       }
-      TlsConfig peers = TlsConfig.ofPeers(values);
+      TlsConfig peers = TlsFlags.ofPeers(values);
       for (URI url : plain(peerUrls)) {
         if (peers.enabled()) {
           notices.add(

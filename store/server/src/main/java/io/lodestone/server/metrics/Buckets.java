@@ -3,10 +3,10 @@ package io.lodestone.server.metrics;
 /**
  * Computes the upper bounds of histogram buckets. As in etcd, each bound is twice the one before.
  */
-final class Buckets {
+public final class Buckets {
   private Buckets() {}
 
-  static double[] doubling(double first, int count) {
+  public static double[] doubling(double first, int count) {
     double[] bounds = new double[count];
     double next = first;
     for (int i = 0; i < count; i++) {

@@ -5,7 +5,6 @@ import io.prometheus.metrics.core.datapoints.Timer;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.core.metrics.Histogram;
-import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -17,7 +16,7 @@ import java.util.concurrent.atomic.LongAdder;
 public final class MemberMetrics {
   private static final double[] PASSAGE_SECONDS = Buckets.doubling(0.1, 10);
 
-  private final MetricList metrics = new MetricList(new PrometheusRegistry());
+  private final MetricList metrics = new MetricList();
   private final Histogram roundTrips =
       metrics.histograms(
           "etcd_network_peer_round_trip_time_seconds",

@@ -21,16 +21,11 @@ import java.util.function.Supplier;
 
 /** Registers metrics whose values are read on each scrape. */
 public final class MetricList {
-  private final PrometheusRegistry registry;
+  /** The content type of the text that {@link #print} returns. */
+  public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
+
+  private final PrometheusRegistry registry = new PrometheusRegistry();
   private final List<String> bare = new CopyOnWriteArrayList<>();
-
-  public MetricList() {
-    this(new PrometheusRegistry());
-  }
-
-  MetricList(PrometheusRegistry registry) {
-    this.registry = registry;
-  }
 
   public void gauge(String name, String help, DoubleSupplier value) {
     GaugeWithCallback.builder()
@@ -60,14 +55,18 @@ public final class MetricList {
         .register(registry);
   }
 
-  /** Adds what every gRPC server reports, of its calls and of its process. */
-  public GrpcMetrics addServer() {
+  /**
+   * Adds what every gRPC server reports, of its calls and of its process.
+   *
+   * @param extensive whether calls are timed as well
+   */
+  public GrpcMetrics addServer(boolean extensive) {
     ProcessMetrics.register(this);
-    return new GrpcMetrics(this, false);
+    return new GrpcMetrics(this, extensive);
   }
 
   /** A gauge of 1 whose label has the information. */
-  void fact(String name, String help, String label, String value) {
+  public void fact(String name, String help, String label, String value) {
     GaugeWithCallback.builder()
         .name(name)
         .help(help)
@@ -77,12 +76,12 @@ public final class MetricList {
   }
 
   /** A histogram whose bounds double from {@code first} on. */
-  DistributionDataPoint histogram(String name, String help, double first, int bounds) {
+  public DistributionDataPoint histogram(String name, String help, double first, int bounds) {
     return histograms(name, help, Buckets.doubling(first, bounds));
   }
 
   /** One histogram for each combination of labels. */
-  Histogram histograms(String name, String help, double[] bounds, String... labels) {
+  public Histogram histograms(String name, String help, double[] bounds, String... labels) {
     return Histogram.builder()
         .name(name)
         .help(help)
@@ -94,7 +93,7 @@ public final class MetricList {
   }
 
   /** One count for each combination of labels; its name ends in {@code _total}. */
-  Counter counters(String name, String help, String... labels) {
+  public Counter counters(String name, String help, String... labels) {
     return Counter.builder()
         .name(name)
         .help(help)
@@ -104,19 +103,19 @@ public final class MetricList {
   }
 
   /** A count whose name does not end in {@code _total}, as some of etcd's; see {@link #spell}. */
-  void bareCounter(String name, String help, DoubleSupplier value) {
+  public void bareCounter(String name, String help, DoubleSupplier value) {
     bare.add(name);
     counter(name, help, value);
   }
 
   /** One such count for each combination of labels. */
-  Counter bareCounters(String name, String help, String... labels) {
+  public Counter bareCounters(String name, String help, String... labels) {
     bare.add(name);
     return counters(name, help, labels);
   }
 
   /** One gauge for each combination of labels. */
-  Gauge gauges(String name, String help, String... labels) {
+  public Gauge gauges(String name, String help, String... labels) {
     return Gauge.builder().name(name).help(help).labelNames(labels).register(registry);
   }
 

@@ -4,7 +4,6 @@ import io.lodestone.mvcc.Engine;
 import io.lodestone.mvcc.EngineView;
 import io.lodestone.mvcc.watch.WatchHub;
 import io.lodestone.server.proposal.Proposals;
-import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Clock;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
@@ -16,10 +15,7 @@ import java.util.function.ToLongFunction;
  * Thread-safe.
  */
 public final class ServerMetrics {
-  /** The content type of the text that {@link #print} returns. */
-  public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
-
-  private final MetricList metrics = new MetricList(new PrometheusRegistry());
+  private final MetricList metrics = new MetricList();
   private final KeyspaceMetrics keyspace = new KeyspaceMetrics(metrics);
   private final LeaseMetrics leases = new LeaseMetrics(metrics);
   private final WatchMetrics watches = new WatchMetrics(metrics);
@@ -43,8 +39,7 @@ public final class ServerMetrics {
    */
   public ServerMetrics(boolean extensive, MemberMetrics members) {
     this.members = members;
-    grpc = new GrpcMetrics(metrics, extensive);
-    ProcessMetrics.register(metrics);
+    grpc = metrics.addServer(extensive);
     metrics.bareCounter("etcd_server_health_success", "Good answers of /health.", healthy::sum);
     metrics.bareCounter("etcd_server_health_failures", "Bad answers of /health.", unhealthy::sum);
   }
