@@ -27,12 +27,12 @@
     </dependency>
     <dependency>
       <groupId>io.lodestone</groupId>
-      <artifactId>lodestone-server</artifactId>
+      <artifactId>lodestone-concurrent</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.lodestone</groupId>
-      <artifactId>lodestone-concurrent</artifactId>
+      <artifactId>lodestone-ports</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

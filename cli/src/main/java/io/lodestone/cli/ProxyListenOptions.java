@@ -1,8 +1,8 @@
 package io.lodestone.cli;
 
+import io.lodestone.ports.config.RequestLimits;
+import io.lodestone.ports.config.TlsConfig;
 import io.lodestone.proxy.ProxyConfig;
-import io.lodestone.server.config.RequestLimits;
-import io.lodestone.server.config.TlsConfig;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.settings.ListenAddress;
 import io.lodestone.settings.MemberUrls;

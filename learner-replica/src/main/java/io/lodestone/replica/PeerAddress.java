@@ -1,8 +1,8 @@
 package io.lodestone.replica;
 
+import io.lodestone.ports.tls.PeerCertificates;
 import io.lodestone.replica.peer.PeerTlsSettings;
 import io.lodestone.server.config.StoreConfig;
-import io.lodestone.server.tls.PeerCertificates;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -2,6 +2,7 @@ package io.lodestone.proxy;
 
 import io.lodestone.api.proxypb.TrafficResponse;
 import io.lodestone.api.proxypb.TrafficRow;
+import io.lodestone.ports.metrics.MetricList;
 import io.lodestone.proxy.admin.WriteHold;
 import io.lodestone.proxy.kv.RangeCache;
 import io.lodestone.proxy.kv.RangeCoalescer;
@@ -10,7 +11,6 @@ import io.lodestone.proxy.traffic.TrafficLedger;
 import io.lodestone.proxy.upstream.UnaryForwarder;
 import io.lodestone.proxy.upstream.Upstream;
 import io.lodestone.proxy.watch.WatchMultiplexer;
-import io.lodestone.server.metrics.MetricList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;

@@ -2,9 +2,9 @@ package io.lodestone.proxy;
 
 import io.grpc.Status;
 import io.lodestone.api.etcdserverpb.AlarmMember;
+import io.lodestone.ports.http.StoreHealth;
 import io.lodestone.proxy.call.ProxyThread;
 import io.lodestone.proxy.upstream.Upstream;
-import io.lodestone.server.http.StoreHealth;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

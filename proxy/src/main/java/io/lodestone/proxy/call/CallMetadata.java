@@ -1,7 +1,7 @@
 package io.lodestone.proxy.call;
 
 import io.grpc.Metadata;
-import io.lodestone.server.call.Caller;
+import io.lodestone.ports.call.Caller;
 import java.util.Optional;
 
 /**

@@ -8,7 +8,7 @@ import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
 import io.lodestone.api.etcdserverpb.TxnRequest;
 import io.lodestone.api.v3electionpb.CampaignRequest;
 import io.lodestone.api.v3lockpb.LockRequest;
-import io.lodestone.server.kv.ReadOnlyTxns;
+import io.lodestone.ports.call.ReadOnlyTxns;
 import java.util.Set;
 
 /**

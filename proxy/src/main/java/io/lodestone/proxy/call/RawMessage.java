@@ -9,7 +9,7 @@ import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.lodestone.api.etcdserverpb.CompactionResponse;
-import io.lodestone.server.call.EncodedMarshaller;
+import io.lodestone.ports.call.EncodedMarshaller;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

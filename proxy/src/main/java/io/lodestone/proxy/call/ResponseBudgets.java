@@ -1,6 +1,6 @@
 package io.lodestone.proxy.call;
 
-import io.lodestone.server.call.MemoryLimiter;
+import io.lodestone.ports.call.MemoryLimiter;
 import java.util.IdentityHashMap;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,12 +1,12 @@
 package io.lodestone.proxy.watch;
 
+import io.lodestone.ports.call.MemoryLimiter;
 import io.lodestone.proxy.call.CallMetadata;
 import io.lodestone.proxy.call.DownstreamCall;
 import io.lodestone.proxy.call.ProxyThread;
 import io.lodestone.proxy.kv.KeyNamespace;
 import io.lodestone.proxy.traffic.TrafficLedger;
 import io.lodestone.proxy.upstream.Upstream;
-import io.lodestone.server.call.MemoryLimiter;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

@@ -1,8 +1,8 @@
 package io.lodestone.proxy.watch;
 
+import io.lodestone.ports.call.MemoryLimiter;
 import io.lodestone.proxy.call.DownstreamCall;
 import io.lodestone.proxy.call.RawMessage;
-import io.lodestone.server.call.MemoryLimiter;
 import java.util.ArrayDeque;
 import java.util.Queue;
 

@@ -1,5 +1,6 @@
 package io.lodestone.server;
 
+import io.lodestone.ports.CloseStack;
 import io.lodestone.revisions.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.lodestone.server;
 
+import io.lodestone.ports.transport.ListenUrl;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.server.config.StoreConfig;
-import io.lodestone.server.transport.ListenUrl;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import io.lodestone.api.etcdserverpb.AlarmMember;
 import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.mvcc.Engine;
 import io.lodestone.mvcc.EngineView;
-import io.lodestone.server.http.StoreHealth;
+import io.lodestone.ports.http.StoreHealth;
 import io.lodestone.server.metrics.ServerMetrics;
 import io.lodestone.server.proposal.Proposals;
 import java.util.List;

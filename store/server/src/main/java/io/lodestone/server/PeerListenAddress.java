@@ -1,10 +1,10 @@
 package io.lodestone.server;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.ports.tls.PeerCertificates;
+import io.lodestone.ports.transport.ListenUrl;
 import io.lodestone.raft.PeerTls;
 import io.lodestone.server.config.StoreConfig;
-import io.lodestone.server.tls.PeerCertificates;
-import io.lodestone.server.transport.ListenUrl;
 import java.io.IOException;
 import java.net.URI;
 import java.util.List;

@@ -2,6 +2,9 @@ package io.lodestone.server;
 
 import io.lodestone.mvcc.Engine;
 import io.lodestone.mvcc.EngineView;
+import io.lodestone.ports.CloseStack;
+import io.lodestone.ports.Listeners;
+import io.lodestone.ports.transport.ListenUrl;
 import io.lodestone.revisions.StreamOrigin;
 import io.lodestone.server.call.ResponseHeaders;
 import io.lodestone.server.cluster.FixedMembership;
@@ -16,7 +19,6 @@ import io.lodestone.server.maintenance.EngineSnapshotWriter;
 import io.lodestone.server.maintenance.ReportedVersion;
 import io.lodestone.server.maintenance.Snapshots;
 import io.lodestone.server.metrics.ServerMetrics;
-import io.lodestone.server.transport.ListenUrl;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.List;

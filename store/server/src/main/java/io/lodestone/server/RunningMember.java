@@ -1,6 +1,6 @@
 package io.lodestone.server;
 
-import io.lodestone.server.transport.ListenUrl;
+import io.lodestone.ports.transport.ListenUrl;
 import java.util.List;
 
 /**

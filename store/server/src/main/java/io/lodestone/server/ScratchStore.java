@@ -4,6 +4,7 @@ import io.lodestone.mvcc.Durability;
 import io.lodestone.mvcc.Engine;
 import io.lodestone.mvcc.EngineOptions;
 import io.lodestone.mvcc.direct.SingleMemberWriter;
+import io.lodestone.ports.CloseStack;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.revisions.files.PrivateFiles;
 import io.lodestone.server.cluster.FixedMembership;

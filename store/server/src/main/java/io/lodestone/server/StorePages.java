@@ -1,13 +1,13 @@
 package io.lodestone.server;
 
-import io.lodestone.server.http.HealthPages;
-import io.lodestone.server.http.HttpPage;
-import io.lodestone.server.http.HttpPages;
-import io.lodestone.server.http.HttpReply;
-import io.lodestone.server.http.InfoPages;
-import io.lodestone.server.http.StoreHealth;
+import io.lodestone.ports.http.HealthPages;
+import io.lodestone.ports.http.HttpPage;
+import io.lodestone.ports.http.HttpPages;
+import io.lodestone.ports.http.HttpReply;
+import io.lodestone.ports.http.InfoPages;
+import io.lodestone.ports.http.StoreHealth;
+import io.lodestone.ports.metrics.MetricList;
 import io.lodestone.server.maintenance.ReportedVersion;
-import io.lodestone.server.metrics.MetricList;
 import io.lodestone.server.metrics.ServerMetrics;
 import java.util.HashMap;
 import java.util.Map;

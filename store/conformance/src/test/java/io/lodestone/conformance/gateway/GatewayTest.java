@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.lodestone.conformance.Contestants;
-import io.lodestone.server.CloseStack;
+import io.lodestone.ports.CloseStack;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

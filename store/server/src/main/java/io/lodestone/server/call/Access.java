@@ -11,6 +11,7 @@ import io.lodestone.auth.AuthView;
 import io.lodestone.auth.Authenticator;
 import io.lodestone.auth.Identity;
 import io.lodestone.auth.Permissions;
+import io.lodestone.ports.call.Caller;
 import java.util.function.Supplier;
 
 /**

@@ -6,6 +6,8 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.lodestone.api.ErrorCode;
+import io.lodestone.ports.call.Caller;
+import io.lodestone.ports.call.CallerInterceptor;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

@@ -2,6 +2,7 @@ package io.lodestone.server.call;
 
 import com.google.common.util.concurrent.MoreExecutors;
 import io.grpc.stub.StreamObserver;
+import io.lodestone.ports.call.CallStatus;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;

@@ -1,9 +1,6 @@
 /**
- * What every service of the server needs to answer one call: who calls ({@link
- * io.lodestone.server.call.Caller}), the response header ({@link
- * io.lodestone.server.call.ResponseHeaders}), the memory that calls share ({@link
- * io.lodestone.server.call.MemoryLimiter}), and the one place where failures become gRPC statuses
- * ({@link io.lodestone.server.call.CallStatus}). Start reading at {@link
+ * What every service of the store needs to answer one call: the interceptors that check it, and the
+ * response header ({@link io.lodestone.server.call.ResponseHeaders}). Start reading at {@link
  * io.lodestone.server.call.UnaryResponses}.
  *
  * <p>Everything here is thread-safe and never blocks: calls arrive on the event loops of the

@@ -1,5 +1,6 @@
 package io.lodestone.server.config;
 
+import io.lodestone.ports.config.TlsConfig;
 import io.lodestone.settings.FilePaths;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.settings.MemberUrls;

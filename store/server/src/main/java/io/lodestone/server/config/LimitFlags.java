@@ -1,5 +1,6 @@
 package io.lodestone.server.config;
 
+import io.lodestone.ports.config.RequestLimits;
 import io.lodestone.settings.InvalidConfigException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,8 @@
 package io.lodestone.server.config;
 
+import io.lodestone.ports.config.ListenerConfig;
+import io.lodestone.ports.config.RequestLimits;
+import io.lodestone.ports.config.TlsConfig;
 import io.lodestone.settings.FilePaths;
 import io.lodestone.settings.InvalidConfigException;
 import java.net.URI;

@@ -26,9 +26,9 @@ import io.lodestone.api.etcdserverpb.TxnRequest;
 import io.lodestone.api.etcdserverpb.TxnResponse;
 import io.lodestone.api.v3electionpb.ElectionGrpc;
 import io.lodestone.api.v3lockpb.LockGrpc;
-import io.lodestone.server.call.CallStatus;
-import io.lodestone.server.call.Caller;
-import io.lodestone.server.kv.ReadOnlyTxns;
+import io.lodestone.ports.call.CallStatus;
+import io.lodestone.ports.call.Caller;
+import io.lodestone.ports.call.ReadOnlyTxns;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 

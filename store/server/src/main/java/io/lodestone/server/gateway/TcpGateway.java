@@ -2,7 +2,7 @@ package io.lodestone.server.gateway;
 
 import com.google.common.net.HostAndPort;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.server.transport.NettyTransport;
+import io.lodestone.ports.transport.NettyTransport;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;

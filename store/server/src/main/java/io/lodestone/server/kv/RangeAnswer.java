@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.lodestone.api.etcdserverpb.RangeResponse;
 import io.lodestone.api.etcdserverpb.ResponseHeader;
 import io.lodestone.mvcc.keyspace.EncodedRange;
-import io.lodestone.server.call.EncodedMarshaller;
+import io.lodestone.ports.call.EncodedMarshaller;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

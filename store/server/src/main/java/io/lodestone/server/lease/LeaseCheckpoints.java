@@ -6,7 +6,7 @@ import io.lodestone.api.etcdserverpb.LeaseCheckpoint;
 import io.lodestone.api.etcdserverpb.LeaseCheckpointRequest;
 import io.lodestone.mvcc.Leases;
 import io.lodestone.mvcc.lease.RemainingTtl;
-import io.lodestone.server.call.CallStatus;
+import io.lodestone.ports.call.CallStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -4,7 +4,7 @@ import io.lodestone.api.LeaseId;
 import io.lodestone.api.etcdserverpb.InternalRaftRequest;
 import io.lodestone.api.etcdserverpb.LeaseRevokeRequest;
 import io.lodestone.mvcc.Leases;
-import io.lodestone.server.call.CallStatus;
+import io.lodestone.ports.call.CallStatus;
 import io.lodestone.server.proposal.ProposalSubmitter;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

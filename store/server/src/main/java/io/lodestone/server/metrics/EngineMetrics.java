@@ -8,6 +8,8 @@ import io.lodestone.mvcc.Durability;
 import io.lodestone.mvcc.EngineObserver;
 import io.lodestone.mvcc.log.ApplyResult;
 import io.lodestone.mvcc.log.ChangeCounts;
+import io.lodestone.ports.metrics.Buckets;
+import io.lodestone.ports.metrics.MetricList;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
 import io.prometheus.metrics.core.metrics.Histogram;
 import java.time.Clock;

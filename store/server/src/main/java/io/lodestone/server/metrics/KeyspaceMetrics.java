@@ -9,6 +9,7 @@ import io.lodestone.api.etcdserverpb.TxnRequest;
 import io.lodestone.api.etcdserverpb.TxnResponse;
 import io.lodestone.mvcc.log.ApplyResult;
 import io.lodestone.mvcc.log.ChangeCounts;
+import io.lodestone.ports.metrics.MetricList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

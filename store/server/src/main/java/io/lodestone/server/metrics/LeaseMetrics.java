@@ -3,6 +3,7 @@ package io.lodestone.server.metrics;
 import io.lodestone.api.etcdserverpb.InternalRaftRequest;
 import io.lodestone.api.etcdserverpb.LeaseGrantResponse;
 import io.lodestone.mvcc.log.ApplyResult;
+import io.lodestone.ports.metrics.MetricList;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
 import java.util.concurrent.atomic.LongAdder;
 

@@ -1,5 +1,6 @@
 package io.lodestone.server.metrics;
 
+import io.lodestone.ports.metrics.MetricList;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
 import io.prometheus.metrics.core.datapoints.Timer;
 import java.util.concurrent.atomic.LongAdder;

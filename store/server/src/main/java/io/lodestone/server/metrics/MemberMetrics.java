@@ -1,5 +1,7 @@
 package io.lodestone.server.metrics;
 
+import io.lodestone.ports.metrics.Buckets;
+import io.lodestone.ports.metrics.MetricList;
 import io.lodestone.raft.SnapshotTransferListener;
 import io.prometheus.metrics.core.datapoints.Timer;
 import io.prometheus.metrics.core.metrics.Counter;

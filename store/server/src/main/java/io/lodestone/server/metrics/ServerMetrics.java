@@ -3,6 +3,8 @@ package io.lodestone.server.metrics;
 import io.lodestone.mvcc.Engine;
 import io.lodestone.mvcc.EngineView;
 import io.lodestone.mvcc.watch.WatchHub;
+import io.lodestone.ports.metrics.GrpcMetrics;
+import io.lodestone.ports.metrics.MetricList;
 import io.lodestone.server.proposal.Proposals;
 import java.time.Clock;
 import java.util.concurrent.Executor;

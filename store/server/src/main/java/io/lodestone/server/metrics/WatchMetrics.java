@@ -1,5 +1,6 @@
 package io.lodestone.server.metrics;
 
+import io.lodestone.ports.metrics.MetricList;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts streams of watches and what is sent on them. Thread-safe. */

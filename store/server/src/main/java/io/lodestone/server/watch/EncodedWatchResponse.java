@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
 import io.lodestone.api.etcdserverpb.WatchResponse;
-import io.lodestone.server.call.EncodedMarshaller;
+import io.lodestone.ports.call.EncodedMarshaller;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.lodestone.api.etcdserverpb.RangeResponse;
 import io.lodestone.api.mvccpb.KeyValue;
-import io.lodestone.server.call.MemoryLimiter;
+import io.lodestone.ports.call.MemoryLimiter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -110,7 +110,7 @@ final class TlsTest {
 
   @Test
   void theLogTellsWhoWasRejectedAndWhy() throws Exception {
-    Logger log = (Logger) LoggerFactory.getLogger("io.lodestone.server.transport");
+    Logger log = (Logger) LoggerFactory.getLogger("io.lodestone.ports.transport");
     ListAppender<ILoggingEvent> events = new ListAppender<>();
     events.start();
     log.addAppender(events);

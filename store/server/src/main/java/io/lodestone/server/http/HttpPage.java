@@ -1,9 +1,0 @@
-package io.lodestone.server.http;
-
-import java.util.concurrent.CompletableFuture;
-
-/** Answers the HTTP requests for one path. Thread-safe; never blocks. */
-@FunctionalInterface
-public interface HttpPage {
-  CompletableFuture<HttpReply> answer(PageRequest request);
-}
