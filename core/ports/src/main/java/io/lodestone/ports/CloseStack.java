@@ -2,6 +2,7 @@ package io.lodestone.ports;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Closes resources in reverse order of their opening. If some cannot be closed, the others are
@@ -31,7 +32,7 @@ public final class CloseStack implements AutoCloseable {
     }
   }
 
-  private static RuntimeException joined(RuntimeException first, Exception next) {
+  private static RuntimeException joined(@Nullable RuntimeException first, Exception next) {
     if (next instanceof InterruptedException) {
       Thread.currentThread().interrupt();
     }

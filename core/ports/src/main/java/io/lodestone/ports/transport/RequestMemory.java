@@ -11,6 +11,7 @@ import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.lodestone.api.ErrorCode;
 import io.lodestone.ports.call.MemoryLimiter;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the memory of requests, from their first bytes until they are answered. If too much memory
@@ -95,7 +96,7 @@ public final class RequestMemory {
    */
   private static final class Incoming extends ServerStreamTracer {
     private final Share share;
-    private Refusable<?, ?> call;
+    private @Nullable Refusable<?, ?> call;
 
     private Incoming(Share share) {
       this.share = share;

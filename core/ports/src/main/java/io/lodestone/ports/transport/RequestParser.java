@@ -13,6 +13,8 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes the requests of a gRPC method. If a request cannot be read, the reason is given in the
@@ -31,7 +33,11 @@ public final class RequestParser<Q>
   }
 
   /** A message, or a {@code refusal} without a message. */
-  record Request<Q>(Q message, Status refusal) {
+  record Request<Q>(@Nullable Q parsed, Status refusal) {
+    Q message() {
+      return Objects.requireNonNull(parsed, "a refused request has no message");
+    }
+
     boolean isRefused() {
       return !refusal.isOk();
     }

@@ -9,6 +9,7 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Joins the small buffers that HTTP/2 writes between two flushes. A unary response consists of six
@@ -23,7 +24,7 @@ final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
   private static final int JOINED_BYTES = 4 << 10;
 
   /** Null while nothing waits. */
-  private ByteBuf joined;
+  private @Nullable ByteBuf joined;
 
   private List<ChannelPromise> promises = new ArrayList<>();
 
@@ -69,7 +70,7 @@ final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
   }
 
   /** {@code failure} is null after a success. */
-  private static void complete(List<ChannelPromise> waiting, Throwable failure) {
+  private static void complete(List<ChannelPromise> waiting, @Nullable Throwable failure) {
     for (ChannelPromise promise : waiting) {
       if (failure == null) {
         promise.trySuccess();
