@@ -1,16 +1,29 @@
 package io.lodestone;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.protobuf.ByteString;
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaConstructorCall;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.io.PrintStream;
+import java.util.Timer;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -31,6 +44,16 @@ final class ArchitectureTest {
         .consideringOnlyDependenciesInLayers()
         .layer("api")
         .definedBy("io.lodestone.api..")
+        .layer("concurrent")
+        .definedBy("io.lodestone.concurrent..")
+        .layer("json")
+        .definedBy("io.lodestone.json..")
+        .layer("metrics")
+        .definedBy("io.lodestone.metrics..")
+        .layer("compare")
+        .definedBy("io.lodestone.compare..")
+        .layer("ports")
+        .definedBy("io.lodestone.ports..")
         .layer("settings")
         .definedBy("io.lodestone.settings..")
         .layer("tls")
@@ -92,23 +115,36 @@ final class ArchitectureTest {
         .whereLayer("operator")
         .mayOnlyBeAccessedByLayers("cli")
         .whereLayer("replica")
-        .mayOnlyBeAccessedByLayers("operator", "console", "cli")
+        .mayOnlyBeAccessedByLayers("operator", "cli")
         .whereLayer("inspect")
         .mayOnlyBeAccessedByLayers("backup", "operator", "console", "cli")
         .whereLayer("kubernetes")
         .mayOnlyBeAccessedByLayers("inspect", "console", "ctl", "cli")
         .whereLayer("migrate")
-        .mayOnlyBeAccessedByLayers("inspect", "operator", "console", "cli")
+        .mayOnlyBeAccessedByLayers("operator", "console", "cli")
         .whereLayer("backup")
         .mayOnlyBeAccessedByLayers("operator", "console", "cli")
         .whereLayer("restore")
         .mayOnlyBeAccessedByLayers("backup", "operator", "console", "ctl", "cli")
+        .whereLayer("concurrent")
+        .mayNotAccessAnyLayer()
+        .whereLayer("json")
+        .mayNotAccessAnyLayer()
+        .whereLayer("metrics")
+        .mayOnlyAccessLayers("api", "concurrent")
+        .whereLayer("compare")
+        .mayOnlyAccessLayers("api", "concurrent", "revisions", "etcdfile", "client")
+        .whereLayer("ports")
+        .mayOnlyAccessLayers("api", "settings", "tls", "revisions")
+        .whereLayer("ports")
+        .mayOnlyBeAccessedByLayers("server", "proxy", "replica", "migrate", "operator", "cli")
         .whereLayer("server")
-        .mayOnlyBeAccessedByLayers("proxy", "replica", "migrate", "operator", "cli")
+        .mayOnlyBeAccessedByLayers("replica", "migrate", "operator", "cli")
         .whereLayer("raft")
         .mayOnlyBeAccessedByLayers("server", "cli")
         .whereLayer("settings")
         .mayOnlyBeAccessedByLayers(
+            "ports",
             "proxy",
             "tls",
             "auth",
@@ -125,14 +161,31 @@ final class ArchitectureTest {
             "cli")
         .whereLayer("tls")
         .mayOnlyBeAccessedByLayers(
-            "proxy", "client", "repository", "kubernetes", "server", "backup", "console", "cli")
+            "ports",
+            "proxy",
+            "client",
+            "repository",
+            "kubernetes",
+            "server",
+            "backup",
+            "console",
+            "cli")
         .whereLayer("mvcc")
         .mayOnlyBeAccessedByLayers("server", "restore", "replica", "cli")
         .whereLayer("etcdfile")
         .mayOnlyBeAccessedByLayers(
-            "server", "restore", "backup", "replica", "migrate", "operator", "ctl", "cli")
+            "compare",
+            "server",
+            "restore",
+            "backup",
+            "replica",
+            "migrate",
+            "operator",
+            "ctl",
+            "cli")
         .whereLayer("client")
         .mayOnlyBeAccessedByLayers(
+            "compare",
             "proxy",
             "restore",
             "backup",
@@ -193,7 +246,8 @@ final class ArchitectureTest {
             JavaClass.Predicates.resideInAPackage("io.lodestone..")
                 .and(
                     DescribedPredicate.not(
-                        JavaClass.Predicates.resideInAPackage("io.lodestone.raft.."))))
+                        JavaClass.Predicates.resideInAnyPackage(
+                            "io.lodestone.raft..", "io.lodestone.concurrent"))))
         .allowEmptyShould(true)
         .check(HOUSE);
     noClasses()
@@ -212,6 +266,7 @@ final class ArchitectureTest {
         .resideOutsideOfPackages(
             "io.lodestone.client..",
             "io.lodestone.sandbox..",
+            "io.lodestone.ports..",
             "io.lodestone.server..",
             "io.lodestone.proxy",
             "io.lodestone.proxy.upstream")
@@ -229,6 +284,48 @@ final class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("io.javalin..", "org.eclipse.jetty..", "gg.jte..")
+        .check(HOUSE);
+  }
+
+  /** Event loops are the exception: Netty's own factory makes their threads. */
+  @Test
+  void threadsAreMadeOnlyByTheFactory() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackages("io.lodestone.concurrent", "io.lodestone.testkit..")
+        .should()
+        .callConstructorWhere(target(owner(assignableTo(Thread.class))))
+        .orShould()
+        .dependOnClassesThat()
+        .belongToAnyOf(ThreadFactoryBuilder.class, Timer.class)
+        .orShould()
+        .callCodeUnitWhere(
+            describe(
+                "a pool is made without a thread factory", ArchitectureTest::makesUnnamedThreads))
+        .check(HOUSE);
+  }
+
+  private static boolean makesUnnamedThreads(JavaCall<?> call) {
+    JavaClass owner = call.getTargetOwner();
+    boolean makesPool =
+        (owner.isEquivalentTo(Executors.class) && call.getName().startsWith("new"))
+            || (owner.isAssignableTo(ThreadPoolExecutor.class)
+                && call instanceof JavaConstructorCall);
+    return makesPool
+        && call.getTarget().getRawParameterTypes().stream()
+            .noneMatch(type -> type.isEquivalentTo(ThreadFactory.class));
+  }
+
+  @Test
+  void jsonMappersAreMadeOnlyByTheFactory() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("io.lodestone.json")
+        .should()
+        .callConstructorWhere(target(owner(assignableTo(ObjectMapper.class))))
+        .orShould()
+        .callMethodWhere(
+            target(owner(assignableTo(ObjectMapper.class))).and(target(name("builder"))))
         .check(HOUSE);
   }
 
