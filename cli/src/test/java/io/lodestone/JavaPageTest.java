@@ -73,6 +73,13 @@ final class JavaPageTest {
   }
 
   @Test
+  void aBackupNeedsNeitherTheMigratorNorRatis() throws Exception {
+    assertThat(classPath("lodestone-backup-agent"))
+        .contains("/grpc-api-")
+        .doesNotContain("/migrator/target/", "/ratis-", "/picocli-", "/junit-jupiter");
+  }
+
+  @Test
   void etcdStartsOnWhatWasBackedUpAndRestored() throws Exception {
     EtcdCluster.Plan restored =
         EtcdCluster.of(EtcdRelease.of("3.5"), project.resolve("restored")).token("etcd-cluster");
@@ -165,8 +172,7 @@ final class JavaPageTest {
       code = code.replace(replacement.getKey(), replacement.getValue());
     }
     assertThat(code).doesNotContain("10.0.");
-    MatchResult dependency = DEPENDENCY.matcher(page).results().findFirst().orElseThrow();
-    String classPath = classPaths.of(dependency.group(1), program.group(1), dependency.group(2));
+    String classPath = classPath(program.group(1));
     compile(Files.writeString(project.resolve(name + ".java"), code), classPath);
     return ChildProcess.start(
         List.of(
@@ -180,6 +186,11 @@ final class JavaPageTest {
             name),
         Map.of("AWS_EC2_METADATA_DISABLED", "true"),
         project.resolve(name + ".log"));
+  }
+
+  private static String classPath(String artifactId) throws Exception {
+    MatchResult dependency = DEPENDENCY.matcher(page).results().findFirst().orElseThrow();
+    return classPaths.of(dependency.group(1), artifactId, dependency.group(2));
   }
 
   private static void compile(Path file, String classPath) {
