@@ -1,7 +1,9 @@
 package io.lodestone.restore;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.revisions.files.PrivateFiles;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,9 +50,11 @@ final class TargetParentFolders implements AutoCloseable {
       folder = folder.getParent();
     }
     for (Path next : missing) {
-      Files.createDirectory(next);
+      PrivateFiles.createDirectory(next);
       created.push(next);
-      setPermissions(next);
+      if (!closedToOthers) {
+        letOthersThrough(next);
+      }
     }
     requireWritable(parent, target);
     boolean isNew = prepared.add(target.toAbsolutePath());
@@ -67,19 +71,19 @@ final class TargetParentFolders implements AutoCloseable {
     if (folder != null && Files.notExists(target) && !Files.isWritable(folder)) {
       throw new LodestoneException(
           "this user may not create " + target + ", since " + folder + " is not writable",
-          "have root make it for this user, empty: install -d -m 700 -o USER " + target);
+          "have root make it for this user, empty: install -d -m 700 -o USER " + target,
+          new AccessDeniedException(target.toString()));
     }
   }
 
   /**
-   * By default, a new folder is readable for all users. It holds only the target, which is private
-   * and may get another owner.
+   * Makes a new folder readable for all users. It holds only the target, which is private and may
+   * get another owner.
    */
-  private void setPermissions(Path folder) throws IOException {
+  private static void letOthersThrough(Path folder) throws IOException {
     PosixFileAttributeView view = Files.getFileAttributeView(folder, PosixFileAttributeView.class);
     if (view != null) {
-      view.setPermissions(
-          PosixFilePermissions.fromString(closedToOthers ? "rwx------" : "rwxr-xr-x"));
+      view.setPermissions(PosixFilePermissions.fromString("rwxr-xr-x"));
     }
   }
 

@@ -33,6 +33,7 @@ import io.lodestone.sandbox.S3Server;
 import io.lodestone.settings.InvalidConfigException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -258,6 +259,22 @@ final class RestoreTest {
           .isInstanceOf(TargetRefusedException.class);
     }
     assertThat(precious).hasContent("mine");
+  }
+
+  @Test
+  void newFoldersAboveTheTargetAreOpenUnlessTheyAreToBePrivate() throws Exception {
+    Restore restore = Restore.from(RestoreSource.snapshotFile(snapshot()));
+
+    restore.into(RestoreTarget.snapshotFile(folder.resolve("open/out.db"))).run();
+    restore
+        .into(RestoreTarget.snapshotFile(folder.resolve("closed/out.db")))
+        .withPrivateParents()
+        .run();
+
+    assertThat(Files.getPosixFilePermissions(folder.resolve("open")))
+        .isEqualTo(PosixFilePermissions.fromString("rwxr-xr-x"));
+    assertThat(Files.getPosixFilePermissions(folder.resolve("closed")))
+        .isEqualTo(PosixFilePermissions.fromString("rwx------"));
   }
 
   @Test
