@@ -84,7 +84,7 @@ final class Origins {
   List<Loss> openLosses(LineageOrigin origin) throws IOException {
     List<Loss> open = new ArrayList<>();
     for (Loss loss : origin.accepted() ? List.<Loss>of() : origin.losses()) {
-      if (exists(loss.lineage())) {
+      if (hasContent(loss.lineage())) {
         open.add(loss);
       }
     }
@@ -115,6 +115,23 @@ final class Origins {
             .filter(origin -> origin.relation() == Relation.CONTINUES && origin.afterDamage())
             .flatMap(LineageOrigin::predecessor)
             .equals(Optional.of(lineage.previousTimeline().toString()));
+  }
+
+  /**
+   * Whether any entry, span or part of a lineage is left. Notes do not count: a drill or a
+   * verification that ran while the lineage was dropped still writes its result there.
+   */
+  private boolean hasContent(String lineage) throws IOException {
+    if (Lineage.parse(lineage).isEmpty()) {
+      return false;
+    }
+    LineageObjectNames names = new LineageObjectNames(lineage);
+    for (String directory : List.of(names.entries(), names.spans(), names.parts())) {
+      if (store.list(directory, "").hasNext()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   boolean exists(String lineage) throws IOException {

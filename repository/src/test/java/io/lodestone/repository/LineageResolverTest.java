@@ -161,6 +161,17 @@ final class LineageResolverTest {
   }
 
   @Test
+  void aDrillThatEndsAfterTheDropDoesNotReopenTheLoss() throws Exception {
+    Lineage second = backUp(empty(1), Reason.DIVERGED, 2, "old");
+    assertThat(repository.drop(first, CLOCK)).isPositive();
+
+    repository.recordFailedDrill(first, 5, "an object is missing", CLOCK);
+
+    assertThat(repository.resolver(CLOCK).toRestore(RecoveryTarget.NEWEST).lineage()).isEqualTo(second);
+    assertThat(repository.verdict(second).findings()).isEmpty();
+  }
+
+  @Test
   void aLineageWithAMarkOrAWriterIsNotDropped() throws Exception {
     Mark unused = repository.mark(first, 5, CLOCK);
     assertThatThrownBy(() -> repository.drop(first, CLOCK)).hasMessageContaining("marked");
