@@ -4,12 +4,12 @@ import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.protobuf.ByteString;
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -17,13 +17,13 @@ import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaConstructorCall;
+import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.io.PrintStream;
 import java.util.Timer;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -309,7 +309,7 @@ final class ArchitectureTest {
     JavaClass owner = call.getTargetOwner();
     boolean makesPool =
         (owner.isEquivalentTo(Executors.class) && call.getName().startsWith("new"))
-            || (owner.isAssignableTo(ThreadPoolExecutor.class)
+            || (owner.getName().endsWith("ThreadPoolExecutor")
                 && call instanceof JavaConstructorCall);
     return makesPool
         && call.getTarget().getRawParameterTypes().stream()
@@ -318,14 +318,15 @@ final class ArchitectureTest {
 
   @Test
   void jsonMappersAreMadeOnlyByTheFactory() {
+    // By name, since the superclasses of libraries' classes are not imported.
+    DescribedPredicate<HasName> mapper = nameMatching("com\\.fasterxml\\..*Mapper");
     noClasses()
         .that()
         .resideOutsideOfPackage("io.lodestone.json")
         .should()
-        .callConstructorWhere(target(owner(assignableTo(ObjectMapper.class))))
+        .callConstructorWhere(target(owner(mapper)))
         .orShould()
-        .callMethodWhere(
-            target(owner(assignableTo(ObjectMapper.class))).and(target(name("builder"))))
+        .callMethodWhere(target(owner(mapper)).and(target(name("builder"))))
         .check(HOUSE);
   }
 
