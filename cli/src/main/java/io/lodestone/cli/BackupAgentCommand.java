@@ -72,9 +72,7 @@ final class BackupAgentCommand implements Callable<Integer> {
       return ExitCodes.DONE;
     }
     BlockingQueue<ControlRequest> requests = new LinkedBlockingQueue<>();
-    ((Lodestone) command.root().userObject())
-        .shutdown()
-        .onStop(() -> requests.add(ControlRequest.STOP));
+    Program.of(command).shutdown().onStop(() -> requests.add(ControlRequest.STOP));
     Signals.register("HUP", () -> requests.add(ControlRequest.RELOAD));
     try (AgentDaemon daemon = AgentDaemon.start(file)) {
       while (requests.take() == ControlRequest.RELOAD) {

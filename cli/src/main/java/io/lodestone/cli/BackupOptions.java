@@ -84,7 +84,7 @@ final class BackupOptions {
       if (takeOver) {
         backup.takeOver();
       }
-      ((Lodestone) command.root().userObject()).shutdown().onStop(backup::stop);
+      Program.of(command).shutdown().onStop(backup::stop);
       print(backup.run());
       return ExitCodes.DONE;
     }

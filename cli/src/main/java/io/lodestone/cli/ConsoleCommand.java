@@ -45,7 +45,7 @@ final class ConsoleCommand implements Callable<Integer> {
 
   @Spec private CommandSpec command;
 
-  @ParentCommand private Lodestone program;
+  @ParentCommand private Program program;
 
   @Option(
       names = "--config",

@@ -37,9 +37,9 @@ final class ConsoleDemo {
   private ConsoleDemo() {}
 
   /** Runs in a temporary folder until {@code stopped} is counted down. */
-  static void run(PrintWriter out, Consumer<URI> links, CountDownLatch stopped)
+  static void run(Class<?> program, PrintWriter out, Consumer<URI> links, CountDownLatch stopped)
       throws IOException, InterruptedException {
-    try (DemoStage stage = new DemoStage(out);
+    try (DemoStage stage = new DemoStage(program, out);
         Closer parts = Closer.create()) {
       Path folder = stage.folder("console");
       stage.print("Three clusters under writes, an agent, a replica and a migration");

@@ -17,10 +17,10 @@ final class Demo {
    * Runs in a temporary folder, which it removes. The report's fact {@code equal} is true if all
    * hashes are equal.
    */
-  static Report run(PrintWriter out) throws IOException, InterruptedException {
+  static Report run(Class<?> program, PrintWriter out) throws IOException, InterruptedException {
     Optional<EtcdRelease> stock = EtcdRelease.newest();
     Report report = new Report();
-    try (DemoStage stage = new DemoStage(out)) {
+    try (DemoStage stage = new DemoStage(program, out)) {
       boolean equal = new DeletionDemo(stage).play(stock, report);
       equal &= new PromotionDemo(stage).play(report);
       if (stock.isPresent()) {

@@ -32,7 +32,7 @@ final class DemoCommand implements Callable<Integer> {
 
   @Mixin private final OutputOption output = new OutputOption();
 
-  @ParentCommand private Lodestone program;
+  @ParentCommand private Program program;
 
   @Option(
       names = "--console",
@@ -51,10 +51,14 @@ final class DemoCommand implements Callable<Integer> {
       if (console) {
         CountDownLatch stopped = new CountDownLatch(1);
         program.shutdown().onStop(stopped::countDown);
-        ConsoleDemo.run(command.commandLine().getErr(), new ConsoleLinkPrinter(output), stopped);
+        ConsoleDemo.run(
+            program.getClass(),
+            command.commandLine().getErr(),
+            new ConsoleLinkPrinter(output),
+            stopped);
         return ExitCodes.DONE;
       }
-      Report report = Demo.run(command.commandLine().getErr());
+      Report report = Demo.run(program.getClass(), command.commandLine().getErr());
       output.print(report);
       return report.isTrue("equal") ? ExitCodes.DONE : ExitCodes.DAMAGE;
     } finally {

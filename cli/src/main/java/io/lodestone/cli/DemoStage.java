@@ -26,10 +26,15 @@ import java.util.stream.Collectors;
 final class DemoStage implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
+  private final Class<?> program;
   private final PrintWriter out;
   private final Path folder;
 
-  DemoStage(PrintWriter out) throws IOException {
+  /**
+   * @param program the main class, for commands that run as processes of their own
+   */
+  DemoStage(Class<?> program, PrintWriter out) throws IOException {
+    this.program = program;
     this.out = out;
     this.folder = Files.createTempDirectory("lodestone-demo-");
   }
@@ -52,7 +57,7 @@ final class DemoStage implements AutoCloseable {
   private ChildProcess process(Map<String, String> environment, List<String> arguments)
       throws IOException {
     List<String> command =
-        JavaProgram.command(Lodestone.class, List.of("-Xmx112m"), arguments.toArray(String[]::new));
+        JavaProgram.command(program, List.of("-Xmx112m"), arguments.toArray(String[]::new));
     return ChildProcess.start(
         command, environment, Files.createTempFile(folder, "lodestone-", ".log"));
   }

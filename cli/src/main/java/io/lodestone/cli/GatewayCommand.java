@@ -34,7 +34,7 @@ import picocli.CommandLine.TypeConversionException;
         "  lodestone gateway --endpoints 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379 --listen-addr 127.0.0.1:23790")
 final class GatewayCommand implements Callable<Integer> {
   @Spec private CommandSpec command;
-  @ParentCommand private Lodestone program;
+  @ParentCommand private Program program;
 
   @Parameters(
       arity = "0..1",

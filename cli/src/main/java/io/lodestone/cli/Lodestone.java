@@ -41,7 +41,7 @@ import picocli.CommandLine.RunLast;
       "  1  failed; the hint says what next 4  another writer holds the repository",
       "  2  wrong usage",
     })
-public final class Lodestone {
+public final class Lodestone implements Program {
   /** The character by which Java replaces each byte that the system's encoding does not have. */
   private static final String UNREADABLE = "\uFFFD";
 
@@ -102,8 +102,8 @@ public final class Lodestone {
     return SmartPunctuation.isQuoted(value) || SmartPunctuation.isDashed(argument);
   }
 
-  /** How the running command learns that it has to stop. */
-  Shutdown shutdown() {
+  @Override
+  public Shutdown shutdown() {
     return shutdown;
   }
 

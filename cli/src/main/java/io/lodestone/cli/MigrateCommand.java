@@ -29,7 +29,7 @@ import picocli.CommandLine.ParentCommand;
       "  cutover-command: ./switch-dns.sh"
     })
 final class MigrateCommand {
-  @ParentCommand private Lodestone program;
+  @ParentCommand private Program program;
 
   /** Sets the action by which the program's shutdown asks a subcommand to stop. */
   void onStop(Runnable action) {

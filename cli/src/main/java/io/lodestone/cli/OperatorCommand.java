@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
     })
 final class OperatorCommand implements Callable<Integer> {
   @Spec private CommandSpec command;
-  @ParentCommand private Lodestone program;
+  @ParentCommand private Program program;
 
   @Option(
       names = "--pod-template",

@@ -49,7 +49,7 @@ final class OperatorWorkerCommand implements Callable<Integer> {
         return ExitCodes.DONE;
       }
       MigrationWorker worker = new MigrationWorker(job);
-      ((Lodestone) command.root().userObject()).shutdown().onStop(worker::stop);
+      Program.of(command).shutdown().onStop(worker::stop);
       // Kubernetes replaces a pod only if it has failed.
       return worker.run() ? ExitCodes.DONE : ExitCodes.FAILED;
     } catch (KubernetesClientException e) {

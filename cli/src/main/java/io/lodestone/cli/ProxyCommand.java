@@ -43,7 +43,7 @@ import picocli.CommandLine.Spec;
 final class ProxyCommand implements Callable<Integer> {
 
   @Spec private CommandSpec command;
-  @ParentCommand private Lodestone program;
+  @ParentCommand private Program program;
 
   @Parameters(
       arity = "0..1",

@@ -55,7 +55,7 @@ final class ReplicaCommand implements Callable<Integer> {
 
   @Spec private CommandSpec command;
 
-  @ParentCommand private Lodestone program;
+  @ParentCommand private Program program;
 
   @Mixin private final ClusterOptions source = new ClusterOptions();
   @Mixin private final KeysetOption keyset = new KeysetOption();

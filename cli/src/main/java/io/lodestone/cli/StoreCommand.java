@@ -46,7 +46,7 @@ final class StoreCommand implements Callable<Integer> {
 
   @Spec private CommandSpec command;
 
-  @ParentCommand private Lodestone program;
+  @ParentCommand private Program program;
 
   @Option(
       names = {"-h", "--help"},
