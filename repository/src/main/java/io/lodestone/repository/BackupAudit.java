@@ -1,11 +1,15 @@
 package io.lodestone.repository;
 
-import io.lodestone.repository.CheckResults.Audit;
-import io.lodestone.repository.RecoveryPointIndex.RecoverableRange;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.format.EntryHeader;
+import io.lodestone.repository.notes.CheckResults;
+import io.lodestone.repository.notes.CheckResults.Audit;
+import io.lodestone.repository.point.RecoveryPointIndex;
+import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
+import io.lodestone.repository.verify.PresenceCheck;
+import io.lodestone.repository.verify.VerdictReader;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.ArrayList;

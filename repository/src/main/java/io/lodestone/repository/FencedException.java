@@ -15,7 +15,7 @@ public final class FencedException extends LodestoneException {
    * @param holder the writer that has taken over; empty if its CLAIM was merged already, and it has
    *     left no note
    */
-  FencedException(Lineage lineage, long seq, Optional<WriterIdentity> holder) {
+  public FencedException(Lineage lineage, long seq, Optional<WriterIdentity> holder) {
     super(
         "lineage "
             + lineage

@@ -28,7 +28,7 @@ public record KeyVersion(
     long lease,
     Optional<Instant> at) {
 
-  static KeyVersion of(RevisionRecord row, Optional<Instant> at) {
+  public static KeyVersion of(RevisionRecord row, Optional<Instant> at) {
     KeyValue value = row.keyValue();
     return new KeyVersion(
         row.key(),
@@ -41,7 +41,7 @@ public record KeyVersion(
         at);
   }
 
-  KeyVersion withKey(ByteString same) {
+  public KeyVersion withKey(ByteString same) {
     return new KeyVersion(same, revision, deleted, createRevision, version, valueBytes, lease, at);
   }
 }

@@ -75,11 +75,11 @@ public record Lineage(long clusterId, int timeline) implements Comparable<Lineag
     }
   }
 
-  Lineage previousTimeline() {
+  public Lineage previousTimeline() {
     return new Lineage(clusterId, timeline - 1);
   }
 
-  Lineage nextTimeline() {
+  public Lineage nextTimeline() {
     return new Lineage(clusterId, timeline + 1);
   }
 

@@ -13,7 +13,8 @@ public final class RepositoryHeldException extends LodestoneException {
 
   private final transient WriterIdentity holder;
 
-  RepositoryHeldException(Lineage lineage, WriterIdentity holder, Duration age, Duration silence) {
+  public RepositoryHeldException(
+      Lineage lineage, WriterIdentity holder, Duration age, Duration silence) {
     super(
         "lineage "
             + lineage

@@ -1,8 +1,13 @@
 package io.lodestone.repository;
 
-import io.lodestone.repository.RecoveryPointIndex.RecoverableRange;
 import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.detour.DetouringStream;
+import io.lodestone.repository.detour.LineageReader;
+import io.lodestone.repository.detour.RestorePlanner;
 import io.lodestone.repository.format.LogState;
+import io.lodestone.repository.point.LogStream;
+import io.lodestone.repository.point.RecoveryPointIndex;
+import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
 import io.lodestone.revisions.RevisionLimitStream;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionSource;

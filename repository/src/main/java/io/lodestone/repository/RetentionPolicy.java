@@ -161,7 +161,7 @@ public record RetentionPolicy(Duration anyPoint, List<Rule> rules, int bases) {
   /**
    * Every promised moment, ascending, with the period that promises it; counted from {@code now}.
    */
-  NavigableMap<Instant, Every> points(Instant now) {
+  public NavigableMap<Instant, Every> points(Instant now) {
     NavigableMap<Instant, Every> points = new TreeMap<>();
     for (Rule rule : rules) {
       Instant oldest = now.minus(rule.keptFor());

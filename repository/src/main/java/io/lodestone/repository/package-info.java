@@ -7,5 +7,9 @@
  * {@link LineageResolver} decides which history and point a person means, and {@link BackupVerdict}
  * says whether a backup can be relied on. Writers and streams are confined to one thread at a time,
  * everything else here is immutable or thread-safe.
+ *
+ * <p>This package is the API. The work is done in a package for each feature: {@code write}, {@code
+ * point}, {@code detour}, {@code lookup}, {@code lineage}, {@code retention}, {@code copy}, {@code
+ * verify} and {@code notes}. Their types are public for this module only, and may change.
  */
 package io.lodestone.repository;

@@ -167,7 +167,8 @@ final class LineageResolverTest {
 
     repository.recordFailedDrill(first, 5, "an object is missing", CLOCK);
 
-    assertThat(repository.resolver(CLOCK).toRestore(RecoveryTarget.NEWEST).lineage()).isEqualTo(second);
+    assertThat(repository.resolver(CLOCK).toRestore(RecoveryTarget.NEWEST).lineage())
+        .isEqualTo(second);
     assertThat(repository.verdict(second).findings()).isEmpty();
   }
 

@@ -15,6 +15,7 @@ import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.SharedS3Server;
 import io.lodestone.repository.objects.SharedS3Server.Running;
 import io.lodestone.repository.objects.StoredObject;
+import io.lodestone.repository.retention.CompactionNotice;
 import io.lodestone.revisions.RandomHistory;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;

@@ -16,6 +16,7 @@ import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.SharedS3Server;
 import io.lodestone.repository.objects.SharedS3Server.Running;
+import io.lodestone.repository.write.BaseSynthesis;
 import io.lodestone.revisions.RandomHistory;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RowScan;

@@ -1,0 +1,55 @@
+package io.lodestone.repository.lineage;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.Mark;
+import io.lodestone.repository.TakeoverTimeout;
+import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.chain.WriterStatus;
+import io.lodestone.repository.notes.Marks;
+import io.lodestone.repository.objects.StoredObject;
+import io.lodestone.repository.remedy.LineageRemedy;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+
+/** Deletes all objects of a lineage. If that is interrupted, the next run deletes the rest. */
+public final class LineageDrop {
+
+  private LineageDrop() {}
+
+  /** Fails while an agent writes the lineage, and if it has marked revisions. */
+  public static void requireDead(EntryLog log, Instant now) throws IOException {
+    String lineage = log.names().lineage();
+    Optional<WriterStatus> writer =
+        log.note()
+            .filter(
+                note ->
+                    !note.released()
+                        && note.age(now).compareTo(TakeoverTimeout.WHEN_SILENT.silence()) < 0);
+    if (writer.isPresent()) {
+      throw new LodestoneException(
+          "lineage " + lineage + " is being written by " + writer.get().holder(),
+          "only a history that has ended can be dropped: check the name, or stop that agent");
+    }
+    List<Long> marks = new Marks(log).list().stream().map(Mark::revision).toList();
+    if (!marks.isEmpty()) {
+      throw new LodestoneException(
+              "lineage " + lineage + " has revisions that are marked to be kept: " + marks,
+              "if they may go, remove their marks")
+          .remediedBy(new LineageRemedy(LineageRemedy.Action.UNMARK, lineage.toString()));
+    }
+  }
+
+  /** Returns the number of objects that were deleted. */
+  public static long delete(EntryLog log) throws IOException {
+    long deleted = 0;
+    Iterator<StoredObject> objects = log.store().list(log.names().root(), "");
+    while (objects.hasNext()) {
+      log.store().delete(objects.next().name());
+      deleted++;
+    }
+    return deleted;
+  }
+}

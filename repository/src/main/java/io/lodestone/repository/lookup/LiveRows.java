@@ -1,0 +1,97 @@
+package io.lodestone.repository.lookup;
+
+import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.lookup.SelectedRows.Query;
+import io.lodestone.revisions.RevisionRecord;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.Optional;
+
+/**
+ * Selects the rows of a backup that remain after a compaction. Above the compact revision, all rows
+ * remain. Up to the compact revision, only the last row of each key remains. If that row is a
+ * deletion, the key has no row left (see {@link TombstoneAtCompact} for an exception). So if
+ * nothing above the compact revision is read, the selected rows are the state at that revision.
+ * Immutable.
+ *
+ * <p>{@link #find} reads all rows once, and remembers which of them remain. Each {@link Cursor}
+ * reads the rows again, and returns only those that remain.
+ */
+public final class LiveRows {
+  private final EntryLog log;
+  private final Query query;
+  private final long compactRevision;
+  private final BitSet alive;
+
+  private LiveRows(EntryLog log, Query query, long compactRevision, BitSet alive) {
+    this.log = log;
+    this.query = query;
+    this.compactRevision = compactRevision;
+    this.alive = alive;
+  }
+
+  /** Whether the tombstone of a key stays that was deleted exactly at the compact revision. */
+  public enum TombstoneAtCompact {
+    /**
+     * The tombstone stays, as in etcd since 3.4.34 and 3.5.16, for watches that start at this
+     * revision.
+     */
+    STAYS,
+    GOES
+  }
+
+  public static LiveRows find(
+      EntryLog log,
+      Query query,
+      long compactRevision,
+      TombstoneAtCompact tombstone,
+      Path spoolDirectory)
+      throws IOException {
+    try (LastRowOfEachKey last = new LastRowOfEachKey(spoolDirectory);
+        SelectedRows rows = new SelectedRows(log, query)) {
+      Optional<RevisionRecord> row = rows.nextRow();
+      while (row.isPresent() && row.get().main() <= compactRevision) {
+        boolean stays =
+            tombstone == TombstoneAtCompact.STAYS && row.get().main() == compactRevision;
+        last.add(row.get().key(), !row.get().tombstone() || stays);
+        row = rows.nextRow();
+      }
+      return new LiveRows(log, query, compactRevision, last.find());
+    }
+  }
+
+  /** How many of the rows up to the compact revision remain. */
+  public int countUpToCompactRevision() {
+    return alive.cardinality();
+  }
+
+  /** Reads the rows once more, in order of revision; the caller closes the cursor. */
+  public Cursor open() {
+    return new Cursor(new SelectedRows(log, query));
+  }
+
+  /** A pass over the rows. Confined to one thread. */
+  public final class Cursor implements AutoCloseable {
+    private final SelectedRows rows;
+    private int number;
+
+    private Cursor(SelectedRows rows) {
+      this.rows = rows;
+    }
+
+    /** The next row, or empty at the end. */
+    public Optional<RevisionRecord> next() throws IOException {
+      Optional<RevisionRecord> row = rows.nextRow();
+      while (row.isPresent() && row.get().main() <= compactRevision && !alive.get(number++)) {
+        row = rows.nextRow();
+      }
+      return row;
+    }
+
+    @Override
+    public void close() {
+      rows.close();
+    }
+  }
+}

@@ -1,0 +1,95 @@
+package io.lodestone.repository.notes;
+
+import com.google.protobuf.ByteString;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.chain.IdempotentCreate;
+import io.lodestone.repository.chain.LineageObjectNames;
+import io.lodestone.repository.format.ContentCipher;
+import io.lodestone.repository.format.InspectionHeader;
+import io.lodestone.repository.format.OpenedObject;
+import io.lodestone.repository.format.SealedObject;
+import io.lodestone.repository.objects.MissingObjectException;
+import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.objects.StoredObject;
+import io.lodestone.repository.remedy.RepositoryRemedy;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * Stores the findings of a lineage's last inspections, one object for each run. No backup depends
+ * on them. Records are numbered in the order in which they were added, so a wrong clock cannot
+ * displace newer ones. Thread-safe; several processes may add records at once.
+ */
+public final class InspectionRecords {
+  private static final int KEPT = 100;
+  private static final int MAX_CONTENT_BYTES = 1 << 20;
+
+  /** Leaves room for the envelope and for encryption. */
+  private static final int MAX_OBJECT_BYTES = MAX_CONTENT_BYTES + (64 << 10);
+
+  private final ObjectStore store;
+  private final ContentCipher cipher;
+  private final LineageObjectNames names;
+
+  public InspectionRecords(ObjectStore store, ContentCipher cipher, Lineage lineage) {
+    this.store = store;
+    this.cipher = cipher;
+    this.names = new LineageObjectNames(lineage.toString());
+  }
+
+  public void add(ByteString findings) throws IOException {
+    if (findings.size() > MAX_CONTENT_BYTES) {
+      throw new LodestoneException(
+              "findings of " + findings.size() + " bytes cannot be stored: the limit is 1 MiB",
+              "inspect the cluster directly to see them")
+          .remediedBy(RepositoryRemedy.INSPECT);
+    }
+    List<String> older = newestFirst();
+    long last = older.isEmpty() ? 0 : names.numberOf(names.inspections(), older.get(0)).getAsLong();
+    String name = names.inspection(last + 1, ThreadLocalRandom.current().nextLong());
+    // The name is random, so no other writer has taken it.
+    boolean unused =
+        IdempotentCreate.create(
+            store, name, SealedObject.inspection(cipher, name, findings).bytes());
+    for (String surplus : older.subList(Math.min(KEPT - 1, older.size()), older.size())) {
+      store.delete(surplus);
+    }
+  }
+
+  public List<String> newestFirst() throws IOException {
+    List<String> found = new ArrayList<>();
+    try {
+      Iterator<StoredObject> listed = store.list(names.inspections(), "");
+      while (listed.hasNext()) {
+        String name = listed.next().name();
+        if (names.isInspection(name)) {
+          found.add(name);
+        }
+      }
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+    Collections.reverse(found);
+    return found;
+  }
+
+  public Optional<ByteString> read(String name) throws IOException {
+    try (InputStream in = store.read(name, 0, MAX_OBJECT_BYTES)) {
+      OpenedObject<InspectionHeader> record = OpenedObject.inspection(name, in, cipher);
+      if (!name.equals(record.header().name())) {
+        throw record.badHeader("it says it is " + record.header().name());
+      }
+      return Optional.of(OpenedObject.findings(record));
+    } catch (MissingObjectException e) {
+      return Optional.empty();
+    }
+  }
+}

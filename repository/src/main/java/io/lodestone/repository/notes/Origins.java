@@ -1,0 +1,158 @@
+package io.lodestone.repository.notes;
+
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.chain.LineageObjectNames;
+import io.lodestone.repository.format.ContentCipher;
+import io.lodestone.repository.format.LogState;
+import io.lodestone.repository.notes.LineageOrigin.Loss;
+import io.lodestone.repository.notes.LineageOrigin.Relation;
+import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.point.RecoveryPointIndex;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads and stores the {@link LineageOrigin} of lineages, and the revisions that were restored. */
+public final class Origins {
+
+  private final ObjectStore store;
+  private final ContentCipher cipher;
+
+  /** What a restore leaves in the repository. */
+  private record Restored(long revision, Instant at) {}
+
+  /**
+   * @param any a log of the repository
+   */
+  public Origins(EntryLog any) {
+    this(any.store(), any.cipher());
+  }
+
+  public Origins(ObjectStore store, ContentCipher cipher) {
+    this.store = store;
+    this.cipher = cipher;
+  }
+
+  public EntryLog log(Lineage lineage) {
+    return new EntryLog(store, cipher, lineage.toString());
+  }
+
+  public Optional<LineageOrigin> recorded(Lineage lineage) throws IOException {
+    return Notes.read(store, log(lineage).names().origin(), LineageOrigin.class);
+  }
+
+  public void record(Lineage lineage, LineageOrigin origin) throws IOException {
+    Notes.write(store, log(lineage).names().origin(), origin);
+  }
+
+  /**
+   * The origin that was recorded. Without a record, a later timeline counts as a loss of data if
+   * its oldest base is below the end of the timeline before it. Empty if nothing is known.
+   */
+  public Optional<LineageOrigin> of(Lineage lineage) throws IOException {
+    Optional<LineageOrigin> recorded = recorded(lineage);
+    if (recorded.isPresent() || lineage.timeline() == 1) {
+      return recorded;
+    }
+    Lineage before = lineage.previousTimeline();
+    Optional<LogState> first =
+        RecoveryPointIndex.read(log(lineage)).recoverable().stream()
+            .findFirst()
+            .map(range -> range.base().state());
+    long end =
+        RecoveryPointIndex.read(log(before), newest -> true)
+            .newest()
+            .map(range -> range.end().revision())
+            .orElse(0L);
+    return first.map(
+        base -> {
+          boolean fell = base.revision() < end;
+          return new LineageOrigin(
+              base.at(),
+              fell ? Relation.REPLACES : Relation.CONTINUES,
+              Optional.of(before.toString()),
+              false,
+              fell
+                  ? List.of(new Loss(before.toString(), end, base.revision(), base.at()))
+                  : List.of(),
+              false);
+        });
+  }
+
+  /** The losses that nobody has accepted, and whose lineages were not dropped. */
+  public List<Loss> openLosses(LineageOrigin origin) throws IOException {
+    List<Loss> open = new ArrayList<>();
+    for (Loss loss : origin.accepted() ? List.<Loss>of() : origin.losses()) {
+      if (hasContent(loss.lineage())) {
+        open.add(loss);
+      }
+    }
+    return open;
+  }
+
+  /**
+   * The timelines that have the same history as {@code lineage} wherever both have a revision:
+   * first those that continue it, then those that it continues, the nearest first.
+   */
+  public List<EntryLog> sameHistory(Lineage lineage) throws IOException {
+    List<EntryLog> logs = new ArrayList<>();
+    for (Lineage later = lineage.nextTimeline();
+        continuesTheOneBefore(later);
+        later = later.nextTimeline()) {
+      logs.add(log(later));
+    }
+    for (Lineage earlier = lineage; continuesTheOneBefore(earlier); ) {
+      earlier = earlier.previousTimeline();
+      logs.add(log(earlier));
+    }
+    return logs;
+  }
+
+  private boolean continuesTheOneBefore(Lineage lineage) throws IOException {
+    return lineage.timeline() > 1
+        && recorded(lineage)
+            .filter(origin -> origin.relation() == Relation.CONTINUES && origin.afterDamage())
+            .flatMap(LineageOrigin::predecessor)
+            .equals(Optional.of(lineage.previousTimeline().toString()));
+  }
+
+  /**
+   * Whether any entry, span or part of a lineage is left. Notes do not count: a drill or a
+   * verification that ran while the lineage was dropped still writes its result there.
+   */
+  private boolean hasContent(String lineage) throws IOException {
+    if (Lineage.parse(lineage).isEmpty()) {
+      return false;
+    }
+    LineageObjectNames names = new LineageObjectNames(lineage);
+    for (String directory : List.of(names.entries(), names.spans(), names.parts())) {
+      if (store.list(directory, "").hasNext()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  public boolean exists(String lineage) throws IOException {
+    return Lineage.parse(lineage).isPresent()
+        && store.list(new LineageObjectNames(lineage).root(), "").hasNext();
+  }
+
+  public void recordRestore(Lineage lineage, long revision, Instant at) throws IOException {
+    Notes.write(store, log(lineage).names().restore(revision), new Restored(revision, at));
+  }
+
+  /** The revisions of a lineage from which a cluster was made, ascending. */
+  public List<Long> restoredRevisions(Lineage lineage) throws IOException {
+    LineageObjectNames names = log(lineage).names();
+    List<Long> revisions = new ArrayList<>();
+    store
+        .list(names.restores(), "")
+        .forEachRemaining(
+            note -> names.numberOf(names.restores(), note.name()).ifPresent(revisions::add));
+    return revisions;
+  }
+}

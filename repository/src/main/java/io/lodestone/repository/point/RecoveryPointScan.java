@@ -1,0 +1,112 @@
+package io.lodestone.repository.point;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.chain.Damage;
+import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.format.CorruptionErrors;
+import io.lodestone.repository.format.EntryHeader;
+import io.lodestone.repository.format.EntryHeader.Kind;
+import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Builds a {@link RecoveryPointIndex}: goes from the end of a backup log backwards, from base to
+ * base. Passes over headers that cannot be read, and remembers them. Used once.
+ */
+final class RecoveryPointScan {
+
+  private final EntryLog log;
+  private final List<RecoverableRange> newestFirst = new ArrayList<>();
+  private final List<Damage> damage = new ArrayList<>();
+
+  private long firstSeq;
+
+  /** The end of entries whose own base is damaged. They continue the range that is found next. */
+  private Optional<EntryHeader> baseless = Optional.empty();
+
+  private Optional<Instant> silentFrom = Optional.empty();
+  private Optional<Damage> cutBy = Optional.empty();
+
+  RecoveryPointScan(EntryLog log) {
+    this.log = log;
+  }
+
+  /** Leaves out the ranges before the first that is enough. */
+  RecoveryPointIndex read(Predicate<RecoverableRange> isEnough) throws IOException {
+    long lastSeq = log.lastKnownSeq().orElse(0);
+    firstSeq = lastSeq == 0 ? 1 : Math.min(log.firstSeq().orElse(lastSeq), lastSeq);
+    long seq = lastSeq;
+    while (seq >= firstSeq
+        && (newestFirst.isEmpty() || !isEnough.test(Iterables.getLast(newestFirst)))) {
+      seq = passBackwards(seq);
+    }
+    return new RecoveryPointIndex(log, Lists.reverse(newestFirst), lastSeq, damage);
+  }
+
+  /** Passes the range, the expired span or the damage that ends at {@code seq}. */
+  private long passBackwards(long seq) throws IOException {
+    EntryHeader end;
+    try {
+      end = log.header(seq);
+    } catch (LodestoneException e) {
+      damage.add(Damage.orRethrow(e));
+      cutBy = baseless.isPresent() ? cutBy : Optional.of(Iterables.getLast(damage));
+      return log.lastReadable(log.firstCovered(firstSeq), seq - 1).map(EntryHeader::seq).orElse(0L);
+    }
+    if (end.kind() == Kind.EXPIRED) {
+      return passExpired(end);
+    }
+    return end.state().hasBase() ? passRange(end) : 0;
+  }
+
+  private long passExpired(EntryHeader expired) {
+    silentFrom = expired.span().orElseThrow().silentFrom();
+    if (baseless.isPresent()) {
+      cutBy = Optional.of(Iterables.getLast(damage));
+      baseless = Optional.empty();
+    }
+    return expired.firstSeq() - 1;
+  }
+
+  private long passRange(EntryHeader end) throws IOException {
+    long baseSeq = end.state().baseSeq();
+    EntryHeader base;
+    try {
+      base = baseOf(end);
+    } catch (LodestoneException e) {
+      Damage damaged = Damage.orRethrow(e);
+      // Entries that are missing at the beginning look as if retention had deleted them.
+      if (newestFirst.isEmpty() || baseSeq >= log.firstCovered(firstSeq)) {
+        damage.add(damaged);
+      }
+      baseless = baseless.or(() -> Optional.of(end));
+      return baseSeq - 1;
+    }
+    if (base.kind() == Kind.EXPIRED) {
+      return passExpired(base); // It has expired since its end was read.
+    }
+    EntryHeader last = baseless.orElse(end);
+    newestFirst.add(new RecoverableRange(base, last.seq(), last.state(), silentFrom, cutBy));
+    baseless = Optional.empty();
+    silentFrom = Optional.empty();
+    cutBy = Optional.empty();
+    return baseSeq - 1;
+  }
+
+  private EntryHeader baseOf(EntryHeader end) throws IOException {
+    long seq = end.state().baseSeq();
+    EntryHeader base = log.header(seq);
+    if (base.kind() != Kind.EXPIRED && (base.kind() != Kind.BASE || base.seq() > end.seq())) {
+      throw CorruptionErrors.corrupt(
+          log.names().entry(seq), 0, "it must be a BASE before entry " + end.seq());
+    }
+    return base;
+  }
+}

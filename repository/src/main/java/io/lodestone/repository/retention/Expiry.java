@@ -1,0 +1,227 @@
+package io.lodestone.repository.retention;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.ExpiryPlan;
+import io.lodestone.repository.ExpiryPlan.Kept;
+import io.lodestone.repository.ExpiryPlan.Stale;
+import io.lodestone.repository.ExpiryReport;
+import io.lodestone.repository.ExpiryReport.Refusal;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.chain.ChainLink;
+import io.lodestone.repository.chain.Damage;
+import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.chain.IdempotentCreate;
+import io.lodestone.repository.chain.SpanName;
+import io.lodestone.repository.format.CompressedFrames;
+import io.lodestone.repository.format.EntryHeader;
+import io.lodestone.repository.format.EntryHeader.First;
+import io.lodestone.repository.format.EntryHeader.Kind;
+import io.lodestone.repository.format.LogState;
+import io.lodestone.repository.format.SealedObject;
+import io.lodestone.repository.format.Sha256;
+import io.lodestone.repository.format.Span;
+import io.lodestone.repository.notes.DamageListener;
+import io.lodestone.repository.notes.Marks;
+import io.lodestone.repository.notes.SourceHashes;
+import io.lodestone.repository.objects.StoredObject;
+import io.lodestone.repository.objects.UnreachableStoreException;
+import io.lodestone.repository.point.RecoveryPointIndex;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Deletes the entries of a backup log that an {@link ExpiryPlan} names. It deletes nothing in
+ * favour of something damaged: it reads the base and the log that follow each run of stale entries,
+ * and keeps the run unless they are intact.
+ *
+ * <p>Then it creates spans that mark these entries as expired. From then on, readers ignore the
+ * entries, so the log stays valid even after a crash. Then it checks whether somebody has marked a
+ * revision to keep, or has compacted the same entries, since the plan was made. If so, it removes
+ * the spans again and deletes nothing. Otherwise it deletes the entries. Confined to one thread.
+ */
+public final class Expiry {
+  private final EntryLog log;
+  private final ExpiryPlan plan;
+  private final List<SpanName> announced = new ArrayList<>();
+  private final DamageListener listener;
+  private final List<Refusal> refused = new ArrayList<>();
+  private long objects;
+  private long bytes;
+
+  public Expiry(EntryLog log, ExpiryPlan plan, DamageListener listener) {
+    this.listener = listener;
+    this.log = log;
+    this.plan = plan;
+  }
+
+  /** The backup log was changed after the expiry was planned. Nothing has been deleted. */
+  public static final class OutdatedPlanException extends LodestoneException {
+    private static final long serialVersionUID = 1L;
+
+    OutdatedPlanException(Lineage lineage) {
+      super(
+          "lineage " + lineage + " has changed since its expiry was planned",
+          "somebody marked, compacted or expired something at the same time: plan again");
+    }
+  }
+
+  public ExpiryReport execute() throws IOException {
+    List<Stale> replaced = new ArrayList<>();
+    for (Stale stale : plan.stale()) {
+      if (isReplaced(stale)) {
+        replaced.add(stale);
+      }
+    }
+    for (Stale stale : replaced) {
+      announce(stale);
+    }
+    checkUnchanged();
+    for (Stale stale : replaced) {
+      delete(stale);
+    }
+    new SourceHashes(log).dropExpired(RecoveryPointIndex.read(log.reopened()));
+    return new ExpiryReport(plan, objects, bytes, refused);
+  }
+
+  /** Whether the kept entries that follow the stale ones are intact. */
+  private boolean isReplaced(Stale stale) throws IOException {
+    if (plan.spans().contains(SpanName.expired(stale.firstSeq(), stale.lastSeq()))) {
+      return true; // Only the leftovers of an earlier expiry remain.
+    }
+    Kept next =
+        plan.kept().stream()
+            .filter(run -> run.firstSeq() > stale.lastSeq())
+            .findFirst()
+            .orElseThrow();
+    Optional<Damage> damage =
+        IntactEntries.firstDamage(log.reopened(), next.firstSeq(), next.lastSeq());
+    if (damage.isPresent()) {
+      listener.record(log, List.of(damage.get()));
+      refused.add(
+          new Refusal(
+              log.names().entry(stale.firstSeq()),
+              "the entries "
+                  + stale.firstSeq()
+                  + " to "
+                  + stale.lastSeq()
+                  + " are kept, because the backup after them is damaged: "
+                  + damage.get().message()));
+    }
+    return damage.isEmpty();
+  }
+
+  private void announce(Stale stale) throws IOException {
+    SpanName name = SpanName.expired(stale.firstSeq(), stale.lastSeq());
+    if (plan.spans().contains(name)) {
+      return;
+    }
+    SealedObject span = SealedObject.entry(log.cipher(), expired(stale), CompressedFrames.NONE);
+    if (!IdempotentCreate.create(log.store(), log.names().span(name), span.bytes())) {
+      throw changed();
+    }
+    announced.add(name);
+  }
+
+  private EntryHeader expired(Stale stale) throws IOException {
+    Optional<EntryHeader> first = log.readableHeader(stale.firstSeq());
+    Optional<EntryHeader> last = log.readableHeader(stale.lastSeq());
+    EntryHeader behind = log.header(stale.lastSeq() + 1);
+    if (first.filter(header -> header.firstSeq() != stale.firstSeq()).isPresent()
+        || behind.firstSeq() != stale.lastSeq() + 1) {
+      throw changed();
+    }
+    Sha256 previous = first.isPresent() ? first.get().previous() : hashBefore(stale);
+    return ExpiredSpan.header(stale.firstSeq(), previous, last, behind, silentFrom(stale, behind));
+  }
+
+  /** The hash of the last kept entry before the stale ones, if there is one. */
+  private Sha256 hashBefore(Stale stale) throws IOException {
+    boolean follows = plan.kept().stream().anyMatch(run -> run.lastSeq() == stale.firstSeq() - 1);
+    return follows ? ChainLink.of(log.read(stale.firstSeq() - 1)).hash() : Sha256.NONE;
+  }
+
+  /** The first time at which the expired entries changed the state before them. */
+  private Instant silentFrom(Stale stale, EntryHeader behind) throws IOException {
+    long seq = stale.firstSeq();
+    while (seq <= stale.lastSeq()) {
+      Optional<EntryHeader> readable = log.readableHeader(seq);
+      if (readable.isEmpty()) {
+        return log.lastReadable(1, seq - 1)
+            .map(before -> before.state().at())
+            .orElse(Instant.EPOCH);
+      }
+      EntryHeader header = readable.get();
+      Optional<Instant> from =
+          header.span().flatMap(Span::silentFrom).or(() -> header.first().map(First::at));
+      if (from.isPresent()) {
+        return from.get();
+      }
+      if (header.kind() == Kind.BASE) {
+        return silentFromBase(stale, header);
+      }
+      seq = header.seq() + 1;
+    }
+    return behind.state().at();
+  }
+
+  /**
+   * The time at which a base has changed the state. If the revisions just before the base were
+   * never captured, only the last recorded time before it is known.
+   */
+  private Instant silentFromBase(Stale stale, EntryHeader base) throws IOException {
+    if (stale.firstSeq() == 1) {
+      return base.state().at();
+    }
+    LogState before = log.readableHeader(stale.firstSeq() - 1).orElse(base).state();
+    boolean gap = base.state().compactScheduled() > before.revision() + 1;
+    return gap ? before.at() : base.state().at();
+  }
+
+  private void checkUnchanged() throws IOException {
+    boolean spansAsPlanned =
+        log.allSpans().stream()
+            .filter(span -> !plan.spans().contains(span) && !announced.contains(span))
+            .noneMatch(this::concernsExpired);
+    boolean marksAsPlanned = plan.marks().containsAll(new Marks(log).list());
+    if (spansAsPlanned && marksAsPlanned) {
+      return;
+    }
+    for (SpanName span : announced) {
+      log.store().delete(log.names().span(span));
+    }
+    throw changed();
+  }
+
+  private boolean concernsExpired(SpanName span) {
+    return plan.stale().stream()
+        .anyMatch(stale -> span.overlaps(stale.firstSeq(), stale.lastSeq()));
+  }
+
+  private OutdatedPlanException changed() {
+    return new OutdatedPlanException(plan.lineage());
+  }
+
+  private void delete(Stale stale) throws IOException {
+    Iterator<StoredObject> going =
+        new SpannedObjects(log, stale.firstSeq(), stale.lastSeq()).iterator();
+    while (going.hasNext()) {
+      delete(going.next());
+    }
+  }
+
+  private void delete(StoredObject object) throws IOException {
+    try {
+      log.store().delete(object.name());
+      objects++;
+      bytes += object.sizeBytes();
+    } catch (UnreachableStoreException e) {
+      throw e;
+    } catch (LodestoneException e) {
+      refused.add(new Refusal(object.name(), e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,157 @@
+package io.lodestone.repository.verify;
+
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LogTail;
+import io.lodestone.repository.RepositoryDescription.BaseDescription;
+import io.lodestone.repository.RepositoryDescription.Expired;
+import io.lodestone.repository.RepositoryDescription.Gap;
+import io.lodestone.repository.RepositoryDescription.LineageDescription;
+import io.lodestone.repository.RepositoryDescription.Range;
+import io.lodestone.repository.chain.Damage;
+import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.format.BaseHeaderFields;
+import io.lodestone.repository.format.ContentCipher;
+import io.lodestone.repository.format.EntryHeader;
+import io.lodestone.repository.format.LogState;
+import io.lodestone.repository.format.PartReference;
+import io.lodestone.repository.notes.CheckResults;
+import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.objects.StoredObject;
+import io.lodestone.repository.point.RecoveryPointIndex;
+import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Summarizes the backup of one lineage: what can be restored, what is missing, and who writes.
+ * Reads only headers and one listing of objects.
+ */
+public final class RepositoryDescriber {
+  private RepositoryDescriber() {}
+
+  public static LineageDescription describe(ObjectStore store, Lineage lineage) throws IOException {
+    EntryLog log = new EntryLog(store, ContentCipher.NONE, lineage.toString());
+    RecoveryPointIndex recoveryPoints = RecoveryPointIndex.read(log);
+    Optional<String> successor =
+        recoveryPoints.lastSeq() == 0
+            ? Optional.empty()
+            : log.readableHeader(recoveryPoints.lastSeq()).flatMap(EntryHeader::successor);
+    long objects = 0;
+    long bytes = 0;
+    Iterator<StoredObject> all = store.list(log.names().root(), "");
+    while (all.hasNext()) {
+      objects++;
+      bytes += all.next().sizeBytes();
+    }
+    return new LineageDescription(
+        lineage,
+        recoveryPoints
+            .newest()
+            .flatMap(stretch -> stretch.base().base())
+            .flatMap(BaseHeaderFields::prefix),
+        restorable(recoveryPoints),
+        gaps(recoveryPoints.recoverable()),
+        expired(recoveryPoints.recoverable()),
+        recoveryPoints.recoverable().stream().map(stretch -> base(stretch.base())).toList(),
+        log.note(),
+        successor,
+        recoveryPoints.lastSeq(),
+        objects,
+        bytes);
+  }
+
+  public static Optional<LogTail> tail(EntryLog log) throws IOException {
+    long last = log.lastKnownSeq().orElse(0);
+    LogState end = log.lastReadable(1, last).map(EntryHeader::state).orElse(LogState.NOWHERE);
+    return end.hasBase()
+        ? Optional.of(new LogTail(end.revision(), end.at(), log.note()))
+        : Optional.empty();
+  }
+
+  /** The ranges that need no object which is recorded as damaged. */
+  public static List<Range> restorable(RecoveryPointIndex recoveryPoints) throws IOException {
+    CheckResults checks = new CheckResults(recoveryPoints.log());
+    List<Damage> damage = new ArrayList<>(checks.damage());
+    checks.audit().ifPresent(audit -> damage.addAll(audit.damage()));
+    return ranges(recoveryPoints.without(damage).recoverable());
+  }
+
+  public static List<Range> ranges(List<RecoverableRange> stretches) {
+    List<Range> ranges = new ArrayList<>();
+    for (RecoverableRange stretch : stretches) {
+      Range range =
+          new Range(
+              stretch.firstRevision(),
+              stretch.end().revision(),
+              stretch.base().state().at(),
+              stretch.end().at());
+      int last = ranges.size() - 1;
+      if (last >= 0 && ranges.get(last).lastRevision() + 1 >= range.firstRevision()) {
+        ranges.set(last, merge(ranges.get(last), range));
+      } else {
+        ranges.add(range);
+      }
+    }
+    return ranges;
+  }
+
+  private static Range merge(Range before, Range after) {
+    return new Range(
+        Math.min(before.firstRevision(), after.firstRevision()),
+        after.lastRevision(),
+        before.from(),
+        after.to());
+  }
+
+  private static List<Gap> gaps(List<RecoverableRange> stretches) {
+    List<Gap> gaps = new ArrayList<>();
+    for (int i = 1; i < stretches.size(); i++) {
+      RecoverableRange before = stretches.get(i - 1);
+      RecoverableRange after = stretches.get(i);
+      if (RecoveryPointIndex.isGap(before, after)
+          && before.silentFrom().isEmpty()
+          && before.cutBy().isEmpty()) {
+        gaps.add(
+            new Gap(
+                before.end().revision() + 1,
+                after.firstRevision() - 1,
+                before.end().at(),
+                after.base().state().at()));
+      }
+    }
+    return gaps;
+  }
+
+  private static List<Expired> expired(List<RecoverableRange> stretches) {
+    List<Expired> expired = new ArrayList<>();
+    for (int i = 1; i < stretches.size(); i++) {
+      RecoverableRange before = stretches.get(i - 1);
+      RecoverableRange after = stretches.get(i);
+      if (RecoveryPointIndex.isGap(before, after) && before.silentFrom().isPresent()) {
+        expired.add(
+            new Expired(
+                before.end().revision() + 1,
+                after.firstRevision() - 1,
+                before.end().at(),
+                after.base().state().at()));
+      }
+    }
+    return expired;
+  }
+
+  private static BaseDescription base(EntryHeader header) {
+    BaseHeaderFields facts = header.base().orElseThrow();
+    return new BaseDescription(
+        header.seq(),
+        header.state().revision(),
+        header.state().compactScheduled(),
+        facts.origin(),
+        facts.capturedAt(),
+        facts.reason(),
+        header.parts().size(),
+        header.content().bytes() + header.parts().stream().mapToLong(PartReference::bytes).sum());
+  }
+}

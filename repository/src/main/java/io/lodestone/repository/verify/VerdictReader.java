@@ -1,0 +1,172 @@
+package io.lodestone.repository.verify;
+
+import io.lodestone.api.Remedy;
+import io.lodestone.repository.BackupVerdict;
+import io.lodestone.repository.BackupVerdict.Finding;
+import io.lodestone.repository.BackupVerdict.Kind;
+import io.lodestone.repository.BackupVerdict.Point;
+import io.lodestone.repository.BackupVerdict.Proof;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.chain.Damage;
+import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.notes.CheckResults;
+import io.lodestone.repository.notes.CheckResults.Audit;
+import io.lodestone.repository.notes.CheckResults.Drill;
+import io.lodestone.repository.notes.DrillProofs;
+import io.lodestone.repository.notes.LineageOrigin;
+import io.lodestone.repository.notes.LineageOrigin.Loss;
+import io.lodestone.repository.notes.Origins;
+import io.lodestone.repository.point.RecoveryPointIndex;
+import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
+import io.lodestone.repository.remedy.LineageRemedy;
+import io.lodestone.repository.remedy.RepositoryRemedy;
+import java.io.IOException;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Computes the {@link BackupVerdict} of a lineage from the headers of its log and the results of
+ * its checks. It uses no second repository and no detour: the verdict is about this repository, and
+ * promises only what needs no damaged object. Used once.
+ */
+public final class VerdictReader {
+
+  private final EntryLog log;
+  private final Lineage lineage;
+  private final CheckResults checks;
+  private final List<Finding> findings = new ArrayList<>();
+
+  public VerdictReader(EntryLog log, Lineage lineage) {
+    this.log = log;
+    this.lineage = lineage;
+    this.checks = new CheckResults(log);
+  }
+
+  /**
+   * @param index has the newest range at least
+   * @param audit the last look at the objects
+   */
+  public BackupVerdict read(RecoveryPointIndex index, Optional<Audit> audit) throws IOException {
+    Set<Damage> damage = new LinkedHashSet<>(index.damage());
+    audit.ifPresent(last -> damage.addAll(last.damage()));
+    damage.addAll(checks.damage());
+    Optional<Point> restorable = judgeDamage(index, List.copyOf(damage));
+    Optional<Drill> drill = checks.drill();
+    drill.ifPresent(this::judgeDrill);
+    judgeOrigin();
+    if (audit.filter(Audit::sourceFenced).isPresent()) {
+      add(
+          Kind.SOURCE_FENCED,
+          "the cluster refuses writes because of a CORRUPT alarm, as the source of a migration does after the cutover",
+          "if its clients have moved, back up the new cluster: this backup gets none of their writes. Otherwise inspect it",
+          RepositoryRemedy.INSPECT);
+    }
+    return new BackupVerdict(
+        lineage, restorable, proof(drill), audit.map(Audit::at), findings, List.copyOf(damage));
+  }
+
+  private Optional<Point> judgeDamage(RecoveryPointIndex index, List<Damage> damage)
+      throws IOException {
+    Optional<RecoverableRange> newest = index.without(damage).newest();
+    if (damage.isEmpty() && newest.isEmpty()) {
+      add(
+          Kind.NO_BASE,
+          "nothing can be restored: no base was finished",
+          "let an agent run until it has taken one");
+    } else if (newest
+        .filter(
+            range ->
+                range.cutBy().isEmpty()
+                    && range.lastSeq() == index.newest().orElseThrow().lastSeq())
+        .isEmpty()) {
+      add(
+          Kind.NEWEST_DAMAGED,
+          "the newest point needs a damaged object: " + newestOf(damage).message(),
+          "a running agent takes a new base by itself; otherwise take one. Check the bucket's lifecycle rules",
+          RepositoryRemedy.TAKE_BASE);
+      newest = RecoveryPointIndex.read(log).without(damage).newest();
+    } else if (!damage.isEmpty()) {
+      add(
+          Kind.HISTORY_DAMAGED,
+          "a check has failed, though the newest point needs no damaged object: "
+              + newestOf(damage).message(),
+          "a verification clears this finding once the objects are back or have expired",
+          RepositoryRemedy.VERIFY);
+    }
+    return newest.map(range -> new Point(range.end().revision(), range.end().at()));
+  }
+
+  private Damage newestOf(List<Damage> damage) {
+    return Collections.max(
+        damage, Comparator.comparingLong(one -> log.names().seqNeeding(one.object()).orElse(0)));
+  }
+
+  private void judgeDrill(Drill drill) {
+    drill
+        .failure()
+        .ifPresent(
+            why ->
+                add(
+                    Kind.DRILL_FAILED,
+                    "the drill of revision " + drill.revision() + " has failed: " + why,
+                    "take a new base, then repeat the drill",
+                    RepositoryRemedy.TAKE_BASE,
+                    RepositoryRemedy.RUN_DRILL));
+  }
+
+  private void judgeOrigin() throws IOException {
+    Origins origins = new Origins(log);
+    Optional<LineageOrigin> origin = origins.of(lineage).filter(known -> !known.accepted());
+    if (origin.isEmpty()) {
+      return;
+    }
+    for (Loss loss : origins.openLosses(origin.get())) {
+      add(
+          Kind.DATA_LOST,
+          loss.describe(),
+          "restore lineage "
+              + loss.lineage()
+              + ". If the cluster is as it should be, accept the loss",
+          new LineageRemedy(LineageRemedy.Action.RESTORE, loss.lineage().toString()),
+          RepositoryRemedy.ACCEPT);
+    }
+    Optional<Lineage> damaged =
+        Optional.of(lineage)
+            .filter(later -> later.timeline() > 1 && origin.get().afterDamage())
+            .map(Lineage::previousTimeline);
+    if (damaged.isPresent() && origins.exists(damaged.get().toString())) {
+      add(
+          Kind.RESTARTED,
+          "lineage "
+              + damaged.get()
+              + " was found damaged; the backup began again at "
+              + origin.get().beganAt().truncatedTo(ChronoUnit.SECONDS),
+          "find out what has damaged it. Then accept the damage, or drop that lineage",
+          RepositoryRemedy.ACCEPT,
+          new LineageRemedy(LineageRemedy.Action.DROP, damaged.get().toString()));
+    }
+  }
+
+  private Optional<Proof> proof(Optional<Drill> drill) throws IOException {
+    return new DrillProofs(log)
+        .last()
+        .map(
+            proof ->
+                new Proof(
+                    proof.revision(),
+                    drill
+                        .filter(last -> last.revision() == proof.revision())
+                        .flatMap(Drill::stateAt),
+                    proof.provedAt()));
+  }
+
+  private void add(Kind kind, String text, String hint, Remedy... remedies) {
+    findings.add(new Finding(kind, text, hint, List.of(remedies)));
+  }
+}

@@ -1,0 +1,131 @@
+package io.lodestone.repository.write;
+
+import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.chain.LineageObjectNames;
+import io.lodestone.repository.format.CompressedFrames;
+import io.lodestone.repository.format.ContentCipher;
+import io.lodestone.repository.format.FrameStatistics;
+import io.lodestone.repository.format.FrameWriter;
+import io.lodestone.repository.format.KeyIndexHeader;
+import io.lodestone.repository.format.KeyIndexWriter;
+import io.lodestone.repository.format.KeyIndexWriter.KeyIndex;
+import io.lodestone.repository.format.PartHeader;
+import io.lodestone.repository.format.PartReference;
+import io.lodestone.repository.format.SealedObject;
+import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.revisions.RevisionRecord;
+import io.lodestone.revisions.StreamItem;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Builds the content of an entry of the backup log. If the content is large, it is divided into
+ * parts. Each part is uploaded as an object of its own while the rest of the content still arrives,
+ * and the key indexes of the parts follow. So memory holds at most two parts and a few megabytes of
+ * Bloom filters. Confined to the writer's thread.
+ */
+public final class EntryBuilder implements AutoCloseable {
+  /**
+   * The greatest content within an entry. Larger content becomes a part, whose keys are in a key
+   * index.
+   */
+  private static final int MAX_INLINE_BYTES = 1 << 20;
+
+  private final LineageObjectNames names;
+  private final String set;
+  private final WriterSettings settings;
+  private final ContentCipher cipher;
+  private final PartUploader uploader;
+  private final FrameWriter frames;
+  private final KeyIndexWriter keys = new KeyIndexWriter();
+  private final List<PartReference> parts = new ArrayList<>();
+  private final List<String> stored = new ArrayList<>();
+
+  public EntryBuilder(
+      LineageObjectNames names,
+      String set,
+      WriterSettings settings,
+      ContentCipher cipher,
+      PartUploader uploader) {
+    this.names = names;
+    this.cipher = cipher;
+    this.set = set;
+    this.settings = settings;
+    this.frames = new FrameWriter(settings.frameBytes(), settings.compressionLevel());
+    this.uploader = uploader;
+  }
+
+  /** The finished content: the parts, and the frames within the entry itself. */
+  public record Content(CompressedFrames inline, List<PartReference> parts) {
+    public static final Content NONE = new Content(CompressedFrames.NONE, List.of());
+  }
+
+  public void add(StreamItem item) throws IOException, InterruptedException {
+    frames.add(item);
+    if (item instanceof RevisionRecord record) {
+      keys.add(record);
+    }
+    if (frames.bytes() >= settings.partBytes()
+        || keys.records() == KeyIndexWriter.MAX_PART_RECORDS) {
+      uploadPart(frames.take());
+    }
+  }
+
+  private void uploadPart(CompressedFrames piece) throws IOException, InterruptedException {
+    int number = parts.size() + 1;
+    SealedObject part =
+        SealedObject.part(
+            cipher,
+            new PartHeader(
+                names.lineage(), set, number, FrameStatistics.of(piece), Optional.empty()),
+            piece);
+    parts.add(new PartReference(set, number, part.bytes().size(), part.hash()));
+    upload(names.part(set, number), part);
+    keys.endPart(number);
+    if (keys.isFull()) {
+      uploadKeys();
+    }
+  }
+
+  private void uploadKeys() throws IOException, InterruptedException {
+    Optional<KeyIndex> index = keys.take(names.lineage(), set);
+    if (index.isPresent()) {
+      KeyIndexHeader header = index.get().header();
+      upload(
+          names.keyIndex(set, header.firstPart(), header.lastPart()),
+          SealedObject.keyIndex(cipher, index.get()));
+    }
+  }
+
+  private void upload(String name, SealedObject object) throws IOException, InterruptedException {
+    stored.add(name);
+    uploader.upload(name, object);
+  }
+
+  /** Ends the content. When this returns, all its parts and their key indexes are durable. */
+  public Content finish() throws IOException, InterruptedException {
+    CompressedFrames rest = frames.take();
+    frames.close();
+    if (rest.bytes().size() > MAX_INLINE_BYTES) {
+      uploadPart(rest);
+      rest = CompressedFrames.NONE;
+    }
+    uploadKeys();
+    uploader.await();
+    return new Content(rest, List.copyOf(parts));
+  }
+
+  /** Deletes the objects that were stored, since the entry will never exist. */
+  public void discard(ObjectStore store) throws IOException {
+    for (String name : stored) {
+      store.delete(name);
+    }
+  }
+
+  @Override
+  public void close() {
+    frames.close();
+  }
+}
