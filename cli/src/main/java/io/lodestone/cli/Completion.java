@@ -1,5 +1,8 @@
 package io.lodestone.cli;
 
+import io.lodestone.cli.ctl.CtlCommand;
+import io.lodestone.cli.process.Shutdown;
+import io.lodestone.cli.store.StoreCommand;
 import io.lodestone.ctl.Ctl;
 import io.lodestone.ctl.command.CommandNode;
 import io.lodestone.ctl.syntax.CtlFlag;

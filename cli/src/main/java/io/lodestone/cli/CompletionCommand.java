@@ -1,5 +1,6 @@
 package io.lodestone.cli;
 
+import io.lodestone.cli.process.ExitCodes;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

@@ -1,6 +1,12 @@
 package io.lodestone.cli;
 
 import io.lodestone.api.DnsCacheSettings;
+import io.lodestone.cli.ctl.CtlCommand;
+import io.lodestone.cli.option.Converters;
+import io.lodestone.cli.output.HelpPage;
+import io.lodestone.cli.process.Program;
+import io.lodestone.cli.process.Shutdown;
+import io.lodestone.cli.process.StandardOutput;
 import io.lodestone.settings.SmartPunctuation;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;

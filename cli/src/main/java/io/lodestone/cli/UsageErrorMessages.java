@@ -3,6 +3,8 @@ package io.lodestone.cli;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.RedactedAddresses;
+import io.lodestone.cli.hint.Hints;
+import io.lodestone.cli.option.SettingsFile;
 import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.List;

@@ -10,6 +10,7 @@ import io.lodestone.api.etcdserverpb.CompactionRequest;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.cli.SourceSampler.Sample;
+import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lodestone.cli.SourceSampler.Sample;
+import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.ResumePosition;
 import io.lodestone.repository.objects.ObjectStores;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.lodestone.cli.process.Shutdown;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.JavaProgram;
 import java.io.IOException;
@@ -17,9 +18,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Runs the program in this process, and as a process of its own where it must be killed. */
-final class Cli {
+public final class Cli {
   /** What one command did. */
-  record Outcome(int exitCode, String out, String err) {
+  public record Outcome(int exitCode, String out, String err) {
     JsonNode json() throws IOException {
       return new ObjectMapper().readTree(out);
     }
@@ -42,7 +43,7 @@ final class Cli {
     return Stream.concat(Stream.of(line.split(" ")), Stream.of(more)).toArray(String[]::new);
   }
 
-  static Outcome run(String... arguments) {
+  public static Outcome run(String... arguments) {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     int code = Lodestone.run(new Shutdown(), new PrintWriter(out), new PrintWriter(err), arguments);
@@ -62,12 +63,12 @@ final class Cli {
   }
 
   /** The same program in a process of its own. */
-  static ChildProcess start(Path log, String... arguments) throws IOException {
+  public static ChildProcess start(Path log, String... arguments) throws IOException {
     return start(log, Map.of(), arguments);
   }
 
   /** The same with variables of its own. */
-  static ChildProcess start(Path log, Map<String, String> environment, String... arguments)
+  public static ChildProcess start(Path log, Map<String, String> environment, String... arguments)
       throws IOException {
     List<String> command =
         JavaProgram.command(Lodestone.class, List.of("-Xmx128m", "-Xshare:auto"), arguments);

@@ -2,6 +2,10 @@ package io.lodestone.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lodestone.cli.option.Converters;
+import io.lodestone.cli.output.HelpPage;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Shutdown;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.ArrayList;

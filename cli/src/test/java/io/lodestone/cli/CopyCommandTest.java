@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lodestone.cli.SourceSampler.Sample;
+import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import java.nio.file.Path;

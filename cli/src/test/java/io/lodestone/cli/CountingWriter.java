@@ -13,6 +13,7 @@ import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.api.etcdserverpb.RequestOp;
 import io.lodestone.api.etcdserverpb.TxnRequest;
+import io.lodestone.cli.store.ServedStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -17,6 +17,7 @@ import io.lodestone.api.etcdserverpb.TxnRequest;
 import io.lodestone.api.mvccpb.Event;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.cli.SourceSampler.Sample;
+import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.testkit.WatchRecorder;

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.Revision;
 import io.lodestone.api.mvccpb.KeyValue;
+import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryWriter;
 import io.lodestone.repository.TakeoverTimeout;

@@ -8,6 +8,7 @@ import com.google.protobuf.UnknownFieldSet;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.api.etcdserverpb.PutResponse;
+import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.inspect.InspectionFinding;
 import io.lodestone.inspect.InspectionFinding.Verdict;
 import io.lodestone.inspect.InspectionHistory;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
+import io.lodestone.cli.process.ExitCodes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

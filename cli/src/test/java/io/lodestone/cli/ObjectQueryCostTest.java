@@ -3,6 +3,8 @@ package io.lodestone.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.cli.option.KubernetesStorageOptions;
+import io.lodestone.cli.option.ObjectQueryOptions;
 import io.lodestone.kubernetes.backup.ClusterObjects;
 import io.lodestone.kubernetes.backup.KubernetesObject;
 import io.lodestone.repository.BackupContents;

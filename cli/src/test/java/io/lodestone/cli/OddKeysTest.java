@@ -11,6 +11,7 @@ import io.lodestone.api.KeyText;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.api.etcdserverpb.RangeRequest;
+import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.sandbox.ChildProcess;

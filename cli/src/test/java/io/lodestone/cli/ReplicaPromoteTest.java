@@ -14,6 +14,8 @@ import io.lodestone.api.etcdserverpb.MemberAddRequest;
 import io.lodestone.api.etcdserverpb.MemberListRequest;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.api.etcdserverpb.RangeRequest;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.store.ServedStore;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;

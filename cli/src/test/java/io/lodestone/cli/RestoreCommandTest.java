@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.cli.SourceSampler.Sample;
+import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.etcdfile.db.SnapshotFileSink;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.restore.StreamTransfer;

@@ -28,6 +28,8 @@ import io.lodestone.api.etcdserverpb.MemberListRequest;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.cli.SourceSampler.Sample;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.store.ServedStore;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;

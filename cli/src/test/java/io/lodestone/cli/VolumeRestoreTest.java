@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.sandbox.ProgramRunner;

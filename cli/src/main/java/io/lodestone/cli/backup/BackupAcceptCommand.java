@@ -1,0 +1,50 @@
+package io.lodestone.cli.backup;
+
+import io.lodestone.cli.option.LineageOption;
+import io.lodestone.cli.option.RepositoryOption;
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.repository.BackupVerdict;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Repository;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Implements {@code backup accept}, by which a person settles a loss of data or of a backup. */
+@Command(
+    name = "accept",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Accepts the cluster as it is now, after it has lost data or its backup had to begin again.",
+      "The verdict no longer reports that, and restores take the newest lineage without asking.",
+      "Deletes nothing: the earlier lineage can still be restored by a time or by --lineage."
+    },
+    footerHeading = "%nExample:%n",
+    footer = "  lodestone backup accept --repository file:/backups/prod")
+public final class BackupAcceptCommand implements Callable<Integer> {
+
+  @Mixin private final RepositoryOption repository = new RepositoryOption();
+  @Mixin private final LineageOption lineage = new LineageOption();
+  @Mixin private final OutputOption output = new OutputOption();
+
+  @Override
+  public Integer call() throws IOException {
+    try (Repository opened = repository.open()) {
+      Lineage chosen = lineage.choose(opened);
+      List<BackupVerdict.Finding> before = opened.verdict(chosen).findings();
+      opened.accept(chosen);
+      List<BackupVerdict.Finding> after = opened.verdict(chosen).findings();
+      Report report = new Report().fact("lineage", chosen).list("accepted").list("remaining");
+      for (BackupVerdict.Finding found : before) {
+        String list = after.contains(found) ? "remaining" : "accepted";
+        report.row(list, "kind", found.kind().label(), list, found.text());
+      }
+      output.print(report);
+      return ExitCodes.DONE;
+    }
+  }
+}

@@ -1,0 +1,137 @@
+package io.lodestone.cli.backup;
+
+import io.lodestone.backup.config.AgentConfig;
+import io.lodestone.backup.config.AgentConfigFile;
+import io.lodestone.backup.config.ClusterSettings;
+import io.lodestone.backup.config.WritableFolders;
+import io.lodestone.backup.daemon.AgentDaemon;
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Program;
+import io.lodestone.repository.RetentionPolicy;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.Collectors;
+import org.jline.utils.Signals;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code backup agent}, which backs up many clusters as a settings file says. */
+@Command(
+    name = "agent",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Backs up many clusters by a file of settings, until it is stopped (SIGTERM).",
+      "SIGHUP makes it read the file again. Any number of agents may have the same file:",
+      "for each cluster one of them writes, and the others wait for its place."
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  lodestone backup agent --config /etc/lodestone/agent.yaml",
+      "  lodestone backup agent --config /etc/lodestone/agent.yaml --check"
+    })
+public final class BackupAgentCommand implements Callable<Integer> {
+  private static final int SHOWN_TIMES = 3;
+
+  @Spec private CommandSpec command;
+
+  @Mixin private final OutputOption output = new OutputOption();
+
+  @Option(
+      names = "--config",
+      required = true,
+      paramLabel = "FILE",
+      description = "the settings: see docs/backup-agent.md")
+  private Path config = Path.of("");
+
+  @Option(
+      names = "--check",
+      description =
+          "say whether the settings hold and the folders can be written, and when schedules are due"
+              + " next; then end")
+  private boolean check;
+
+  /** A request from another thread to the command's own. */
+  private enum ControlRequest {
+    RELOAD,
+    STOP
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    AgentConfigFile file = new AgentConfigFile(config, System.getenv());
+    if (check) {
+      AgentConfig settings = file.read();
+      WritableFolders.require(settings);
+      print(settings);
+      return ExitCodes.DONE;
+    }
+    BlockingQueue<ControlRequest> requests = new LinkedBlockingQueue<>();
+    Program.of(command).shutdown().onStop(() -> requests.add(ControlRequest.STOP));
+    Signals.register("HUP", () -> requests.add(ControlRequest.RELOAD));
+    try (AgentDaemon daemon = AgentDaemon.start(file)) {
+      while (requests.take() == ControlRequest.RELOAD) {
+        daemon.reload();
+      }
+    }
+    return ExitCodes.DONE;
+  }
+
+  private void print(AgentConfig settings) {
+    Report report = new Report().fact("valid", true).fact("agentId", settings.agentId());
+    report.list("clusters");
+    settings
+        .clusters()
+        .forEach(
+            plan ->
+                report.row(
+                    "clusters",
+                    "name",
+                    plan.name(),
+                    "endpoints",
+                    plan.source().endpoints(),
+                    "repository",
+                    plan.repository().address(),
+                    "schedules",
+                    plan.schedules().keySet().stream().sorted().toList(),
+                    "keep",
+                    plan.keep().map(RetentionPolicy::text).orElse("everything")));
+    report.list("schedules");
+    settings.clusters().forEach(plan -> addSchedules(plan, report));
+    output.print(report);
+  }
+
+  /**
+   * Adds the schedules with their next times, which show whether an expression means what the user
+   * intended.
+   */
+  private static void addSchedules(ClusterSettings plan, Report report) {
+    Instant now = Instant.now();
+    new TreeMap<>(plan.schedules())
+        .forEach(
+            (task, schedule) ->
+                report.row(
+                    "schedules",
+                    "cluster",
+                    plan.name(),
+                    "task",
+                    task.label(),
+                    "cron",
+                    schedule.cron(),
+                    "timeZone",
+                    schedule.zone(),
+                    "next",
+                    schedule.next(now, SHOWN_TIMES).stream()
+                        .map(DateTimeFormatter.ISO_OFFSET_DATE_TIME::format)
+                        .collect(Collectors.joining(", "))));
+  }
+}

@@ -1,0 +1,53 @@
+package io.lodestone.cli.backup;
+
+import io.lodestone.cli.option.CompressionOption;
+import io.lodestone.cli.option.LineageOption;
+import io.lodestone.cli.option.RepositoryOption;
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.repository.CompactionLevels;
+import io.lodestone.repository.CompactionReport;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.WriterSettings;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/**
+ * Implements {@code backup compact}, which merges the entries of a backup log, so that the
+ * repository has fewer objects.
+ */
+@Command(
+    name = "compact",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Merges the log's entries as they age, into entries of 30 s, 5 min and 1 h.",
+      "No point in time is lost. The agent may go on writing, and others reading, meanwhile."
+    },
+    footerHeading = "%nExample:%n",
+    footer = "  lodestone backup compact --repository file:/backups/prod   # from cron")
+public final class BackupCompactCommand implements Callable<Integer> {
+  @Mixin private final RepositoryOption repository = new RepositoryOption();
+  @Mixin private final LineageOption lineage = new LineageOption();
+  @Mixin private final CompressionOption compression = new CompressionOption();
+  @Mixin private final OutputOption output = new OutputOption();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    try (Repository opened = repository.open()) {
+      Lineage chosen = lineage.choose(opened);
+      WriterSettings settings = compression.applyTo(WriterSettings.DEFAULT);
+      CompactionReport done = opened.compact(chosen, CompactionLevels.DEFAULT, settings);
+      output.print(
+          new Report()
+              .fact("lineage", chosen)
+              .fact("entriesMerged", done.merged())
+              .fact("entriesWritten", done.written())
+              .fact("objectsDeleted", done.deleted()));
+      return ExitCodes.DONE;
+    }
+  }
+}

@@ -1,0 +1,162 @@
+package io.lodestone.cli.backup;
+
+import io.lodestone.api.KeyText;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.cli.hint.Hints;
+import io.lodestone.cli.option.CompressionOption;
+import io.lodestone.cli.option.Converters;
+import io.lodestone.cli.option.KeysetOption;
+import io.lodestone.cli.option.LineageOption;
+import io.lodestone.cli.option.RepositoryOption;
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.output.ProgressDisplay;
+import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositoryCopyReport;
+import io.lodestone.repository.RepositoryCopySettings;
+import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.chain.Damage;
+import io.lodestone.repository.format.ContentCipher;
+import io.lodestone.repository.format.WriterIdentity;
+import io.lodestone.repository.objects.ObjectStores;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code backup copy}, which copies the backups of a repository to a second one. */
+@Command(
+    name = "copy",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Brings a second repository up to where the first one is.",
+      "Every object is read whole and checked before it is stored; what is there already is not copied again. Whenever",
+      "it is interrupted, the copy can be restored up to its last entry, and the next run continues there. An agent may",
+      "write to the first one meanwhile; nobody must write to the copy (exit code 4)."
+    },
+    footerHeading = "%nExample:%n",
+    footer =
+        "  lodestone backup copy --from s3://backups/prod --to file:/mnt/elsewhere/prod   # from cron")
+public final class BackupCopyCommand implements Callable<Integer> {
+  @Spec private CommandSpec command;
+
+  @Option(
+      names = "--from",
+      required = true,
+      paramLabel = "URI",
+      converter = Converters.Repository.class,
+      description = "the repository that is copied, an address as for --repository elsewhere")
+  private String from = "";
+
+  @Option(
+      names = "--to",
+      required = true,
+      paramLabel = "URI",
+      converter = Converters.Repository.class,
+      description = "where the copy is, or is to be; credentials are found as for the first one")
+  private String to = "";
+
+  @Option(
+      names = "--parallel",
+      paramLabel = "N",
+      defaultValue = "4",
+      description = "objects under way at a time, up to 32, 8 MiB of memory each; default: 4")
+  private int parallel;
+
+  @Option(
+      names = "--all",
+      description =
+          "all histories; default: those of the cluster that --lineage names, or the only one")
+  private boolean all;
+
+  @Mixin private final LineageOption lineage = new LineageOption();
+  @Mixin private final KeysetOption keyset = new KeysetOption();
+  @Mixin private final CompressionOption compression = new CompressionOption();
+  @Mixin private final OutputOption output = new OutputOption();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    if (parallel < 1 || parallel > RepositoryCopySettings.MAX_PARALLEL) {
+      throw new ParameterException(
+          command.commandLine(),
+          "--parallel "
+              + parallel
+              + " is not between 1 and "
+              + RepositoryCopySettings.MAX_PARALLEL);
+    }
+    ContentCipher cipher = keyset.cipher();
+    try (Repository source =
+            Repository.open(ObjectStores.open(from), cipher)
+                .warningTo(RepositoryOption.warningsOf(command));
+        Repository copy = Repository.openOrCreate(ObjectStores.open(to), cipher);
+        ProgressDisplay progress = ProgressDisplay.of("copied", " MiB", 1 << 20)) {
+      Report report = new Report().list("lineages");
+      AtomicLong before = new AtomicLong();
+      int code = ExitCodes.DONE;
+      for (Lineage chosen : chosen(source)) {
+        RepositoryCopySettings settings =
+            new RepositoryCopySettings(
+                WriterIdentity.here("copy of " + from),
+                parallel,
+                compression.applyTo(WriterSettings.DEFAULT),
+                bytes -> progress.at(before.get() + bytes));
+        RepositoryCopyReport done;
+        try {
+          done = source.copyTo(copy, chosen, settings);
+        } catch (LodestoneException e) {
+          // Damage in one lineage must not keep the others from being copied.
+          String damage = Damage.orRethrow(e).message();
+          command
+              .commandLine()
+              .getErr()
+              .println(
+                  "error: lineage "
+                      + chosen
+                      + " is copied only up to its damage: "
+                      + KeyText.visible(damage));
+          command.commandLine().getErr().println("hint:  " + Hints.of(e));
+          code = ExitCodes.DAMAGE;
+          continue;
+        }
+        if (done.entries() > 0) {
+          source.recordCopy(chosen, to);
+        }
+        long unused = before.addAndGet(done.bytes());
+        report.row(
+            "lineages",
+            "lineage",
+            chosen,
+            "entries",
+            done.entries(),
+            "objects",
+            done.objects(),
+            "bytes",
+            new Report.Size(done.bytes()),
+            "alreadyThere",
+            done.present(),
+            "lastSeq",
+            done.lastSeq(),
+            "revision",
+            done.revision());
+      }
+      output.print(report);
+      return code;
+    }
+  }
+
+  /** All lineages of a cluster and of its predecessors, the older ones first. */
+  private List<Lineage> chosen(Repository source) throws IOException {
+    if (all) {
+      return source.lineages();
+    }
+    return lineage.in(source).ofCluster(lineage.choose(source).clusterId()).lineages();
+  }
+}

@@ -1,0 +1,210 @@
+package io.lodestone.cli.backup;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
+import io.lodestone.api.KeyRange;
+import io.lodestone.api.KeyText;
+import io.lodestone.cli.option.KubernetesStorageOptions;
+import io.lodestone.cli.option.ObjectQueryOptions;
+import io.lodestone.cli.option.PointInTime;
+import io.lodestone.cli.option.RepositoryOption;
+import io.lodestone.cli.option.RepositoryQueryOptions;
+import io.lodestone.cli.output.KeyValueFormatOptions;
+import io.lodestone.cli.output.ObjectChangePrinter;
+import io.lodestone.cli.output.ObjectProblems;
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.output.ShowSecretsOption;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.kubernetes.backup.ClusterObjects;
+import io.lodestone.kubernetes.backup.KubernetesBackup;
+import io.lodestone.kubernetes.diff.ClusterDiff;
+import io.lodestone.kubernetes.resource.ObjectRef;
+import io.lodestone.repository.BackupContents;
+import io.lodestone.repository.BackupState;
+import io.lodestone.repository.KeyChange;
+import io.lodestone.repository.KeyVersion;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * Implements {@code backup diff}, which shows the keys or Kubernetes objects that differ between
+ * two revisions or times of a backup.
+ */
+@Command(
+    name = "diff",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Shows which keys differ between two points: + added, ~ changed, - deleted from the first to the second.",
+      "A key that was changed and changed back counts as changed. JSON comes as one object a line.",
+      "With --kubernetes, shows objects by type and namespace; of a named one, the fields, who changed them and when."
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  lodestone backup diff --from 48000 --to 48213 --repository file:/backups/prod",
+      "  lodestone backup diff --from 11:00 --to 12:00 --prefix /config/ --repository file:/backups/prod --output json",
+      "  lodestone backup diff --from '1 hour ago' --kubernetes --repository file:/backups/prod",
+      "  lodestone backup diff deployment/web -n shop --from 'yesterday 14:00' --repository file:/backups/prod"
+    })
+public final class BackupDiffCommand implements Callable<Integer> {
+  @Spec private CommandSpec command;
+  @Mixin private final RepositoryQueryOptions query = new RepositoryQueryOptions();
+  @Mixin private final OutputOption output = new OutputOption();
+
+  @Option(
+      names = "--from",
+      required = true,
+      paramLabel = "REV|TIME",
+      description = "the first point")
+  private PointInTime from = new PointInTime(0, Optional.empty());
+
+  @Option(names = "--to", paramLabel = "REV|TIME", description = "the second; default: the newest")
+  private Optional<PointInTime> to = Optional.empty();
+
+  @Option(names = "--prefix", paramLabel = "P", description = "only keys that begin with this")
+  private ByteString prefix = ByteString.EMPTY;
+
+  @Option(
+      names = "--kubernetes",
+      description =
+          "compare Kubernetes objects instead of keys; all of them, unless some are named")
+  private boolean kubernetes;
+
+  @Parameters(
+      paramLabel = "TYPE[/NAME]",
+      description = "objects as for kubectl: deployment/web, deploy web, cm,secrets")
+  private List<String> arguments = List.of();
+
+  @Mixin private final ObjectQueryOptions objects = new ObjectQueryOptions();
+
+  @Option(
+      names = "--show-fields",
+      description = "the changed fields of every object, as for named ones")
+  private boolean showFields;
+
+  @Option(
+      names = "--show-noise",
+      description =
+          "also status, heartbeats, leases, events, and the pods and endpoints of controllers")
+  private boolean showNoise;
+
+  @Mixin private final ShowSecretsOption secrets = new ShowSecretsOption();
+  @Mixin private final KubernetesStorageOptions storage = new KubernetesStorageOptions();
+
+  @Override
+  public Integer call() throws IOException {
+    boolean ofObjects =
+        kubernetes || !arguments.isEmpty() || objects.isGiven() || showFields || showNoise;
+    if (ofObjects && !prefix.isEmpty()) {
+      throw new ParameterException(
+          command.commandLine(), "--prefix selects keys; select objects by type, -n and -l");
+    }
+    return query.ask(from.target(), ofObjects ? this::showObjects : this::show);
+  }
+
+  private int showObjects(RepositoryQueryOptions.Chosen chosen) throws IOException {
+    BackupContents contents = chosen.contents();
+    KubernetesBackup backup = storage.backup(contents);
+    ObjectProblems problems = new ObjectProblems(command.commandLine().getErr());
+    PrintWriter out = command.commandLine().getOut();
+    try (ClusterObjects before = backup.at(chosen.state());
+        ClusterObjects after = backup.at(secondState(chosen))) {
+      ClusterDiff diff =
+          new ClusterDiff(contents, before, after, objects.query(arguments), showNoise);
+      ObjectChangePrinter printer =
+          new ObjectChangePrinter(output, out, secrets, showFields || diff.selection().isExact());
+      List<ObjectRef> missing =
+          diff.visit(
+              change -> {
+                change
+                    .versions()
+                    .forEach(version -> problems.check(version.key(), version.value()));
+                printer.print(change);
+              });
+      out.flush();
+      problems.reportMissing(missing, after);
+      problems.note(
+          "from revision "
+              + before.state().revision()
+              + " to "
+              + after.state().revision()
+              + ": "
+              + printer.summary()
+              + (showNoise
+                  ? ""
+                  : "; --show-noise adds status, leases, events and controllers' pods"));
+      if (printer.isEmpty() && !after.hasApiServer()) {
+        problems.note(
+            "the backup has no API server's data below "
+                + backup.layout().prefix()
+                + "; is its --etcd-prefix another one?");
+      }
+    }
+    return problems.exitCode();
+  }
+
+  /** Revisions of two lineages cannot be compared, so the second point is in that of the first. */
+  private BackupState secondState(RepositoryQueryOptions.Chosen chosen) throws IOException {
+    if (chosen.repository().hasNextTimeline(chosen.point().lineage())) {
+      RepositoryOption.warningsOf(command)
+          .accept(
+              "this compares within lineage "
+                  + chosen.point().lineage()
+                  + ", which has ended; 'lodestone backup list' shows the later ones");
+    }
+    return chosen.stateAt(PointInTime.target(to));
+  }
+
+  private int show(RepositoryQueryOptions.Chosen chosen) throws IOException {
+    long first = chosen.state().revision();
+    long second = secondState(chosen).revision();
+    chosen
+        .contents()
+        .diff(
+            KeyRange.prefix(prefix),
+            first,
+            second,
+            change -> output.printItem(json(change), text(change)));
+    return ExitCodes.DONE;
+  }
+
+  private static ObjectNode json(KeyChange change) {
+    ObjectNode line = KeyValueFormatOptions.JSON.createObjectNode();
+    KeyValueFormatOptions.putBytes(line, "key", change.key());
+    line.put("change", change.kind().name().toLowerCase(Locale.ROOT));
+    change.before().ifPresent(version -> line.set("before", KeyValueFormatOptions.json(version)));
+    change.after().ifPresent(version -> line.set("after", KeyValueFormatOptions.json(version)));
+    return line;
+  }
+
+  private static String text(KeyChange change) {
+    ByteString key = change.key();
+    String sign =
+        switch (change.kind()) {
+          case ADDED -> "+";
+          case CHANGED -> "~";
+          case DELETED -> "-";
+        };
+    return sign + " " + KeyText.of(key) + "  (" + revisions(change) + ")";
+  }
+
+  private static String revisions(KeyChange change) {
+    String before = change.before().map(KeyVersion::revision).map(String::valueOf).orElse("");
+    String after = change.after().map(KeyVersion::revision).map(String::valueOf).orElse("");
+    return switch (change.kind()) {
+      case ADDED -> after;
+      case DELETED -> before;
+      case CHANGED -> before + " -> " + after;
+    };
+  }
+}

@@ -1,0 +1,225 @@
+package io.lodestone.cli.backup;
+
+import com.google.protobuf.ByteString;
+import io.lodestone.api.KeyRange;
+import io.lodestone.api.KeyText;
+import io.lodestone.api.mvccpb.KeyValue;
+import io.lodestone.cli.option.KubernetesStorageOptions;
+import io.lodestone.cli.option.ObjectQueryOptions;
+import io.lodestone.cli.option.PointOption;
+import io.lodestone.cli.option.RepositoryQueryOptions;
+import io.lodestone.cli.option.UsageErrors;
+import io.lodestone.cli.output.KeyPrinter;
+import io.lodestone.cli.output.KeyValueFormatOptions;
+import io.lodestone.cli.output.ObjectPrinter;
+import io.lodestone.cli.output.ObjectProblems;
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.kubernetes.backup.ClusterObjects;
+import io.lodestone.kubernetes.resource.ObjectQuery;
+import io.lodestone.kubernetes.resource.ObjectRef;
+import io.lodestone.kubernetes.resource.ObjectSelection;
+import io.lodestone.repository.BackupContents;
+import io.lodestone.repository.BackupContents.KeyVisitor;
+import io.lodestone.revisions.RevisionRecord;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * Implements {@code backup get}, which shows keys or Kubernetes objects as they were at one
+ * revision or time, without a restore.
+ */
+@Command(
+    name = "get",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Shows keys or Kubernetes objects as they were, straight from the repository.",
+      "Objects are named as for kubectl, and -o yaml or -o json shows them as kubectl does.",
+      "Keys with a prefix come in the order of their names, as etcdctl lists them.",
+      "Ends with 1 where there is no such key or object."
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  lodestone backup get /config/limits --at 2026-11-01T12:00:00Z --repository file:/backups/prod",
+      "  lodestone backup get --prefix /registry/ --keys-only --repository file:/backups/prod",
+      "  lodestone backup get deployment/web -n shop --at '10 minutes ago' -o yaml --repository file:/backups/prod",
+      "  lodestone backup get deploy,cm -A -l app=web --at 48213 --repository file:/backups/prod",
+      "  lodestone backup get ns/shop --all --at 'yesterday 14:00' -o yaml --for-apply \\",
+      "      --repository file:/backups/prod | kubectl apply -f -"
+    })
+public final class BackupGetCommand implements Callable<Integer> {
+  @Spec private CommandSpec command;
+  @Mixin private final RepositoryQueryOptions query = new RepositoryQueryOptions();
+  @Mixin private final PointOption point = new PointOption();
+  @Mixin private final KeyValueFormatOptions values = new KeyValueFormatOptions();
+  @Mixin private final OutputOption output = new OutputOption();
+
+  @Parameters(
+      paramLabel = "KEY|TYPE[/NAME]",
+      description =
+          "a key, in which \\xHH stands for a byte and \\\\ for a backslash; or objects: deployment/web, deploy web, cm,secrets")
+  private List<String> arguments = List.of();
+
+  @Option(names = "--prefix", paramLabel = "P", description = "all keys that begin with this")
+  private Optional<ByteString> prefix = Optional.empty();
+
+  @Option(names = "--keys-only", description = "no values; for people, one key a line")
+  private boolean keysOnly;
+
+  @Mixin private final ObjectQueryOptions objects = new ObjectQueryOptions();
+
+  @Option(
+      names = "--for-apply",
+      description =
+          "manifests for 'kubectl apply -f -', in an order that works; without what the server fills in, and WITH THE DATA OF SECRETS")
+  private boolean forApply;
+
+  @Mixin private final KubernetesStorageOptions storage = new KubernetesStorageOptions();
+
+  @Override
+  public Integer call() throws IOException {
+    Optional<String> misuse = misuse();
+    if (misuse.isPresent()) {
+      throw new ParameterException(command.commandLine(), misuse.get());
+    }
+    Optional<ByteString> key =
+        asksForObjects()
+            ? Optional.empty()
+            : arguments.stream()
+                .findFirst()
+                .map(typed -> UsageErrors.in("KEY", () -> KeyText.parse(typed)));
+    return query.ask(
+        point.target(),
+        backup -> {
+          BackupContents contents = backup.contents();
+          try (ClusterObjects cluster = storage.backup(contents).at(backup.state())) {
+            if (prefix.isPresent()) {
+              return showPrefix(contents, cluster, prefix.get());
+            }
+            return key.isPresent() && meansKey(key.get(), cluster)
+                ? showKey(cluster, key.get())
+                : showObjects(cluster);
+          }
+        });
+  }
+
+  private boolean asksForObjects() {
+    return objects.isGiven() || forApply || arguments.size() > 1;
+  }
+
+  private Optional<String> misuse() {
+    if (!asksForObjects()) {
+      return arguments.isEmpty() == prefix.isEmpty()
+          ? Optional.of("name either a key or a prefix with --prefix, or objects as for kubectl")
+          : Optional.empty();
+    }
+    if (prefix.isPresent()
+        || values.showsBytes()
+        || arguments.stream().anyMatch(typed -> typed.startsWith("/"))) {
+      return Optional.of(
+          "name one key or a prefix, or else objects: -n, -A, -l, --all and --for-apply are for objects, --raw and --hex for keys");
+    }
+    return forApply && keysOnly
+        ? Optional.of("--for-apply and --keys-only exclude each other")
+        : Optional.empty();
+  }
+
+  /**
+   * Decides what an argument such as {@code services/web} means: a key of that name wins. For YAML,
+   * a built-in object wins, which spares the search of the whole log for a missing key.
+   */
+  private boolean meansKey(ByteString key, ClusterObjects cluster) throws IOException {
+    String typed = arguments.get(0);
+    if (output.isYaml()
+        && !values.showsBytes()
+        && typed.matches("[\\w.]+/[^/]+")
+        && ObjectQuery.namesBuiltInType(typed)) {
+      ObjectRef object = objects.query(arguments).resolve(cluster.customTypes()).named().get(0);
+      if (cluster.state().has(cluster.layout().key(object))) {
+        return false;
+      }
+    }
+    return values.showsBytes()
+        || cluster.state().has(key)
+        || !ObjectQueryOptions.looksLikeObjects(typed, cluster);
+  }
+
+  private int showObjects(ClusterObjects cluster) throws IOException {
+    ObjectSelection selection = objects.explicitQuery(arguments).resolve(cluster.customTypes());
+    ObjectProblems problems = new ObjectProblems(err());
+    ObjectPrinter printer =
+        new ObjectPrinter(cluster, selection, output, command.commandLine().getOut(), problems);
+    if (forApply) {
+      printer.printManifests();
+    } else if (keysOnly) {
+      printer.printKeys();
+    } else {
+      printer.printObjects(values.secrets());
+    }
+    return problems.exitCode();
+  }
+
+  private int showKey(ClusterObjects cluster, ByteString key) throws IOException {
+    long revision = cluster.state().revision();
+    Optional<KeyValue> row = cluster.state().get(key).map(RevisionRecord::keyValue);
+    if (row.isEmpty()) {
+      err().println("error: there is no key " + values.shown(key) + " at revision " + revision);
+      return ExitCodes.FAILED;
+    }
+    KeyPrinter printer = new KeyPrinter(cluster, values, output, new ObjectProblems(err()));
+    if (!keysOnly) {
+      printer.printAlone(row.get());
+    } else if (output.isTable()) {
+      output.println(values.shown(key));
+    } else {
+      output.print(values.jsonOfKey(row.get()).put("atRevision", revision));
+    }
+    return printer.exitCode();
+  }
+
+  /** Prints one key after another, so that memory use does not grow with their number. */
+  private int showPrefix(BackupContents contents, ClusterObjects cluster, ByteString begin)
+      throws IOException {
+    long revision = cluster.state().revision();
+    KeyPrinter printer = new KeyPrinter(cluster, values, output, new ObjectProblems(err()));
+    long[] count = {0};
+    KeyVisitor show =
+        row -> {
+          count[0]++;
+          if (keysOnly) {
+            output.printItem(values.jsonOfKey(row), values.shown(row.getKey()));
+          } else {
+            printer.printItem(row);
+          }
+        };
+    if (keysOnly) {
+      contents.sortedKeys(KeyRange.prefix(begin), revision, show);
+    } else {
+      contents.sorted(KeyRange.prefix(begin), revision, show);
+    }
+    if (count[0] == 0) {
+      err()
+          .println(
+              (begin.isEmpty()
+                      ? "error: there is no key"
+                      : "error: no key begins with " + values.shown(begin))
+                  + " at revision "
+                  + revision);
+    }
+    return count[0] == 0 ? ExitCodes.FAILED : printer.exitCode();
+  }
+
+  private PrintWriter err() {
+    return command.commandLine().getErr();
+  }
+}

@@ -1,0 +1,202 @@
+package io.lodestone.cli.backup;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
+import io.lodestone.api.KeyRange;
+import io.lodestone.api.KeyText;
+import io.lodestone.api.mvccpb.KeyValue;
+import io.lodestone.cli.option.KubernetesStorageOptions;
+import io.lodestone.cli.option.ObjectQueryOptions;
+import io.lodestone.cli.option.RepositoryQueryOptions;
+import io.lodestone.cli.option.UsageErrors;
+import io.lodestone.cli.output.KeyValueFormatOptions;
+import io.lodestone.cli.output.ObjectProblems;
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.kubernetes.backup.ClusterObjects;
+import io.lodestone.kubernetes.backup.DeletionTracker;
+import io.lodestone.kubernetes.backup.DeletionTracker.DeletionMark;
+import io.lodestone.kubernetes.backup.KubernetesBackup;
+import io.lodestone.kubernetes.resource.LabelSelector;
+import io.lodestone.kubernetes.resource.ObjectQuery;
+import io.lodestone.kubernetes.resource.ObjectSelection;
+import io.lodestone.repository.BackupContents;
+import io.lodestone.repository.KeyVersion;
+import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.settings.InvalidConfigException;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code backup history}, which shows every version of a key in a backup. */
+@Command(
+    name = "history",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Shows every version of a key or Kubernetes object that the repository has, oldest first.",
+      "Versions that only a base has have no time. JSON comes as one object a line; JSON and YAML have the values.",
+      "The version with which the deletion of an object began is marked.",
+      "Ends with 1 where there is none."
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  lodestone backup history /config/limits --repository file:/backups/prod",
+      "  lodestone backup history deployment/web -n shop -o yaml --repository file:/backups/prod"
+    })
+public final class BackupHistoryCommand implements Callable<Integer> {
+  @Spec private CommandSpec command;
+  @Mixin private final RepositoryQueryOptions query = new RepositoryQueryOptions();
+  @Mixin private final OutputOption output = new OutputOption();
+
+  @Parameters(
+      paramLabel = "KEY|TYPE/NAME",
+      arity = "1..2",
+      description =
+          "a key, in which \\xHH stands for a byte and \\\\ for a backslash; or an object: deployment/web")
+  private List<String> arguments = List.of();
+
+  @Option(
+      names = {"-n", "--namespace"},
+      paramLabel = "NS",
+      description = ObjectQueryOptions.NAMESPACE_HELP)
+  private Optional<String> namespace = Optional.empty();
+
+  @Mixin private final KeyValueFormatOptions values = new KeyValueFormatOptions();
+  @Mixin private final KubernetesStorageOptions storage = new KubernetesStorageOptions();
+
+  private long printed;
+
+  @Override
+  public Integer call() throws IOException {
+    ByteString key = UsageErrors.in("KEY", () -> KeyText.parse(arguments.get(0)));
+    return query.ask(
+        RecoveryTarget.NEWEST,
+        chosen -> {
+          BackupContents contents = chosen.contents();
+          KubernetesBackup backup = storage.backup(contents);
+          try (ClusterObjects present = backup.at(contents.newest())) {
+            return show(backup, present, key);
+          }
+        });
+  }
+
+  /** An argument such as {@code services/web} means an object only if no key has had that name. */
+  private int show(KubernetesBackup backup, ClusterObjects present, ByteString typedKey)
+      throws IOException {
+    ObjectProblems problems = new ObjectProblems(command.commandLine().getErr());
+    ByteString key = typedKey;
+    boolean object = namespace.isPresent() || arguments.size() > 1;
+    if (!object && (present.state().covers(KeyRange.single(key)) || !looksLikeObject(present))) {
+      printVersions(backup, present, key, Optional.empty(), problems);
+    }
+    if (printed == 0 && (object || looksLikeObject(present))) {
+      ObjectSelection selection =
+          new ObjectQuery(arguments, namespace, false, false, LabelSelector.EVERYTHING)
+              .resolve(present.customTypes());
+      if (selection.named().size() != 1) {
+        throw new InvalidConfigException(
+            "a history is of one object", "name it as in deployment/web");
+      }
+      key = backup.layout().key(selection.named().get(0));
+      printVersions(backup, present, key, selection.patterns().get(0).version(), problems);
+    }
+    if (printed == 0) {
+      command
+          .commandLine()
+          .getErr()
+          .println("error: no version of " + KeyText.of(key) + " is there");
+      return ExitCodes.FAILED;
+    }
+    return output.isYaml() ? problems.exitCode() : ExitCodes.DONE;
+  }
+
+  private boolean looksLikeObject(ClusterObjects present) {
+    return arguments.get(0).contains("/")
+        && ObjectQueryOptions.looksLikeObjects(arguments.get(0), present);
+  }
+
+  /** Prints each version as it is found, so that memory use does not grow with their number. */
+  private void printVersions(
+      KubernetesBackup backup,
+      ClusterObjects present,
+      ByteString key,
+      Optional<String> apiVersion,
+      ObjectProblems problems)
+      throws IOException {
+    DeletionTracker deletion = backup.newDeletionTracker();
+    if (output.isTable() || values.showsBytes()) {
+      backup
+          .contents()
+          .history(
+              key,
+              0,
+              Long.MAX_VALUE,
+              (version, row) -> print(version, row, Optional.empty(), deletion.next(row)));
+      return;
+    }
+    backup.history(
+        key,
+        present,
+        apiVersion,
+        (version, row, object) -> {
+          object.ifPresent(value -> problems.check(key, value));
+          print(version, row, object.map(values.secrets()::shown), deletion.next(row));
+        });
+  }
+
+  private void print(
+      KeyVersion version, KeyValue row, Optional<ObjectNode> object, DeletionMark mark) {
+    String remark =
+        switch (mark) {
+          case NONE -> "";
+          case BEGINS -> "  (the deletion begins)";
+          case UNDER_WAY -> "  (the deletion is under way)";
+        };
+    if (printed++ == 0 && output.isTable()) {
+      output.println(row("REVISION", "TIME", "CHANGE", "VERSION", "CREATED AT", "SIZE"));
+    }
+    if (output.isYaml() && object.isPresent()) {
+      output.printYaml(
+          object.get(),
+          "revision "
+              + version.revision()
+              + version.at().map(time -> " at " + time).orElse("")
+              + remark);
+      return;
+    }
+    ObjectNode json = KeyValueFormatOptions.json(version);
+    if (mark != DeletionMark.NONE) {
+      json.put("deletion", mark == DeletionMark.BEGINS ? "begins" : "underWay");
+    }
+    if (object.isPresent()) {
+      json.set("object", object.get());
+    } else if (!version.deleted()) {
+      KeyValueFormatOptions.putBytes(json, "value", row.getValue());
+    }
+    output.printItem(json, row(version) + remark);
+  }
+
+  private static String row(KeyVersion version) {
+    return row(
+        version.revision(),
+        version.at().map(Instant::toString).orElse("unknown"),
+        version.deleted() ? "deleted" : "put",
+        version.version(),
+        version.createRevision(),
+        new Report.Size(version.valueBytes()));
+  }
+
+  private static String row(Object... cells) {
+    return String.format(Locale.ROOT, "%12s  %-30s  %-7s  %9s  %12s  %10s", cells);
+  }
+}

@@ -1,0 +1,73 @@
+package io.lodestone.cli.backup;
+
+import io.lodestone.cli.option.RepositoryOption;
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositoryDescription;
+import io.lodestone.repository.RepositoryDescription.BaseDescription;
+import io.lodestone.repository.RepositoryDescription.LineageDescription;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/**
+ * Implements {@code backup list}, which lists the clusters whose backups a repository holds, and
+ * the bases (full snapshots) of each.
+ */
+@Command(
+    name = "list",
+    mixinStandardHelpOptions = true,
+    description = "Lists the clusters whose histories a repository holds, and the bases of each.",
+    footerHeading = "%nExample:%n",
+    footer = "  lodestone backup list --repository file:/backups/prod --output json")
+public final class BackupListCommand implements Callable<Integer> {
+  @Spec private CommandSpec command;
+
+  @Mixin private final OutputOption output = new OutputOption();
+
+  @Mixin private final RepositoryOption repository = new RepositoryOption();
+
+  @Override
+  public Integer call() throws IOException {
+    try (Repository opened = repository.open()) {
+      RepositoryDescription description = opened.describe();
+      Report report = new Report().fact("repository", description.location()).list("bases");
+      for (LineageDescription lineage : description.lineages()) {
+        lineage.bases().forEach(base -> add(report, lineage, base));
+        opened
+            .verdict(lineage.lineage())
+            .findings()
+            .forEach(
+                found ->
+                    RepositoryOption.warningsOf(command)
+                        .accept("lineage " + lineage.lineage() + ": " + found.text()));
+      }
+      output.print(report);
+      return ExitCodes.DONE;
+    }
+  }
+
+  private static void add(Report report, LineageDescription lineage, BaseDescription base) {
+    report.row(
+        "bases",
+        "lineage",
+        lineage.lineage(),
+        "revision",
+        base.revision(),
+        "compactRevision",
+        base.compactRevision(),
+        "capturedAt",
+        base.capturedAt(),
+        "reason",
+        base.reason(),
+        "etcd",
+        base.origin().serverVersion(),
+        "size",
+        new Report.Size(base.storedBytes()));
+  }
+}

@@ -1,0 +1,61 @@
+package io.lodestone.cli.backup;
+
+import io.lodestone.cli.option.LineageOption;
+import io.lodestone.cli.option.PointInTime;
+import io.lodestone.cli.option.RepositoryOption;
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Mark;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
+import java.io.IOException;
+import java.time.Clock;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/**
+ * Implements {@code backup mark}, which keeps one revision of a backup, whatever the retention
+ * policy says.
+ */
+@Command(
+    name = "mark",
+    mixinStandardHelpOptions = true,
+    description = "Keeps one revision, whatever the retention says, until it is unmarked.",
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  lodestone backup mark --repository file:/backups/prod --keep 48213",
+      "  lodestone backup mark --repository file:/backups/prod --keep 2026-11-01T12:00:00Z"
+    })
+public final class BackupMarkCommand implements Callable<Integer> {
+  @Mixin private final RepositoryOption repository = new RepositoryOption();
+  @Mixin private final LineageOption lineage = new LineageOption();
+  @Mixin private final OutputOption output = new OutputOption();
+
+  @Option(
+      names = "--keep",
+      required = true,
+      paramLabel = "REV|TIME",
+      description = "the revision, or the time at which it was the newest")
+  private PointInTime point = new PointInTime(0, Optional.empty());
+
+  @Override
+  public Integer call() throws IOException {
+    try (Repository opened = repository.open()) {
+      RepositorySource kept = lineage.in(opened).toRead(point.target());
+      Lineage chosen = kept.lineage();
+      long revision = kept.until().orElseThrow();
+      Mark mark = opened.mark(chosen, revision, Clock.systemUTC());
+      output.print(
+          new Report()
+              .fact("lineage", chosen)
+              .fact("markedRevision", mark.revision())
+              .fact("markedAt", mark.markedAt()));
+      return ExitCodes.DONE;
+    }
+  }
+}

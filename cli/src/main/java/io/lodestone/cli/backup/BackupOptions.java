@@ -1,0 +1,111 @@
+package io.lodestone.cli.backup;
+
+import com.google.protobuf.ByteString;
+import io.lodestone.backup.AgentListener;
+import io.lodestone.backup.Backup;
+import io.lodestone.backup.BackupReport;
+import io.lodestone.cli.option.ClusterOptions;
+import io.lodestone.cli.option.RepositoryOption;
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.output.ProgressDisplay;
+import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Program;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.repository.Repository;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/**
+ * The options that {@code backup run} and {@code backup snapshot} share. Also runs the {@link
+ * Backup} that they describe.
+ */
+final class BackupOptions {
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command;
+
+  @Mixin private final ClusterOptions cluster = new ClusterOptions();
+  @Mixin private final OutputOption output = new OutputOption();
+
+  @Mixin private final RepositoryOption repository = new RepositoryOption();
+
+  @Option(
+      names = "--spool-dir",
+      paramLabel = "DIR",
+      description =
+          "where a snapshot and a backlog are kept meanwhile; default: the system's temporary"
+              + " directory")
+  private Optional<Path> spoolDirectory = Optional.empty();
+
+  @Option(
+      names = "--prefix",
+      paramLabel = "P",
+      description =
+          "back up the keys that begin with P only, for a user who may read no others: 'restore"
+              + " keys' can put them back, no whole state can be made of them")
+  private Optional<ByteString> prefix = Optional.empty();
+
+  @Option(
+      names = "--agent-id",
+      paramLabel = "ID",
+      description = "the name under which other agents see this one; default: the host's name")
+  private Optional<String> agentId = Optional.empty();
+
+  @Option(
+      names = "--take-over",
+      description =
+          "take the repository from an agent that seems alive; that one will stop at its next"
+              + " write")
+  private boolean takeOver;
+
+  /**
+   * @param ofCommand adds the options of the command to the shared ones
+   */
+  int run(UnaryOperator<Backup> ofCommand) throws IOException, InterruptedException {
+    if (prefix.filter(ByteString::isEmpty).isPresent()) {
+      throw new ParameterException(
+          command.commandLine(), "an empty --prefix means all keys: leave it out");
+    }
+    try (EtcdConnection connection = EtcdConnection.open(cluster.toClientOptions());
+        Repository opened = repository.openOrCreate();
+        ProgressDisplay progress = ProgressDisplay.of("captured", " rows", 1)) {
+
+      AgentListener listener =
+          new AgentListener() {
+            @Override
+            public void captured(long records) {
+              progress.at(records);
+            }
+          };
+      Backup backup = ofCommand.apply(Backup.of(connection, opened).listener(listener));
+      prefix.ifPresent(backup::prefix);
+      spoolDirectory.ifPresent(backup::spoolDirectory);
+      agentId.ifPresent(backup::agentId);
+      if (takeOver) {
+        backup.takeOver();
+      }
+      Program.of(command).shutdown().onStop(backup::stop);
+      print(backup.run());
+      return ExitCodes.DONE;
+    }
+  }
+
+  private void print(BackupReport report) {
+    output.print(
+        new Report()
+            .fact("lineage", report.lineage())
+            .fact("resumedAt", report.resumedAt())
+            .fact("durableRevision", report.durable())
+            .fact("records", report.records())
+            .fact("bytes", new Report.Size(report.bytes()))
+            .fact("bases", report.bases())
+            .fact("seconds", report.elapsed().toMillis() / 1000.0));
+  }
+}

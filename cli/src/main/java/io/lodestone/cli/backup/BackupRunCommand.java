@@ -1,0 +1,91 @@
+package io.lodestone.cli.backup;
+
+import io.lodestone.backup.FlushPolicy;
+import io.lodestone.backup.SourceHashPolicy;
+import io.lodestone.cli.option.Converters;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Implements {@code backup run}, which backs up one cluster continuously, in the foreground. */
+@Command(
+    name = "run",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Backs up a cluster continuously, with a lag of seconds, until it is stopped (SIGTERM).",
+      "Begins with a base; a later run continues where the repository ends."
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  lodestone backup run --endpoints 10.0.0.1:2379,10.0.0.2:2379 --repository file:/backups/prod",
+      "  lodestone backup run --endpoints https://etcd:2379 --cacert ca.pem --cert c.pem --key c.key \\",
+      "      --repository 's3://backups/prod?endpoint=https://s3.example.com&path-style=true'",
+      "  lodestone backup run --until-caught-up --repository file:/backups/prod   # from cron"
+    })
+public final class BackupRunCommand implements Callable<Integer> {
+  @Mixin private final BackupOptions plan = new BackupOptions();
+
+  @Option(
+      names = {"--flush-interval", "--seal-interval"},
+      paramLabel = "TIME",
+      description =
+          "how long a change may wait until it is durable, for example 500ms, 1s, 1m; default: 1s")
+  private Duration sealInterval = FlushPolicy.DEFAULT.interval();
+
+  @Option(
+      names = {"--flush-size", "--seal-size"},
+      paramLabel = "MIB",
+      converter = Converters.Mebibytes.class,
+      description = "how much of changes may wait, in MiB or as 8 MB; default: 8")
+  private long sealSize = FlushPolicy.DEFAULT.sizeBytes();
+
+  @Option(
+      names = "--idle-interval",
+      paramLabel = "TIME",
+      description =
+          "how often to record, by one small object, that a quiet cluster is still unchanged; default: 10s")
+  private Duration idleInterval = FlushPolicy.DEFAULT.idleInterval();
+
+  @Option(
+      names = "--hash-interval",
+      paramLabel = "TIME",
+      converter = Converters.OrNever.class,
+      description =
+          "how often to keep the source's own HashKV of what is durable, beside at each base, for 'restore drill' "
+              + "and 'backup verify' to find again; never: not at all; default: 1h")
+  private Duration hashInterval = SourceHashPolicy.DEFAULT.interval().orElseThrow();
+
+  @Option(
+      names = "--hash-max-size",
+      paramLabel = "MIB",
+      converter = Converters.MebibytesAtMost.class,
+      description =
+          "ask no member with more than this in use for its HashKV: it answers no writes while it computes it, about "
+              + "two seconds for each GiB; default: 256")
+  private long hashMaxSize = SourceHashPolicy.DEFAULT.maxBytes();
+
+  @Option(
+      names = "--until-caught-up",
+      description = "end once everything is durable that the cluster had at the start")
+  private boolean untilCaughtUp;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    Duration idle = idleInterval.compareTo(sealInterval) < 0 ? sealInterval : idleInterval;
+    FlushPolicy policy =
+        FlushPolicy.DEFAULT
+            .every(sealInterval)
+            .idle(idle)
+            .atMost(sealSize)
+            .hashed(new SourceHashPolicy(hashEvery(), hashMaxSize));
+    return plan.run(backup -> (untilCaughtUp ? backup.untilCaughtUp() : backup).flush(policy));
+  }
+
+  private Optional<Duration> hashEvery() {
+    return Optional.of(hashInterval).filter(interval -> !interval.isZero());
+  }
+}

@@ -1,0 +1,27 @@
+package io.lodestone.cli.backup;
+
+import io.lodestone.backup.Backup;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/**
+ * Implements {@code backup snapshot}, which stores one base (a full snapshot) of a cluster and
+ * ends.
+ */
+@Command(
+    name = "snapshot",
+    mixinStandardHelpOptions = true,
+    description = "Takes one base of a cluster into a repository and ends.",
+    footerHeading = "%nExample:%n",
+    footer =
+        "  lodestone backup snapshot --endpoints 10.0.0.1:2379 --repository file:/backups/prod")
+public final class BackupSnapshotCommand implements Callable<Integer> {
+  @Mixin private final BackupOptions plan = new BackupOptions();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    return plan.run(Backup::snapshot);
+  }
+}

@@ -1,0 +1,78 @@
+package io.lodestone.cli.backup;
+
+import io.lodestone.cli.option.CompressionOption;
+import io.lodestone.cli.option.LineageOption;
+import io.lodestone.cli.option.RepositoryOption;
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.format.ThisHost;
+import io.lodestone.repository.format.WriterIdentity;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/**
+ * Implements {@code backup synthesize}, which makes a new base (a full snapshot) out of the newest
+ * one and the changes after it, without asking the source cluster.
+ */
+@Command(
+    name = "synthesize",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Makes a new base out of the newest one and the log after it, without reading the source.",
+      "It is proved by a digest that is found in another way before it counts. Restores get shorter, and 'backup",
+      "expire' can let the old base go. Ends with 4 while an agent writes: the repository has one writer."
+    },
+    footerHeading = "%nExample:%n",
+    footer = "  lodestone backup synthesize --repository file:/backups/prod")
+public final class BackupSynthesizeCommand implements Callable<Integer> {
+  @Mixin private final RepositoryOption repository = new RepositoryOption();
+  @Mixin private final LineageOption lineage = new LineageOption();
+  @Mixin private final CompressionOption compression = new CompressionOption();
+  @Mixin private final OutputOption output = new OutputOption();
+
+  @Option(
+      names = "--spool-dir",
+      paramLabel = "DIR",
+      description =
+          "where rows wait that do not fit into memory; default: the system's temporary directory")
+  private Optional<Path> spoolDirectory = Optional.empty();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    try (Repository opened = repository.open()) {
+      Lineage chosen = lineage.choose(opened);
+      Path spool = spoolDirectory.orElse(Path.of(System.getProperty("java.io.tmpdir")));
+      WriterSettings settings = compression.applyTo(WriterSettings.DEFAULT);
+      boolean made = opened.synthesizeBase(chosen, holder(), settings, spool);
+      Report report = new Report().fact("lineage", chosen).fact("made", made);
+      opened.describe().lineages().stream()
+          .filter(described -> described.lineage().equals(chosen))
+          .flatMap(described -> described.bases().stream())
+          .reduce((older, newer) -> newer)
+          .ifPresent(
+              base ->
+                  report
+                      .fact("newestBase", base.revision())
+                      .fact("compactRevision", base.compactRevision())
+                      .fact("size", new Report.Size(base.storedBytes())));
+      output.print(report);
+      return ExitCodes.DONE;
+    }
+  }
+
+  /**
+   * Differs from the names of agents on this host: a writer with the same name takes over at once.
+   */
+  private static WriterIdentity holder() {
+    return WriterIdentity.here("synthesize on " + ThisHost.name());
+  }
+}

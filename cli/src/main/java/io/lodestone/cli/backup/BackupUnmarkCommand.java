@@ -1,0 +1,43 @@
+package io.lodestone.cli.backup;
+
+import io.lodestone.cli.option.LineageOption;
+import io.lodestone.cli.option.RepositoryOption;
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Repository;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/**
+ * Implements {@code backup unmark}, which removes the mark of a revision. The retention policy then
+ * decides again whether the revision is kept.
+ */
+@Command(
+    name = "unmark",
+    mixinStandardHelpOptions = true,
+    description = "Leaves a marked revision to retention again; 'backup describe' lists the marks.",
+    footerHeading = "%nExample:%n",
+    footer = "  lodestone backup unmark --repository file:/backups/prod 48213")
+public final class BackupUnmarkCommand implements Callable<Integer> {
+  @Mixin private final RepositoryOption repository = new RepositoryOption();
+  @Mixin private final LineageOption lineage = new LineageOption();
+  @Mixin private final OutputOption output = new OutputOption();
+
+  @Parameters(paramLabel = "REV", description = "the revision")
+  private long revision;
+
+  @Override
+  public Integer call() throws IOException {
+    try (Repository opened = repository.open()) {
+      Lineage chosen = lineage.choose(opened);
+      opened.unmark(chosen, revision);
+      output.print(new Report().fact("lineage", chosen).fact("unmarkedRevision", revision));
+      return ExitCodes.DONE;
+    }
+  }
+}

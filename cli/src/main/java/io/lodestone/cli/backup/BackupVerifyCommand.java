@@ -1,0 +1,55 @@
+package io.lodestone.cli.backup;
+
+import io.lodestone.cli.option.RepositoryOption;
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.output.ProgressDisplay;
+import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.VerifyReport;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/**
+ * Implements {@code backup verify}, which reads every object of a repository and checks it for
+ * damage.
+ */
+@Command(
+    name = "verify",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Reads every object of a repository, and checks every hash, every link of the chain and every record's place.",
+      "Then checks that the newest state for which the source returned a HashKV has the same hash here.",
+      "Records the result in the repository, and ends with 3 where anything is not as it was written."
+    },
+    footerHeading = "%nExample:%n",
+    footer = "  lodestone backup verify --repository file:/backups/prod")
+public final class BackupVerifyCommand implements Callable<Integer> {
+  @Mixin private final OutputOption output = new OutputOption();
+
+  @Mixin private final RepositoryOption repository = new RepositoryOption();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    try (Repository opened = repository.open();
+        ProgressDisplay progress = ProgressDisplay.of("verified", " MiB", 1 << 20)) {
+      VerifyReport verified = opened.verify((objects, bytes) -> progress.at(bytes));
+      Report report =
+          new Report().fact("intact", verified.isIntact()).fact("objects", verified.objects());
+      report.fact("bytes", new Report.Size(verified.bytes())).fact("records", verified.records());
+      report
+          .fact("orphans", verified.orphans())
+          .fact("sourceHashesFound", verified.sourceHashes())
+          .list("damage");
+      verified
+          .problems()
+          .forEach(
+              problem ->
+                  report.row("damage", "object", problem.object(), "problem", problem.message()));
+      output.print(report);
+      return verified.isIntact() ? ExitCodes.DONE : ExitCodes.DAMAGE;
+    }
+  }
+}

@@ -1,0 +1,2 @@
+/** {@code lodestone backup} and its subcommands. */
+package io.lodestone.cli.backup;

@@ -1,0 +1,2 @@
+/** {@code lodestone console} and its subcommand. */
+package io.lodestone.cli.console;

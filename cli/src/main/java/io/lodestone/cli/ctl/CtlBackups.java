@@ -1,0 +1,49 @@
+package io.lodestone.cli.ctl;
+
+import io.lodestone.cli.option.KeysetOption;
+import io.lodestone.cli.option.PointInTime;
+import io.lodestone.ctl.view.BackupOpener;
+import io.lodestone.repository.BackupContents;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LineageResolver;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.format.ContentCipher;
+import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.settings.Times;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+
+/** Opens repositories and reads moments for {@code ctl}, by the options of {@code backup get}. */
+public final class CtlBackups implements BackupOpener {
+  @Override
+  public History open(Location location) throws IOException {
+    ContentCipher cipher = new KeysetOption(location.keyset()).cipher();
+    Repository repository = Repository.open(ObjectStores.open(location.repository()), cipher);
+    return new Opened(
+        repository, repository.resolver(Clock.systemUTC()).naming(location.lineage()));
+  }
+
+  private record Opened(Repository repository, LineageResolver resolver) implements History {
+
+    @Override
+    public BackupContents contents(Lineage lineage) {
+      return repository
+          .withReadCache()
+          .contents(lineage, Path.of(System.getProperty("java.io.tmpdir")));
+    }
+
+    @Override
+    public BackupOpener.Point point(String moment) throws IOException {
+      RepositorySource found =
+          resolver.toRead(PointInTime.parse(moment, Times.here()::parse).target());
+      return new BackupOpener.Point(found.lineage(), found.until().orElseThrow());
+    }
+
+    @Override
+    public void close() throws IOException {
+      repository.close();
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package io.lodestone.cli.demo;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import io.lodestone.cli.console.ConsoleLinkPrinter;
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Program;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code demo}, which runs the {@link Demo}. */
+@Command(
+    name = "demo",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Shows the main job on this machine, within about a minute: backup, accident, restore, replica.",
+      "Starts a store under writes, backs it up, deletes everything, and restores the moment before, into a store and",
+      "into a directory that stock etcd starts from; then a replica follows a store and takes its place. Where stock",
+      "etcd is installed, a cluster of three loses all its disks and comes back from files and from a local S3 server.",
+      "Uses loopback and a temporary folder."
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {"  lodestone demo", "  lodestone demo --console"})
+public final class DemoCommand implements Callable<Integer> {
+
+  @Spec private CommandSpec command;
+
+  @Mixin private final OutputOption output = new OutputOption();
+
+  @ParentCommand private Program program;
+
+  @Option(
+      names = "--console",
+      description =
+          "instead: serve the console with clusters under writes, their backups, a replica and a"
+              + " migration, until it is stopped (Ctrl+C)")
+  private boolean console;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    // The stores run in this process, and their log would mix with the demo's output.
+    Logger log = (Logger) LoggerFactory.getLogger("io.lodestone");
+    Level before = log.getLevel();
+    log.setLevel(Level.WARN);
+    try {
+      if (console) {
+        CountDownLatch stopped = new CountDownLatch(1);
+        program.shutdown().onStop(stopped::countDown);
+        ConsoleDemo.run(
+            program.getClass(),
+            command.commandLine().getErr(),
+            new ConsoleLinkPrinter(output),
+            stopped);
+        return ExitCodes.DONE;
+      }
+      Report report = Demo.run(program.getClass(), command.commandLine().getErr());
+      output.print(report);
+      return report.isTrue("equal") ? ExitCodes.DONE : ExitCodes.DAMAGE;
+    } finally {
+      log.setLevel(before);
+    }
+  }
+}

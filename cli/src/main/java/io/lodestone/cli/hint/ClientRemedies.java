@@ -1,0 +1,20 @@
+package io.lodestone.cli.hint;
+
+import io.lodestone.client.ClientRemedy;
+import org.jspecify.annotations.NullMarked;
+
+/** The flags and commands for the remedies of the client; see {@link Hints}. */
+@NullMarked
+final class ClientRemedies {
+  private ClientRemedies() {}
+
+  static String text(ClientRemedy remedy) {
+    return switch (remedy) {
+      case NAME_ENDPOINTS -> "name them with --endpoints";
+      case PROXY_ADDRESS -> "that is the proxy's --listen-addr";
+      case PROXY_ADMIN_TOKEN -> "the proxy reads its token from --admin-token-file";
+      case FORCE_PROXY_SWITCH -> "--to-endpoints names the cluster, and --force switches anyway";
+      case PROXY_STATUS -> "'lodestone proxy status' shows it";
+    };
+  }
+}

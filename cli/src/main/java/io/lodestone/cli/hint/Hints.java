@@ -1,0 +1,81 @@
+package io.lodestone.cli.hint;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Remedy;
+import io.lodestone.client.ClientRemedy;
+import io.lodestone.compare.ComparisonRemedy;
+import io.lodestone.etcdfile.member.DatabaseAloneRemedy;
+import io.lodestone.etcdfile.member.MemberRemedy;
+import io.lodestone.inspect.InspectionRemedy;
+import io.lodestone.kubernetes.remedy.ObjectRemedy;
+import io.lodestone.migrate.remedy.MigrationRemedy;
+import io.lodestone.replica.remedy.ReplicaRemedy;
+import io.lodestone.repository.remedy.IntactRevisionRemedy;
+import io.lodestone.repository.remedy.LineageRemedy;
+import io.lodestone.repository.remedy.RepositoryRemedy;
+import io.lodestone.restore.remedy.RestoreRemedy;
+import io.lodestone.revisions.StreamRemedy;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Completes the hints of the libraries, which name no flags and no commands, with those of this
+ * program. Each job has a table with one clause for each of its remedies. The clauses follow the
+ * library's hint, after semicolons:
+ *
+ * <pre>
+ * hint:  give the keyset that it was written with; name it with --keyset or LODESTONE_KEYSET
+ * </pre>
+ */
+@NullMarked
+public final class Hints {
+  private static final List<Table<?>> TABLES =
+      List.of(
+          // One line for each type of remedy.
+          new Table<>(ClientRemedy.class, ClientRemedies::text),
+          new Table<>(ReplicaRemedy.class, ReplicaRemedies::text),
+          new Table<>(MigrationRemedy.class, MigrationRemedies::text),
+          new Table<>(RepositoryRemedy.class, RepositoryRemedies::text),
+          new Table<>(LineageRemedy.class, RepositoryRemedies::text),
+          new Table<>(IntactRevisionRemedy.class, RepositoryRemedies::text),
+          new Table<>(InspectionRemedy.class, InspectRemedies::text),
+          new Table<>(ComparisonRemedy.class, ComparisonRemedies::text),
+          new Table<>(ObjectRemedy.class, ObjectRemedies::text),
+          new Table<>(StreamRemedy.class, RestoreRemedies::text),
+          new Table<>(MemberRemedy.class, RestoreRemedies::text),
+          new Table<>(DatabaseAloneRemedy.class, RestoreRemedies::text),
+          new Table<>(RestoreRemedy.class, RestoreRemedies::text));
+
+  private Hints() {}
+
+  /** Returns the hint of a failure for a person at a terminal. */
+  public static String of(LodestoneException failure) {
+    return of(failure.hint(), failure.remedies());
+  }
+
+  /** Returns the same for a hint that is part of a result, such as that of a finding. */
+  public static String of(String hint, List<? extends Remedy> remedies) {
+    return Stream.concat(Stream.of(hint), remedies.stream().flatMap(Hints::clauses))
+        .filter(clause -> !clause.isEmpty())
+        .distinct()
+        .collect(Collectors.joining("; "));
+  }
+
+  /** Returns whether a table covers the remedies of this type. */
+  static boolean covers(Class<?> type) {
+    return TABLES.stream().anyMatch(table -> table.type().isAssignableFrom(type));
+  }
+
+  private static Stream<String> clauses(Remedy remedy) {
+    return TABLES.stream().flatMap(table -> table.clauses(remedy));
+  }
+
+  private record Table<R extends Remedy>(Class<R> type, Function<R, String> text) {
+    Stream<String> clauses(Remedy remedy) {
+      return Stream.of(remedy).filter(type::isInstance).map(type::cast).map(text);
+    }
+  }
+}

@@ -1,0 +1,22 @@
+package io.lodestone.cli.hint;
+
+import io.lodestone.replica.remedy.ReplicaRemedy;
+import org.jspecify.annotations.NullMarked;
+
+/** The flags and commands for the remedies of a replica; see {@link Hints}. */
+@NullMarked
+final class ReplicaRemedies {
+  private ReplicaRemedies() {}
+
+  static String text(ReplicaRemedy remedy) {
+    return switch (remedy) {
+      case DATA_DIR -> "--data-dir names the directory";
+      case SOURCE -> "--endpoints names the source";
+      case WATCH_MODE -> "--mode watch follows with a watch";
+      case RAFT_MODE -> "--mode raft follows as a learner";
+      case LEAVE -> "'lodestone replica leave' lets it leave";
+      case FORCE_PROMOTION -> "--force does that";
+      case REPOSITORY -> "--from-repository names the repository";
+    };
+  }
+}

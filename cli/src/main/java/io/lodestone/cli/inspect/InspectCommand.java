@@ -1,0 +1,341 @@
+package io.lodestone.cli.inspect;
+
+import com.google.protobuf.ByteString;
+import io.lodestone.api.KeyRange;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.api.StoreException;
+import io.lodestone.backup.SourceHashPolicy;
+import io.lodestone.cli.hint.Hints;
+import io.lodestone.cli.option.ClusterOptions;
+import io.lodestone.cli.option.Converters;
+import io.lodestone.cli.option.KeysetOption;
+import io.lodestone.cli.option.RepositoryOption;
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.client.Endpoint;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.UnavailableException;
+import io.lodestone.inspect.AlarmInspection;
+import io.lodestone.inspect.BackupInspection;
+import io.lodestone.inspect.ConsistencyInspection;
+import io.lodestone.inspect.HealthInspection;
+import io.lodestone.inspect.Inspection;
+import io.lodestone.inspect.InspectionFinding;
+import io.lodestone.inspect.InspectionFinding.Verdict;
+import io.lodestone.inspect.InspectionRun;
+import io.lodestone.inspect.InspectionRunner;
+import io.lodestone.inspect.KeyspaceInspection;
+import io.lodestone.inspect.LiveKeyspaceInspection;
+import io.lodestone.inspect.LiveWriteInspection;
+import io.lodestone.inspect.ProxyTrafficInspection;
+import io.lodestone.inspect.WriteInspection;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LogTail;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.revisions.files.ScratchDirectory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.function.BinaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * Implements {@code inspect}, which reports what is wrong with a cluster and its backups, or soon
+ * will be.
+ */
+@Command(
+    name = "inspect",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Looks at a cluster, and with --repository at its backups, and changes nothing.",
+      "Inspects health, alarms, consistency, backup, requests and keys. Exit code 3 where there is a problem, 0 for",
+      "warnings only."
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  lodestone inspect --endpoints 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379",
+      "  lodestone inspect keys requests --endpoints 10.0.0.1:2379 --watch-time 30s",
+      "  lodestone inspect backup requests --endpoints 10.0.0.1:2379 --repository s3://backups/prod"
+    })
+public final class InspectCommand implements Callable<Integer> {
+  private static final List<String> OF_CLUSTERS = List.of("health", "alarms", "consistency");
+
+  private static final List<String> OF_BACKUPS = List.of("backup", "requests", "keys");
+  private static final List<String> LIVE_OPTIONS =
+      List.of("--scan-time", "--watch-time", "--prefix");
+
+  @Parameters(
+      paramLabel = "WHAT",
+      description =
+          "any of health, alarms, consistency, backup, requests, keys. The last three read the --repository; without one, "
+              + "requests and keys read the cluster if they are named. Default: all, but members "
+              + "with more than 256 MiB in use are not compared, since they answer no writes meanwhile")
+  private List<String> wanted = List.of();
+
+  @Spec private CommandSpec command;
+
+  @Mixin private final ClusterOptions cluster = new ClusterOptions();
+
+  @Option(
+      names = "--repository",
+      paramLabel = "URI",
+      converter = Converters.Repository.class,
+      description = RepositoryOption.HELP)
+  private Optional<String> repository = Optional.empty();
+
+  @Mixin private final KeysetOption keyset = new KeysetOption();
+
+  @Option(
+      names = "--quota-bytes",
+      paramLabel = "N",
+      defaultValue = "2147483648",
+      converter = Converters.Bytes.class,
+      description =
+          "the members' --quota-backend-bytes; default: what each member reports, else etcd's 2 GiB")
+  private long quotaBytes = 2L << 30;
+
+  @Option(
+      names = "--max-backup-age",
+      paramLabel = "TIME",
+      defaultValue = "5m",
+      description = "how old the newest restorable point may be; default: 5m")
+  private Duration maxBackupAge = Duration.ofMinutes(5);
+
+  @Option(
+      names = "--max-proof-age",
+      paramLabel = "TIME",
+      defaultValue = "168h",
+      description = "how old the last drill may be; default: 168h, a week")
+  private Duration maxProofAge = Duration.ofDays(7);
+
+  @Option(
+      names = "--revisions",
+      paramLabel = "N",
+      defaultValue = "10000",
+      converter = Converters.Positive.class,
+      description =
+          "how many of the newest revisions of a backup to count requests by; default: 10000")
+  private long revisions = 10_000;
+
+  @Option(
+      names = "--scan-time",
+      paramLabel = "TIME",
+      defaultValue = "30s",
+      description =
+          "how long keys may read the cluster; it says so if that is not enough; default: 30s")
+  private Duration scanTime = Duration.ofSeconds(30);
+
+  @Option(
+      names = "--watch-time",
+      paramLabel = "TIME",
+      defaultValue = "5s",
+      description = "how long requests watches the cluster, or the clients of proxies; default: 5s")
+  private Duration watchTime = Duration.ofSeconds(5);
+
+  @Option(
+      names = "--prefix",
+      paramLabel = "P",
+      description = "keys and requests read only the cluster's keys that begin with P")
+  private Optional<ByteString> prefix = Optional.empty();
+
+  @Mixin private final OutputOption output = new OutputOption();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    misuse()
+        .ifPresent(
+            what -> {
+              throw new ParameterException(command.commandLine(), what);
+            });
+    ClientOptions options = cluster.toClientOptions();
+    InspectionRunner findings = new InspectionRunner();
+    try (ScratchDirectory work = ScratchDirectory.create("inspect");
+        EtcdConnection connection = EtcdConnection.open(options)) {
+      runIfWanted(findings, new HealthInspection(connection));
+      runIfWanted(findings, new AlarmInspection(connection, quotaBytes));
+      runIfWanted(
+          findings,
+          new ConsistencyInspection(
+              options,
+              work.path(),
+              wanted.contains("consistency")
+                  ? Long.MAX_VALUE
+                  : SourceHashPolicy.DEFAULT.maxBytes()));
+      if (repository.isPresent()) {
+        addBackups(findings, connection, work.path());
+      } else if (!wanted.isEmpty()) {
+        KeyRange range = prefix.map(KeyRange::prefix).orElse(KeyRange.all());
+        if (wanted.contains("requests")) {
+          findings.run(requests(options, connection, range));
+        }
+        runIfWanted(findings, new LiveKeyspaceInspection(connection, range, scanTime));
+      }
+    }
+    InspectionRun run = findings.result(Instant.now());
+    output.print(report(run));
+    // A missing user is a mistake of the caller, not a problem of the cluster.
+    if (findings.missingLogin().isPresent()) {
+      throw findings.missingLogin().get();
+    }
+    return run.count(Verdict.PROBLEM) > 0 ? ExitCodes.DAMAGE : ExitCodes.DONE;
+  }
+
+  /** Proxies count all requests. A cluster shows only its writes, by a watch. */
+  private Inspection requests(ClientOptions options, EtcdConnection connection, KeyRange range) {
+    Optional<Inspection> ofProxies =
+        prefix.isEmpty() ? ProxyTrafficInspection.begin(options, watchTime) : Optional.empty();
+    return ofProxies.orElseGet(() -> new LiveWriteInspection(connection, range, watchTime));
+  }
+
+  private void runIfWanted(InspectionRunner findings, Inspection inspection)
+      throws InterruptedException {
+    if (wanted.isEmpty() || wanted.contains(inspection.name())) {
+      findings.run(inspection);
+    }
+  }
+
+  private static Report report(InspectionRun run) {
+    Report report = new Report().list("observations");
+    for (InspectionRun.Entry entry : run.entries()) {
+      InspectionFinding finding = entry.finding();
+      report.row(
+          "observations",
+          "inspection",
+          entry.inspection(),
+          "verdict",
+          finding.verdict(),
+          "subject",
+          finding.subject(),
+          "seen",
+          finding.seen(),
+          "hint",
+          Hints.of(finding.hint(), finding.remedies()));
+    }
+    return report
+        .fact("problems", run.count(Verdict.PROBLEM) > 0)
+        .fact("warnings", run.count(Verdict.WARNING));
+  }
+
+  private Optional<String> misuse() {
+    for (String name : wanted) {
+      if (name.equals("backup") && repository.isEmpty()) {
+        return Optional.of("'backup' looks at backups: name their --repository");
+      }
+      if (!OF_BACKUPS.contains(name) && !OF_CLUSTERS.contains(name)) {
+        return Optional.of(
+            "there is no inspection '"
+                + name
+                + "'; there are "
+                + String.join(", ", OF_CLUSTERS)
+                + ", "
+                + String.join(", ", OF_BACKUPS));
+      }
+    }
+    boolean live = repository.isEmpty() && !Collections.disjoint(wanted, OF_BACKUPS);
+    return LIVE_OPTIONS.stream()
+        .filter(option -> !live && command.commandLine().getParseResult().hasMatchedOption(option))
+        .findFirst()
+        .map(
+            option ->
+                option + " is for a running cluster: name keys or requests, and no --repository");
+  }
+
+  /** A backup that cannot be read is a finding in the report, with all the others. */
+  private void addBackups(InspectionRunner findings, EtcdConnection connection, Path work)
+      throws IOException, InterruptedException {
+    if (!wanted.isEmpty() && Collections.disjoint(wanted, OF_BACKUPS)) {
+      return;
+    }
+    String first =
+        OF_BACKUPS.stream().filter(wanted::contains).findFirst().orElse(OF_BACKUPS.get(0));
+    ObjectStore store = ObjectStores.open(repository.get());
+    try (Repository opened = Repository.open(store, keyset.cipher())) {
+      List<Lineage> newest = newestLineages(opened, connection);
+      for (Lineage lineage : newest) {
+        addBackup(findings, opened, lineage, work);
+      }
+      if (newest.isEmpty()) {
+        findings.add(
+            first,
+            new InspectionFinding(
+                Verdict.PROBLEM,
+                clusterId(connection)
+                    .map(id -> "cluster " + Long.toHexString(id))
+                    .orElse("cluster"),
+                "the repository has no backup of it",
+                "run: lodestone backup run"));
+      }
+    } catch (LodestoneException | IOException e) {
+      findings.add(first, InspectionFinding.unseen("repository", e));
+    }
+  }
+
+  /**
+   * The newest lineage of the cluster; if no member returns its cluster id, those of all clusters.
+   */
+  private static List<Lineage> newestLineages(Repository opened, EtcdConnection connection)
+      throws IOException {
+    Optional<Long> cluster = clusterId(connection);
+    if (cluster.isPresent()) {
+      return opened.newest(cluster.get()).stream().toList();
+    }
+    Map<Long, Lineage> newest = new TreeMap<>();
+    for (Lineage lineage : opened.lineages()) {
+      newest.merge(lineage.clusterId(), lineage, BinaryOperator.maxBy(Comparator.naturalOrder()));
+    }
+    return List.copyOf(newest.values());
+  }
+
+  /** Every response has the cluster id, also from a member without a leader. */
+  private static Optional<Long> clusterId(EtcdConnection connection) {
+    for (Endpoint member : connection.endpoints()) {
+      try {
+        return Optional.of(connection.status(member).getHeader().getClusterId());
+      } catch (StoreException e) {
+        return Optional.of(connection.clusterId());
+      } catch (UnavailableException e) {
+        log().atDebug().setCause(e).log("a member does not return its cluster id; asking the next");
+      }
+    }
+    return Optional.empty();
+  }
+
+  private void addBackup(InspectionRunner findings, Repository opened, Lineage lineage, Path work)
+      throws IOException, InterruptedException {
+    runIfWanted(
+        findings,
+        new BackupInspection(opened, lineage, maxBackupAge, maxProofAge, Clock.systemUTC()));
+    Optional<LogTail> end = opened.tail(lineage);
+    if (end.isPresent()) {
+      runIfWanted(
+          findings, new WriteInspection(opened.source(lineage), end.get().revision(), revisions));
+      runIfWanted(findings, new KeyspaceInspection(opened.contents(lineage, work)));
+    }
+  }
+
+  /** Not a field, since {@code --help} loads this class and should not start the logging. */
+  private static Logger log() {
+    return LoggerFactory.getLogger(InspectCommand.class);
+  }
+}

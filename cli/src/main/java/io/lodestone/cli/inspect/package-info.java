@@ -1,0 +1,2 @@
+/** {@code lodestone inspect} and its subcommand. */
+package io.lodestone.cli.inspect;

@@ -1,0 +1,54 @@
+package io.lodestone.cli.migrate;
+
+import io.lodestone.cli.option.ClusterOptions;
+import io.lodestone.cli.option.CommaList;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.client.TlsOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/**
+ * The options for the connection to the destination cluster, to which a source cluster is moved or
+ * with which it is compared. The destination has the same users as the source. If an option is not
+ * given, the source's value is used.
+ */
+final class DestinationOptions {
+  @Option(
+      names = "--to-endpoints",
+      required = true,
+      split = ",",
+      preprocessor = CommaList.class,
+      paramLabel = "HOST:PORT",
+      description = "client addresses of every member of the destination, by commas")
+  private List<String> endpoints = List.of();
+
+  @Option(
+      names = "--to-cacert",
+      paramLabel = "FILE",
+      description = "its CA; default: the source's --cacert")
+  private Optional<Path> caFile = Optional.empty();
+
+  @Option(
+      names = "--to-cert",
+      paramLabel = "FILE",
+      description = "our client certificate there; default: --cert")
+  private Optional<Path> certificateFile = Optional.empty();
+
+  @Option(names = "--to-key", paramLabel = "FILE", description = "its private key; default: --key")
+  private Optional<Path> keyFile = Optional.empty();
+
+  ClientOptions toClientOptions(ClusterOptions source) throws IOException {
+    ClientOptions options = source.toClientOptions("--to-endpoints", endpoints);
+    TlsOptions tls = options.tls();
+    return options.withTls(
+        new TlsOptions(
+            caFile.or(tls::caFile),
+            certificateFile.or(tls::certificateFile),
+            keyFile.or(tls::keyFile),
+            tls.serverName(),
+            tls.insecureSkipVerify()));
+  }
+}

@@ -1,0 +1,33 @@
+package io.lodestone.cli.migrate;
+
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.migrate.Migration;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Implements {@code migrate abort}, which gives up a migration before its cutover. */
+@Command(
+    name = "abort",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Gives a migration up before its cutover: the source takes writes again, if it was fenced.",
+      "The destination and its data stay where they are, to be stopped and removed by hand. Asks the running migrate",
+      "run first."
+    },
+    footerHeading = "%nExample:%n",
+    footer = "  lodestone migrate abort --config migration.yaml")
+public final class MigrateAbortCommand implements Callable<Integer> {
+  @Mixin private final MigrationSettings settings = new MigrationSettings();
+  @Mixin private final OutputOption output = new OutputOption();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    Migration migration = settings.builder().build();
+    migration.abort();
+    output.print(MigrateStatusCommand.report(migration.report()));
+    return ExitCodes.DONE;
+  }
+}

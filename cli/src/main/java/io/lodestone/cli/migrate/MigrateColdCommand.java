@@ -1,0 +1,89 @@
+package io.lodestone.cli.migrate;
+
+import io.lodestone.cli.option.ClusterOptions;
+import io.lodestone.cli.option.KeysetOption;
+import io.lodestone.cli.option.LineageOption;
+import io.lodestone.cli.option.SettingsFileOption;
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.restore.RestoreDisplay;
+import io.lodestone.cli.restore.RestoreSourceOptions;
+import io.lodestone.migrate.ColdMigration;
+import io.lodestone.migrate.ColdMigration.Moved;
+import io.lodestone.migrate.MigrationBuilder;
+import io.lodestone.restore.Restore;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/**
+ * Implements {@code migrate cold}, which moves the data of a stopped cluster into an empty running
+ * cluster.
+ */
+@Command(
+    name = "cold",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Moves what a stopped cluster has left into a cluster that runs and is empty, through its API.",
+      "What is left may be a snapshot file, a member's directory or a repository. Every revision keeps its number, one",
+      "transaction for each. Users and roles are not taken over. May be killed and run again. Where the destination may",
+      "be started on new data, use lodestone restore instead, which is faster and keeps users."
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  lodestone migrate cold --from-snapshot-file last.db --endpoints 10.0.1.1:2379,10.0.1.2:2379",
+      "  lodestone migrate cold --repository s3://backups/prod --to-revision 12345 --endpoints 10.0.1.1:2379"
+    })
+public final class MigrateColdCommand implements Callable<Integer> {
+  @Spec private CommandSpec command;
+
+  @ArgGroup(exclusive = false, heading = "From where%n")
+  private final RestoreSourceOptions source = new RestoreSourceOptions();
+
+  @Mixin private final ClusterOptions destination = new ClusterOptions();
+  @Mixin private final MigrationDirOption directory = new MigrationDirOption();
+  @Mixin private final LineageOption lineage = new LineageOption();
+  @Mixin private final KeysetOption keyset = new KeysetOption();
+  @Mixin private final OutputOption output = new OutputOption();
+
+  @Mixin
+  @SuppressWarnings("UnusedVariable") // it sets the other options
+  private final SettingsFileOption config = new SettingsFileOption();
+
+  @Option(
+      names = {"--timeout", "--patience"},
+      paramLabel = "TIME",
+      description = "how long the destination may be away; default: 10m")
+  private Duration timeout = MigrationBuilder.DEFAULT_TIMEOUT;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    Optional<String> misuse = source.misuse();
+    if (misuse.isPresent()) {
+      throw new ParameterException(command.commandLine(), misuse.get());
+    }
+    Restore restore = source.toRestore(lineage, keyset).reportingTo(new RestoreDisplay(command));
+    Moved moved;
+    try (MigrationProgress progress = new MigrationProgress()) {
+      moved =
+          new ColdMigration(destination.toClientOptions(), directory.path(), timeout, progress)
+              .run(restore.describe(), restore::openForNewCluster);
+    }
+    output.print(
+        new Report()
+            .fact("revision", moved.revision())
+            .fact("compactRevision", moved.compactRevision())
+            .fact("leases", moved.leases())
+            .fact("provedMembers", moved.members()));
+    return ExitCodes.DONE;
+  }
+}

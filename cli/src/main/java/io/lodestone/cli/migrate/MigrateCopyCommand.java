@@ -1,0 +1,125 @@
+package io.lodestone.cli.migrate;
+
+import com.google.protobuf.ByteString;
+import io.lodestone.cli.option.ClusterOptions;
+import io.lodestone.cli.option.Converters;
+import io.lodestone.cli.option.SettingsFileOption;
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.output.ProgressDisplay;
+import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.migrate.copy.KeyCopy;
+import io.lodestone.migrate.copy.KeyCopyOptions;
+import io.lodestone.migrate.copy.KeyCopyReport;
+import io.lodestone.migrate.copy.KeyMapping;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParentCommand;
+
+/**
+ * Implements {@code migrate copy}, which copies keys into a cluster that may have other data, and
+ * keeps the copy up to date.
+ */
+@Command(
+    name = "copy",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Copies keys into a cluster that may have other data, and keeps the copy up to date until it is stopped.",
+      "Values and leases are copied, revisions are the destination's own. What is not at the source any more is deleted",
+      "below --to-prefix. It may be stopped, killed and started again anywhere: the destination remembers how far it",
+      "came, and lets only the newest run write."
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  lodestone migrate copy --endpoints 10.0.0.1:2379 --to-endpoints 10.0.1.1:2379 \\",
+      "      --prefix /app/ --to-prefix /copies/app/",
+      "  lodestone migrate copy --endpoints 10.0.0.1:2379 --to-endpoints 10.0.1.1:2379 --prefix /app/ --once"
+    })
+public final class MigrateCopyCommand implements Callable<Integer> {
+  @ParentCommand private MigrateCommand parent;
+
+  @Mixin private final ClusterOptions source = new ClusterOptions();
+  @Mixin private final DestinationOptions destination = new DestinationOptions();
+  @Mixin private final OutputOption output = new OutputOption();
+
+  @Mixin
+  @SuppressWarnings("UnusedVariable") // it sets the other options
+  private final SettingsFileOption config = new SettingsFileOption();
+
+  @Option(
+      names = "--prefix",
+      paramLabel = "P",
+      description = "copy the keys that begin with this; default: all keys")
+  private ByteString prefix = ByteString.EMPTY;
+
+  @Option(
+      names = "--to-prefix",
+      paramLabel = "P",
+      description = "what their prefix becomes; default: --prefix")
+  private Optional<ByteString> toPrefix = Optional.empty();
+
+  @Option(
+      names = "--checkpoint-key",
+      paramLabel = "KEY",
+      description =
+          "where the destination remembers what it has; default: lodestone/copy/CLUSTER/PREFIX")
+  private Optional<ByteString> checkpointKey = Optional.empty();
+
+  @Option(
+      names = "--max-txn-ops",
+      paramLabel = "N",
+      defaultValue = "128",
+      converter = Converters.Positive.class,
+      description = "the destination's own limit; default: ${DEFAULT-VALUE}")
+  private long maxTxnOps;
+
+  @Option(
+      names = "--without-leases",
+      description =
+          "copied keys stay until they are deleted; else this command keeps their leases alive")
+  private boolean withoutLeases;
+
+  @Option(names = "--once", description = "make both sides equal as of now, and end")
+  private boolean once;
+
+  @Option(
+      names = {"--timeout", "--patience"},
+      paramLabel = "DURATION",
+      description = "how long the destination may be away; default: 10m")
+  private Duration timeout = Duration.ofMinutes(10);
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    KeyMapping mapping = new KeyMapping(prefix, toPrefix.orElse(prefix));
+    KeyCopyOptions options =
+        new KeyCopyOptions(
+            source.toClientOptions(),
+            destination.toClientOptions(source),
+            mapping,
+            checkpointKey,
+            (int) Math.min(maxTxnOps, Integer.MAX_VALUE),
+            !withoutLeases,
+            once,
+            timeout);
+    KeyCopyReport report;
+    try (ProgressDisplay bar = ProgressDisplay.of("copy", " revisions", 1)) {
+      KeyCopy copy = new KeyCopy(options, now -> bar.at(now.revision(), now.sourceRevision()));
+      parent.onStop(copy::stop);
+      report = copy.run();
+    }
+    output.print(
+        new Report()
+            .fact("revision", report.revision())
+            .fact("sourceRevision", report.sourceRevision())
+            .fact("puts", report.puts())
+            .fact("deletes", report.deletes())
+            .fact("transactions", report.transactions())
+            .fact("comparisons", report.bases()));
+    return ExitCodes.DONE;
+  }
+}

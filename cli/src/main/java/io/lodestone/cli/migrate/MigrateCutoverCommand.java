@@ -1,0 +1,42 @@
+package io.lodestone.cli.migrate;
+
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.migrate.Migration;
+import io.lodestone.migrate.MigrationBuilder;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/**
+ * Implements {@code migrate cutover}, which stops writes on the source, checks that both clusters
+ * are equal, and sends the clients to the destination.
+ */
+@Command(
+    name = "cutover",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Stops writes on the source, proves that both sides are equal, and sends the clients over.",
+      "Repeats the last writes before the proof, and runs the command that sends the clients over after it. Asks the",
+      "running migrate run to do so, or does it itself where none runs.",
+      "Where anything goes wrong before the proof, the source takes writes again."
+    },
+    footerHeading = "%nExample:%n",
+    footer = "  lodestone migrate cutover --config migration.yaml")
+public final class MigrateCutoverCommand implements Callable<Integer> {
+  @Mixin private final MigrationSettings settings = new MigrationSettings();
+  @Mixin private final OutputOption output = new OutputOption();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    MigrationBuilder builder = settings.builder().cutoverWhenSteady();
+    Migration migration;
+    try (MigrationProgress progress = new MigrationProgress()) {
+      migration = builder.listener(progress).build();
+      migration.cutOver();
+    }
+    output.print(MigrateStatusCommand.report(migration.report()));
+    return ExitCodes.DONE;
+  }
+}

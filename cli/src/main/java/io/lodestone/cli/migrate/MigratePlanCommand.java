@@ -1,0 +1,54 @@
+package io.lodestone.cli.migrate;
+
+import io.lodestone.cli.hint.Hints;
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.migrate.PreflightCheck;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/**
+ * Implements {@code migrate plan}, which checks whether a migration can succeed, and changes
+ * nothing.
+ */
+@Command(
+    name = "plan",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Looks whether a migration can succeed, and changes nothing. Exit code 1 where it cannot."
+    },
+    footerHeading = "%nExample:%n",
+    footer = {
+      "  lodestone migrate plan --endpoints 10.0.0.1:2379 --to-endpoints 10.0.1.1:2379 \\",
+      "      --to-initial-cluster m1=http://10.0.1.1:2380 --to-data-dir /srv/new"
+    })
+public final class MigratePlanCommand implements Callable<Integer> {
+  @Mixin private final MigrationSettings settings = new MigrationSettings();
+  @Mixin private final OutputOption output = new OutputOption();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    List<PreflightCheck> checks = settings.builder().build().plan();
+    boolean possible =
+        checks.stream().noneMatch(check -> check.verdict() == PreflightCheck.Verdict.PROBLEM);
+    Report report = new Report().fact("possible", possible).list("checks");
+    for (PreflightCheck check : checks) {
+      report.row(
+          "checks",
+          "verdict",
+          check.verdict(),
+          "what",
+          check.name(),
+          "found",
+          check.detail(),
+          "hint",
+          Hints.of(check.hint(), check.remedies()));
+    }
+    output.print(report);
+    return possible ? ExitCodes.DONE : ExitCodes.FAILED;
+  }
+}

@@ -1,0 +1,74 @@
+package io.lodestone.cli.migrate;
+
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.migrate.MergeReport;
+import io.lodestone.migrate.Migration;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/**
+ * Implements {@code migrate rollback}, which undoes a cutover: the source accepts writes again, and
+ * the destination does not.
+ */
+@Command(
+    name = "rollback",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Takes a cutover back: the destination is fenced, the source takes writes again, and --rollback-command is run.",
+      "With --keep-rollback, the destination's later writes are replayed on the source first, and verified.",
+      "Without it, or where clients still wrote to the source, that is refused; then --merge brings the destination's",
+      "changes to the source key by key."
+    },
+    footerHeading = "%nExample:%n",
+    footer = {
+      "  lodestone migrate rollback --config migration.yaml",
+      "  lodestone migrate rollback --config migration.yaml --merge"
+    })
+public final class MigrateRollbackCommand implements Callable<Integer> {
+  @Mixin private final MigrationSettings settings = new MigrationSettings();
+  @Mixin private final OutputOption output = new OutputOption();
+
+  @Option(
+      names = "--merge",
+      description =
+          "where the source cannot repeat the destination's revisions, write what differs to it: keys that only "
+              + "one side has changed get that side's value; where both have, the destination's counts, and the "
+              + "source's is kept in overwritten.jsonl in --dir. The source continues above the destination's revision")
+  private boolean merge;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    Migration migration = settings.builder().build();
+    Optional<MergeReport> merged = Optional.empty();
+    if (merge) {
+      merged = migration.rollbackMerging();
+    } else {
+      migration.rollback();
+    }
+    Report report = MigrateStatusCommand.report(migration.report());
+    merged.ifPresent(what -> add(what, report));
+    output.print(report);
+    return ExitCodes.DONE;
+  }
+
+  private static void add(MergeReport merged, Report report) {
+    report
+        .fact("keysWritten", merged.puts())
+        .fact("keysDeleted", merged.deletes())
+        .list("keptAtSource")
+        .list("overwrittenAtSource");
+    merged.kept().forEach(key -> report.row("keptAtSource", "key", key));
+    merged
+        .overwritten()
+        .forEach(
+            key ->
+                report.row(
+                    "overwrittenAtSource", "key", key, "formerValueIn", merged.overwrittenFile()));
+  }
+}

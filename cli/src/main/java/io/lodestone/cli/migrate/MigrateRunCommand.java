@@ -1,0 +1,69 @@
+package io.lodestone.cli.migrate;
+
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.metrics.MetricsServer;
+import io.lodestone.migrate.Migration;
+import io.lodestone.migrate.MigrationBuilder;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParentCommand;
+
+/** Implements {@code migrate run}, which begins or continues a migration, in the foreground. */
+@Command(
+    name = "run",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Begins a migration, or continues one that was stopped or killed in any phase.",
+      "Writes the destination's data, waits until it is started, then follows the source until the cutover is asked",
+      "for."
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  lodestone migrate run --config migration.yaml",
+      "  lodestone migrate run --endpoints 10.0.0.1:2379 --to-endpoints 10.0.1.1:2379 \\",
+      "      --to-initial-cluster m1=http://10.0.1.1:2380 --to-data-dir /srv/new --cutover-when-steady",
+      "  lodestone migrate run --config migration.yaml --listen 127.0.0.1:9380"
+    })
+public final class MigrateRunCommand implements Callable<Integer> {
+  @ParentCommand private MigrateCommand parent;
+
+  @Mixin private final MigrationSettings settings;
+  @Mixin private final OutputOption output = new OutputOption();
+
+  @Option(
+      names = "--cutover-when-steady",
+      description = "continue with the cutover without being asked")
+  private boolean cutover;
+
+  MigrateRunCommand() {
+    this(new MigrationSettings());
+  }
+
+  MigrateRunCommand(MigrationSettings settings) {
+    this.settings = settings;
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    MigrationBuilder builder = settings.builder();
+    if (cutover) {
+      builder.cutoverWhenSteady();
+    }
+    Optional<MetricsServer> metrics = settings.openMetricsPort();
+    Migration migration;
+    try (MigrationProgress progress = new MigrationProgress()) {
+      migration = builder.listener(progress).build();
+      parent.onStop(migration::stop);
+      migration.run();
+    } finally {
+      metrics.ifPresent(MetricsServer::close);
+    }
+    output.print(MigrateStatusCommand.report(migration.report()));
+    return ExitCodes.DONE;
+  }
+}

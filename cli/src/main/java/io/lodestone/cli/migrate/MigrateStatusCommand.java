@@ -1,0 +1,88 @@
+package io.lodestone.cli.migrate;
+
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.migrate.Migration;
+import io.lodestone.migrate.MigrationDirectory;
+import io.lodestone.migrate.MigrationReport;
+import io.lodestone.migrate.MigrationReport.PhaseTime;
+import io.lodestone.migrate.MigrationStatus;
+import io.lodestone.migrate.journal.MigrationState;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/**
+ * Implements {@code migrate status}, which shows the state of a migration. It reads the migration's
+ * journal and the numbers of the running process, and asks neither cluster.
+ */
+@Command(
+    name = "status",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Shows the phase of a migration, and how far the destination lags behind.",
+      "Shows the phases with their times, and at what rate the destination follows. Asks neither cluster."
+    },
+    footerHeading = "%nExample:%n",
+    footer = "  lodestone migrate status --config migration.yaml --output json")
+public final class MigrateStatusCommand implements Callable<Integer> {
+  @Mixin private final MigrationDirOption directory = new MigrationDirOption();
+  @Mixin private final OutputOption output = new OutputOption();
+
+  @Mixin
+  @SuppressWarnings("UnusedVariable") // it sets the other options
+  private final MigrationFileOption config = new MigrationFileOption();
+
+  @Override
+  public Integer call() throws IOException {
+    MigrationDirectory opened = new MigrationDirectory(directory.path());
+    Report report = report(MigrationReport.of(opened.entries()));
+    Optional<MigrationStatus> status = opened.status();
+    if (status.isPresent()) {
+      add(report, status.get());
+    }
+    output.print(report);
+    return ExitCodes.DONE;
+  }
+
+  /** The part of the report that comes from a journal. */
+  static Report report(MigrationReport told) {
+    MigrationState state = told.state();
+    Report report = new Report().fact("source", state.source().orElse("-"));
+    report.fact("phase", state.phase().map(Enum::name).orElse("-"));
+    report.fact("outcome", state.outcome().map(Enum::name).orElse("-"));
+    report.fact("sourceIsFenced", state.fenced());
+    state.seeded().ifPresent(revision -> report.fact("seededRevision", revision));
+    state.finalRevision().ifPresent(revision -> report.fact("finalRevision", revision));
+    told.rehearsedMillis().ifPresent(millis -> report.fact("rehearsedMillis", millis));
+    told.proof().ifPresent(proof -> report.fact("proof", proof));
+    told.writersWaitedMillis().ifPresent(millis -> report.fact("writersWaitedMillis", millis));
+    told.lastFailure().ifPresent(message -> report.fact("lastFailure", message));
+    report.fact("clientsMayMove", told.clientsMayMove());
+    if (told.clientsMayMove()) {
+      report.fact("reminder", Migration.BACKUP_REMINDER);
+    }
+    report.list("phases");
+    for (PhaseTime phase : told.phases()) {
+      report.row(
+          "phases", "phase", phase.phase(), "begun", phase.begun(), "millis", phase.millis());
+    }
+    return report;
+  }
+
+  private static void add(Report report, MigrationStatus status) {
+    report
+        .fact("sourceRevision", status.sourceRevision())
+        .fact("destinationRevision", status.destinationRevision())
+        .fact("lagRevisions", status.lagRevisions())
+        .fact("replayedPerSecond", Math.round(status.replayedPerSecond()))
+        .fact("writtenPerSecond", Math.round(status.writtenPerSecond()))
+        .fact("fallingBehind", status.fallingBehind())
+        .fact("leases", status.leases())
+        .fact("asOf", status.at());
+    status.secondsToCatchUp().ifPresent(seconds -> report.fact("secondsToCatchUp", seconds));
+  }
+}

@@ -1,0 +1,104 @@
+package io.lodestone.cli.migrate;
+
+import com.google.protobuf.ByteString;
+import io.lodestone.cli.option.ClusterOptions;
+import io.lodestone.cli.option.CommaList;
+import io.lodestone.cli.option.SettingsFileOption;
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.migrate.v2.V2Mapping;
+import io.lodestone.migrate.v2.V2Migration;
+import io.lodestone.migrate.v2.V2Report;
+import java.io.IOException;
+import java.net.URI;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Implements {@code migrate v2}, which copies keys of etcd's v2 API into v3. */
+@Command(
+    name = "v2",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Takes keys of etcd's v2 API over into v3.",
+      "The source is etcd 3.4 or older, started with --enable-v2. A key /a/b becomes the key /a/b after --to-prefix;",
+      "what is left of a time to live, its own or its directory's, becomes a lease.",
+      "Writers must have stopped; where one has not, the command says so at its end. Hidden nodes (_name) are seen only",
+      "where --path names them."
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  lodestone migrate v2 --from http://10.0.0.1:2379 --endpoints 10.0.1.1:2379",
+      "  lodestone migrate v2 --from http://10.0.0.1:2379 --path /config --to-prefix /v2 --endpoints 10.0.1.1:2379"
+    })
+public final class MigrateV2Command implements Callable<Integer> {
+  @Option(
+      names = "--from",
+      required = true,
+      split = ",",
+      preprocessor = CommaList.class,
+      paramLabel = "URL",
+      description =
+          "client URLs of members that serve v2, by commas; the first that answers is read")
+  private List<URI> members = List.of();
+
+  @Option(
+      names = "--path",
+      paramLabel = "DIR",
+      defaultValue = "",
+      description = "take over what is in this directory, for example /config; default: everything")
+  private String path = "";
+
+  @Option(
+      names = "--to-prefix",
+      paramLabel = "P",
+      description = "what is put before each path in v3; default: nothing")
+  private ByteString prefix = ByteString.EMPTY;
+
+  @Option(
+      names = "--keep-directories",
+      description = "a directory becomes a key that ends with a slash and has no value")
+  private boolean keepDirectories;
+
+  @Option(
+      names = "--again",
+      description =
+          "the prefix has keys already: make them what v2 has now, and delete those that it does not have")
+  private boolean again;
+
+  @Mixin private final ClusterOptions destination = new ClusterOptions();
+  @Mixin private final OutputOption output = new OutputOption();
+
+  @Mixin
+  @SuppressWarnings("UnusedVariable") // it sets the other options
+  private final SettingsFileOption config = new SettingsFileOption();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    V2Report report;
+    try (EtcdConnection cluster = EtcdConnection.open(destination.toClientOptions())) {
+      report =
+          new V2Migration(members, cluster, new V2Mapping(directory(), prefix, keepDirectories))
+              .run(again);
+    }
+    output.print(
+        new Report()
+            .fact("keys", report.keys())
+            .fact("directories", report.directories())
+            .fact("written", report.written())
+            .fact("deleted", report.deleted())
+            .fact("leases", report.leases())
+            .fact("v2Index", report.index()));
+    return ExitCodes.DONE;
+  }
+
+  /** The directory with a slash before it and none after it. */
+  private String directory() {
+    String bare = path.strip().replaceAll("^/+|/+$", "");
+    return bare.isEmpty() ? "" : "/" + bare;
+  }
+}

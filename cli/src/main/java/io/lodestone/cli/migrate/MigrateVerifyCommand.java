@@ -1,0 +1,181 @@
+package io.lodestone.cli.migrate;
+
+import com.google.protobuf.ByteString;
+import io.lodestone.cli.option.ClusterOptions;
+import io.lodestone.cli.option.Converters;
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.compare.ClusterComparison;
+import io.lodestone.compare.ComparisonResult;
+import io.lodestone.compare.KubernetesObjectComparison;
+import io.lodestone.compare.KubernetesObjectComparison.Line;
+import io.lodestone.compare.MemberHash;
+import io.lodestone.compare.ValueComparison;
+import io.lodestone.kubernetes.codec.EncryptionConfiguration;
+import io.lodestone.kubernetes.codec.StorageCodec;
+import io.lodestone.revisions.files.ScratchDirectory;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Implements {@code migrate verify}, which compares two running clusters. */
+@Command(
+    name = "verify",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Compares any two clusters at one revision, while both live.",
+      "Compares HashKV on every member of both sides, leases, users and roles. Where hashes differ, a digest over a",
+      "snapshot of each names the keys. Exit code 3 where they differ. A member of etcd answers no writes while it",
+      "computes its HashKV, about two seconds for each GiB."
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  lodestone migrate verify --endpoints 10.0.0.1:2379 --to-endpoints 10.0.1.1:2379",
+      "  lodestone migrate verify --endpoints 10.0.0.1:2379 --to-endpoints 10.0.1.1:2379 \\",
+      "      --sample 10000 --kubernetes"
+    })
+public final class MigrateVerifyCommand implements Callable<Integer> {
+  @Mixin private final ClusterOptions source = new ClusterOptions();
+  @Mixin private final DestinationOptions destination = new DestinationOptions();
+  @Mixin private final OutputOption output = new OutputOption();
+
+  @Mixin
+  @SuppressWarnings("UnusedVariable") // it sets the other options
+  private final MigrationFileOption config = new MigrationFileOption();
+
+  @Option(
+      names = "--revision",
+      paramLabel = "R",
+      converter = Converters.Positive.class,
+      description =
+          "compare at this revision; default: the newest, and a side that is stuck at an earlier one differs")
+  private Optional<Long> revision = Optional.empty();
+
+  @ArgGroup private Values values = new Values();
+
+  @Option(
+      names = "--kubernetes",
+      description =
+          "also count Kubernetes' objects by type and namespace, with the newest resourceVersion of each")
+  private boolean kubernetes;
+
+  /** Selects the keys whose values are compared. */
+  static final class Values {
+    @Option(
+        names = "--values",
+        description = "also read all keys from both sides, and compare them byte for byte")
+    private boolean all;
+
+    @Option(
+        names = "--sample",
+        paramLabel = "N",
+        converter = Converters.Positive.class,
+        description = "the same for about N keys, chosen at random")
+    private Optional<Long> sample = Optional.empty();
+
+    Optional<ValueComparison.Result> compare(ValueComparison comparison, long revision)
+        throws InterruptedException {
+      if (all) {
+        return Optional.of(comparison.all(revision));
+      }
+      if (sample.isEmpty()) {
+        return Optional.empty();
+      }
+      return Optional.of(comparison.sample(revision, sample.get(), new SecureRandom()));
+    }
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    try (ScratchDirectory work = ScratchDirectory.create("verify");
+        EtcdConnection theirs = EtcdConnection.open(source.toClientOptions());
+        EtcdConnection ours = EtcdConnection.open(destination.toClientOptions(source))) {
+      ClusterComparison comparison = new ClusterComparison(theirs, ours, work.path());
+      ComparisonResult finding =
+          revision.isPresent() ? comparison.everythingAt(revision.get()) : comparison.everything();
+      long at = finding.revision();
+      Optional<ValueComparison.Result> read = values.compare(new ValueComparison(theirs, ours), at);
+      List<Line> objects =
+          kubernetes
+              ? new KubernetesObjectComparison(
+                      theirs,
+                      ours,
+                      new StorageCodec(EncryptionConfiguration.NONE)::typeAndNamespace)
+                  .at(at)
+              : List.of();
+      boolean equal =
+          finding.equal()
+              && read.stream().allMatch(result -> result.differing().isEmpty())
+              && objects.stream().allMatch(Line::equal);
+      Report report = report(finding, equal);
+      read.ifPresent(result -> add(result, report));
+      if (kubernetes) {
+        add(objects, report);
+      }
+      output.print(report);
+      return equal ? ExitCodes.DONE : ExitCodes.DAMAGE;
+    }
+  }
+
+  private static Report report(ComparisonResult finding, boolean equal) {
+    Report report =
+        new Report()
+            .fact("equal", equal)
+            .fact("proof", finding.proof())
+            .fact("revision", finding.revision())
+            .fact("compactRevision", finding.compactRevision())
+            .list("members")
+            .list("differingKeys")
+            .list("differencesBeside");
+    for (MemberHash member : finding.hashes()) {
+      report.row(
+          "members",
+          "side",
+          member.side(),
+          "member",
+          member.member(),
+          "hash",
+          member.hash(),
+          "compactRevision",
+          member.compactRevision());
+    }
+    for (ByteString key : finding.keys()) {
+      report.row("differingKeys", "key", key);
+    }
+    finding.nonKeyDifferences().forEach(what -> report.row("differencesBeside", "what", what));
+    return report;
+  }
+
+  private static void add(ValueComparison.Result values, Report report) {
+    report.fact("valuesCompared", values.compared()).list("differingValues");
+    values.differing().forEach(key -> report.row("differingValues", "key", key));
+  }
+
+  private static void add(List<Line> objects, Report report) {
+    report.list("objects");
+    for (Line line : objects) {
+      report.row(
+          "objects",
+          "objects",
+          line.typeAndNamespace(),
+          "equal",
+          line.equal(),
+          "source",
+          line.source().count(),
+          "destination",
+          line.destination().count(),
+          "newestAtSource",
+          line.source().newest(),
+          "newestAtDestination",
+          line.destination().newest());
+    }
+  }
+}

@@ -1,0 +1,284 @@
+package io.lodestone.cli.migrate;
+
+import io.lodestone.cli.option.ClusterOptions;
+import io.lodestone.cli.option.CommaList;
+import io.lodestone.cli.option.Converters;
+import io.lodestone.cli.option.SettingsFileOption;
+import io.lodestone.metrics.MetricsServer;
+import io.lodestone.migrate.FenceKind;
+import io.lodestone.migrate.Migration;
+import io.lodestone.migrate.MigrationBuilder;
+import io.lodestone.migrate.MigrationDirectory;
+import io.lodestone.migrate.MigrationOptions;
+import io.lodestone.migrate.MigrationOptions.Hooks;
+import io.lodestone.migrate.ProxyFleet;
+import io.lodestone.migrate.metrics.MigrationPages;
+import io.lodestone.restore.InitialCluster;
+import io.lodestone.settings.InvalidConfigException;
+import io.lodestone.settings.TextFile;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The options that all commands on a migration share. */
+public final class MigrationSettings {
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command;
+
+  @Mixin
+  @SuppressWarnings("UnusedVariable") // it sets the other options
+  private final SettingsFileOption config = new SettingsFileOption();
+
+  @Mixin private final MigrationDirOption directory = new MigrationDirOption();
+  @Mixin private final ClusterOptions source = new ClusterOptions();
+  @Mixin private final DestinationOptions destination = new DestinationOptions();
+
+  @Option(
+      names = "--to-initial-cluster",
+      split = ",",
+      preprocessor = CommaList.class,
+      paramLabel = "NAME=URL",
+      description = "every member of the new cluster and its peer URL, as etcd's --initial-cluster")
+  private List<String> initialCluster = List.of();
+
+  @Option(
+      names = "--to-initial-cluster-token",
+      paramLabel = "TOKEN",
+      defaultValue = "etcd-cluster",
+      description = "as etcd's flag; default: etcd-cluster")
+  private String token = "etcd-cluster";
+
+  @Option(
+      names = "--to-data-dir",
+      paramLabel = "DIR",
+      description = "write each new member's data directory to DIR/<name>")
+  private Optional<Path> dataDir = Optional.empty();
+
+  @Option(
+      names = "--to-store-dir",
+      paramLabel = "DIR",
+      description = "instead: the destination is a lodestone store; write its data directory")
+  private Optional<Path> storeDir = Optional.empty();
+
+  @Option(
+      names = "--to-running",
+      description =
+          "instead: the destination runs and is empty, and gets everything through its API, one transaction "
+              + "for each revision; users and roles are not taken over")
+  private boolean running;
+
+  @Option(
+      names = "--start-command",
+      paramLabel = "COMMAND",
+      description =
+          "starts the destination on the directories written, and returns; without it, start it yourself")
+  private Optional<String> startCommand = Optional.empty();
+
+  @Option(
+      names = "--stop-command",
+      paramLabel = "COMMAND",
+      description =
+          "stops the destination, and returns; needed where its data have to be written anew: the source turns "
+              + "out faster than the destination can repeat, or an attempt with --late-seed failed")
+  private Optional<String> stopCommand = Optional.empty();
+
+  @Option(
+      names = "--late-seed",
+      description =
+          "for a source that writes faster than a destination can repeat: the destination is written and "
+              + "started only once the source is fenced, from a copy kept until then; writers wait for that")
+  private boolean lateSeed;
+
+  @Option(
+      names = "--fence",
+      paramLabel = "HOW",
+      description =
+          "how writes on the source are stopped for the cutover: alarm (a CORRUPT alarm, which monitoring "
+              + "will report; default), auth (roles lose their permissions to write; root does not, and leases "
+              + "still expire), hook (--fence-command), or none (you have stopped the writers)")
+  private FenceKind fence = MigrationBuilder.DEFAULT_FENCE;
+
+  @Option(
+      names = "--fence-command",
+      paramLabel = "COMMAND",
+      description = "stops the writers, and returns")
+  private Optional<String> fenceCommand = Optional.empty();
+
+  @Option(
+      names = "--unfence-command",
+      paramLabel = "COMMAND",
+      description = "lets them go on, where the cutover is given up")
+  private Optional<String> unfenceCommand = Optional.empty();
+
+  @Option(
+      names = "--cutover-command",
+      paramLabel = "COMMAND",
+      description = "sends the clients to the destination: DNS, load balancer, configuration")
+  private Optional<String> cutoverCommand = Optional.empty();
+
+  @Option(
+      names = "--proxies",
+      split = ",",
+      preprocessor = CommaList.class,
+      paramLabel = "URL",
+      description =
+          "every lodestone proxy of the clients, by commas: they hold writes at a cutover or rollback, and "
+              + "are then switched; https:// for TLS with the source's options")
+  private List<String> proxies = List.of();
+
+  @Option(
+      names = "--proxy-token-file",
+      paramLabel = "FILE",
+      description = "file with their admin token")
+  private Optional<Path> proxyTokenFile = Optional.empty();
+
+  @Option(
+      names = "--rollback-command",
+      paramLabel = "COMMAND",
+      description = "sends them back to the source")
+  private Optional<String> rollbackCommand = Optional.empty();
+
+  @Option(
+      names = {"--keep-rollback", "--keep-way-back"},
+      description =
+          "after the cutover, go on running and copy every write back to the source, so that migrate rollback "
+              + "loses nothing; ends with migrate rollback or migrate finish")
+  private boolean keepWayBack;
+
+  @Option(
+      names = {"--timeout", "--patience"},
+      paramLabel = "TIME",
+      description =
+          "how long to wait for the destination to be started or to come back, and for a command; default: 10m")
+  private Duration timeout = MigrationBuilder.DEFAULT_TIMEOUT;
+
+  @Option(
+      names = {"--poll-interval", "--look-interval"},
+      paramLabel = "TIME",
+      description =
+          "how often to poll leases and compactions, which a watch does not report; default: 1s")
+  private Duration pollInterval = MigrationBuilder.DEFAULT_POLL_INTERVAL;
+
+  @Option(
+      names = "--lease-grace",
+      paramLabel = "TIME",
+      description =
+          "after the cutover, how long leases are kept for clients on their way; default: 30s")
+  private Duration leaseGrace = MigrationBuilder.DEFAULT_LEASE_GRACE;
+
+  @Option(
+      names = "--listen",
+      paramLabel = "HOST:PORT",
+      description =
+          "where migrate run serves /metrics for Prometheus; port 0 takes any; default: nowhere")
+  private Optional<InetSocketAddress> listen = Optional.empty();
+
+  /** Reads a settings file as {@code migrate run --config} does. */
+  public static MigrationOptions read(Path file) {
+    MigrationSettings settings = new MigrationSettings();
+    CommandLine line = new CommandLine(new MigrateRunCommand(settings));
+    line.setCaseInsensitiveEnumValuesAllowed(true).setExpandAtFiles(false);
+    Converters.register(line, line.getErr());
+    try {
+      line.parseArgs("--config", file.toString());
+      return settings.builder().options();
+    } catch (ParameterException | IOException e) {
+      if (e.getCause() instanceof InvalidConfigException mistakes) {
+        throw mistakes;
+      }
+      throw new InvalidConfigException(
+          e.getMessage(), "try it with: lodestone migrate plan --config " + file, e);
+    }
+  }
+
+  /** Serves the migration's metrics if that is requested. */
+  Optional<MetricsServer> openMetricsPort() {
+    return listen.map(
+        at ->
+            MigrationPages.serve(
+                at.getHostString(),
+                at.getPort(),
+                "--listen",
+                new MigrationDirectory(directory.path())));
+  }
+
+  /** Returns a builder with these options. Fails with a usage error if they do not fit together. */
+  MigrationBuilder builder() throws IOException {
+    MigrationBuilder migration =
+        Migration.builder(source.toClientOptions(), destination.toClientOptions(source))
+            .directory(directory.path())
+            .fence(fence)
+            .hooks(
+                new Hooks(
+                    startCommand,
+                    stopCommand,
+                    fenceCommand,
+                    unfenceCommand,
+                    cutoverCommand,
+                    rollbackCommand))
+            .timeout(timeout)
+            .pollInterval(pollInterval)
+            .leaseGrace(leaseGrace);
+    requireConsistentFlags();
+    dataDir.ifPresent(
+        parent -> migration.toDataDir(parent, InitialCluster.parse(token, initialCluster)));
+    storeDir.ifPresent(migration::toStoreDir);
+    if (running) {
+      migration.toRunning();
+    }
+    if (lateSeed) {
+      migration.lateSeed();
+    }
+    if (keepWayBack) {
+      migration.keepRollback();
+    }
+    proxies().ifPresent(migration::proxies);
+    return migration;
+  }
+
+  private Optional<ProxyFleet> proxies() throws IOException {
+    if (proxies.isEmpty() != proxyTokenFile.isEmpty()) {
+      throw misuse("--proxies and --proxy-token-file need each other");
+    }
+    if (proxies.isEmpty()) {
+      return Optional.empty();
+    }
+    String token = TextFile.secret(proxyTokenFile.get(), proxyTokenFile.get().toString());
+    return Optional.of(new ProxyFleet(source.toClientOptions("--proxies", proxies), token));
+  }
+
+  private void requireConsistentFlags() {
+    if (Stream.of(dataDir.isPresent(), storeDir.isPresent(), running).filter(is -> is).count()
+        != 1) {
+      throw misuse(
+          "a migration needs one destination: --to-data-dir, --to-store-dir or --to-running");
+    }
+    if (fence == FenceKind.HOOK && (fenceCommand.isEmpty() || unfenceCommand.isEmpty())) {
+      throw misuse("--fence hook needs --fence-command and --unfence-command");
+    }
+    if (lateSeed && running) {
+      throw misuse("--late-seed needs data to write: --to-data-dir or --to-store-dir");
+    }
+    if (lateSeed && fence == FenceKind.AUTH) {
+      throw misuse("--late-seed takes users and roles along, so the fence has to leave them alone");
+    }
+    if (dataDir.isPresent() && initialCluster.isEmpty()) {
+      throw misuse(
+          "--to-data-dir needs the new members: --to-initial-cluster m1=http://10.0.0.1:2380,m2=...");
+    }
+  }
+
+  private ParameterException misuse(String what) {
+    return new ParameterException(command.commandLine(), what);
+  }
+}

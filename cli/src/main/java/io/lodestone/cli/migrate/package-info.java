@@ -1,0 +1,2 @@
+/** {@code lodestone migrate} and its subcommands. */
+package io.lodestone.cli.migrate;

@@ -1,0 +1,64 @@
+package io.lodestone.cli.operator;
+
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Program;
+import io.lodestone.operator.LodestoneOperator;
+import io.lodestone.operator.job.JobChannel;
+import io.lodestone.operator.migration.MigrationWorker;
+import io.lodestone.operator.restore.RestoreWorker;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code operator worker}, which the operator's Jobs run. */
+@Command(
+    name = "worker",
+    mixinStandardHelpOptions = true,
+    description = "Does the restore or the migration of a Job that the operator has made.",
+    footerHeading = "%nExample:%n",
+    footer = "  lodestone operator worker restore --job before-noon-restore")
+public final class OperatorWorkerCommand implements Callable<Integer> {
+  @Spec private CommandSpec command;
+
+  @Parameters(paramLabel = "KIND", description = "restore or migration")
+  private WorkerKind kind = WorkerKind.RESTORE;
+
+  @Option(
+      names = "--job",
+      required = true,
+      paramLabel = "NAME",
+      description = "the Job of this pod")
+  private String name = "";
+
+  private enum WorkerKind {
+    RESTORE,
+    MIGRATION
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    try (KubernetesClient client = LodestoneOperator.connect()) {
+      JobChannel job = new JobChannel(client, client.getNamespace(), name);
+      if (kind == WorkerKind.RESTORE) {
+        new RestoreWorker(job).run();
+        return ExitCodes.DONE;
+      }
+      MigrationWorker worker = new MigrationWorker(job);
+      Program.of(command).shutdown().onStop(worker::stop);
+      // Kubernetes replaces a pod only if it has failed.
+      return worker.run() ? ExitCodes.DONE : ExitCodes.FAILED;
+    } catch (KubernetesClientException e) {
+      throw new LodestoneException(
+          "cannot read the Job " + name + ": " + e.getMessage(),
+          "check the API server; Kubernetes starts this pod again",
+          e);
+    }
+  }
+}

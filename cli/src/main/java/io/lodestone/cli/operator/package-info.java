@@ -1,0 +1,2 @@
+/** {@code lodestone operator} and its workers. */
+package io.lodestone.cli.operator;

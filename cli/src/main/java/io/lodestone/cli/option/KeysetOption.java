@@ -1,0 +1,56 @@
+package io.lodestone.cli.option;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.format.ContentCipher;
+import io.lodestone.repository.keys.Keysets;
+import io.lodestone.settings.InvalidConfigException;
+import java.io.IOException;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** The option {@code --keyset}: the keys that encrypt the contents of a repository. */
+public final class KeysetOption {
+  private static final String VARIABLE = "LODESTONE_KEYSET";
+
+  @Option(
+      names = "--keyset",
+      paramLabel = "ADDRESS",
+      description =
+          "the keys that contents are encrypted with: /path or file:/path of a keyset in Tink's JSON, or env:NAME"
+              + " for a variable that holds it; default: the address in LODESTONE_KEYSET, else none")
+  private Optional<String> address;
+
+  public KeysetOption() {
+    this(Optional.empty());
+  }
+
+  public KeysetOption(Optional<String> address) {
+    this.address = address;
+  }
+
+  /** The address that the option names; empty if it is left to the environment. */
+  public Optional<String> address() {
+    return address;
+  }
+
+  public ContentCipher cipher() throws IOException {
+    if (address.isPresent()) {
+      return Keysets.open(address.get(), System::getenv);
+    }
+    String variable = System.getenv(VARIABLE);
+    return variable == null ? ContentCipher.NONE : named(variable);
+  }
+
+  /** An empty variable is a mistake too: nothing would be encrypted. */
+  private static ContentCipher named(String address) throws IOException {
+    try {
+      if (address.isBlank()) {
+        throw new InvalidConfigException(
+            "it is set, but names no keyset", "name one, or unset the variable");
+      }
+      return Keysets.open(address, System::getenv);
+    } catch (LodestoneException e) {
+      throw new LodestoneException(VARIABLE + ": " + e.getMessage(), e.hint(), e);
+    }
+  }
+}

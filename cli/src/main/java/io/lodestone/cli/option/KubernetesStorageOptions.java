@@ -1,0 +1,32 @@
+package io.lodestone.cli.option;
+
+import io.lodestone.kubernetes.backup.KubernetesBackup;
+import io.lodestone.kubernetes.codec.EncryptionConfiguration;
+import io.lodestone.kubernetes.codec.StorageCodec;
+import io.lodestone.kubernetes.resource.KeyLayout;
+import io.lodestone.repository.BackupContents;
+import java.nio.file.Path;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** The options of kube-apiserver that decide how objects are stored, under the same names. */
+public final class KubernetesStorageOptions {
+  @Option(
+      names = "--encryption-provider-config",
+      paramLabel = "FILE",
+      description =
+          "the API server's file of that name, to read objects that are encrypted at rest")
+  private Optional<Path> encryption = Optional.empty();
+
+  @Option(
+      names = "--etcd-prefix",
+      paramLabel = "P",
+      description = "where the API server keeps its objects; default: /registry")
+  private String prefix = KeyLayout.DEFAULT.prefix();
+
+  public KubernetesBackup backup(BackupContents contents) {
+    EncryptionConfiguration keys =
+        encryption.map(EncryptionConfiguration::read).orElse(EncryptionConfiguration.NONE);
+    return new KubernetesBackup(contents, new KeyLayout(prefix), new StorageCodec(keys));
+  }
+}

@@ -1,0 +1,58 @@
+package io.lodestone.cli.option;
+
+import io.lodestone.api.KeyText;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.restore.BackupRepository;
+import io.lodestone.restore.RestoreSource;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.function.Consumer;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The option {@code --repository}, for commands that cannot do without a repository. */
+public final class RepositoryOption {
+  public static final String HELP =
+      "where backups are kept: file:/path, s3://bucket/prefix?endpoint=URL&region=NAME&path-style=true,"
+          + " or minio://host:port/bucket/prefix?tls=false; cacert=FILE names a CA of your own; credentials are"
+          + " read from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY";
+
+  @Option(
+      names = "--repository",
+      required = true,
+      paramLabel = "URI",
+      converter = Converters.Repository.class,
+      description = HELP)
+  private String uri;
+
+  @Mixin private final KeysetOption keyset = new KeysetOption();
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command;
+
+  /** Opens the repository. Fails with a hint if there is none. */
+  public Repository open() throws IOException {
+    return Repository.open(ObjectStores.open(uri), keyset.cipher()).warningTo(warningsOf(command));
+  }
+
+  /** Returns the repository as the source of a restore, which opens it. */
+  BackupRepository toSource() throws IOException {
+    return RestoreSource.repository(uri).withKeyset(keyset.cipher());
+  }
+
+  /** Prints a repository's warnings on the command's standard error. */
+  public static Consumer<String> warningsOf(CommandSpec command) {
+    PrintWriter err = command.commandLine().getErr();
+    return warning -> {
+      err.println("warning: " + KeyText.visible(warning));
+      err.flush();
+    };
+  }
+
+  public Repository openOrCreate() throws IOException {
+    return Repository.openOrCreate(ObjectStores.open(uri), keyset.cipher());
+  }
+}

@@ -1,0 +1,59 @@
+package io.lodestone.cli.option;
+
+import io.lodestone.repository.RecoveryTarget;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.Option;
+
+/** The options for the state to restore: the newest one, or the state at a revision or time. */
+public final class RestorePointOptions {
+  @Option(
+      names = "--to-revision",
+      paramLabel = "R",
+      converter = Converters.Positive.class,
+      description = "the state at this revision; default: the newest")
+  private Optional<Long> revision = Optional.empty();
+
+  @Option(
+      names = "--to-time",
+      paramLabel = "T",
+      description =
+          "the state at this time, for example 2026-11-01T12:00:00Z; only of what tells times:"
+              + " repositories, and Gardener's chains")
+  private Optional<Instant> time = Optional.empty();
+
+  @Option(
+      names = "--at",
+      paramLabel = "REV|TIME",
+      description = "a revision or a time, as for 'backup get'")
+  private Optional<PointInTime> at = Optional.empty();
+
+  @Option(
+      names = "--latest",
+      description = "the newest state, which is also taken where no point is named")
+  private boolean latest;
+
+  /** What is wrong with the options, if anything. */
+  public Optional<String> misuse() {
+    long named =
+        Stream.of(revision.isPresent(), time.isPresent(), at.isPresent(), latest)
+            .filter(one -> one)
+            .count();
+    return named > 1
+        ? Optional.of(
+            "--to-revision, --to-time, --at and --latest exclude each other: give one of them")
+        : Optional.empty();
+  }
+
+  public RecoveryTarget target() {
+    return revision
+        .map(RecoveryTarget::of)
+        .or(() -> time.map(RecoveryTarget::of))
+        .orElse(PointInTime.target(at));
+  }
+
+  public boolean isTime() {
+    return target().time().isPresent();
+  }
+}

@@ -1,0 +1,26 @@
+package io.lodestone.cli.option;
+
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.objects.ObjectStores;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** The option {@code --second-repository}: where a reader finds objects that are damaged. */
+public final class SecondRepositoryOption {
+
+  @Option(
+      names = "--second-repository",
+      paramLabel = "URI",
+      converter = Converters.Repository.class,
+      description =
+          "a copy from which damaged objects are read; default: where 'backup copy' or the agent has copied to")
+  private Optional<String> address = Optional.empty();
+
+  public Optional<String> address() {
+    return address;
+  }
+
+  void addTo(Repository repository) {
+    address.map(ObjectStores::open).ifPresent(repository::addSecondRepository);
+  }
+}

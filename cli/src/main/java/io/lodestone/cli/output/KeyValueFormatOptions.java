@@ -1,0 +1,120 @@
+package io.lodestone.cli.output;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
+import io.lodestone.api.KeyText;
+import io.lodestone.api.mvccpb.KeyValue;
+import io.lodestone.kubernetes.codec.DecodedValue;
+import io.lodestone.kubernetes.codec.StorageCodec;
+import io.lodestone.repository.KeyVersion;
+import java.util.Base64;
+import java.util.Optional;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options for how keys and values are shown, as stored or as hex bytes. Also formats them. */
+public final class KeyValueFormatOptions {
+  public static final ObjectMapper JSON = TerminalSafeJson.mapper();
+
+  @Option(
+      names = "--raw",
+      description = "values as they are stored; without it, Kubernetes' objects are decoded")
+  private boolean raw;
+
+  @Option(names = "--hex", description = "keys and values as hex bytes, for people")
+  private boolean hex;
+
+  @Mixin private final ShowSecretsOption secrets = new ShowSecretsOption();
+
+  public ShowSecretsOption secrets() {
+    return secrets;
+  }
+
+  /** Whether values are wanted as they are stored. */
+  public boolean showsBytes() {
+    return raw || hex;
+  }
+
+  /** A key as one line of text, which can be typed back. */
+  public String shown(ByteString key) {
+    return hex ? KeyText.hex(key) : KeyText.of(key);
+  }
+
+  /** A value for people: an object of Kubernetes as JSON, anything else as its bytes. */
+  String shownValue(ByteString value, Optional<DecodedValue> object) {
+    if (object.isPresent()
+        && (StorageCodec.hasMagic(value) || secrets.masks(object.get().object()))) {
+      return line(secrets.shown(object.get()));
+    }
+    return hex ? KeyText.hex(value) : KeyText.ofValue(value);
+  }
+
+  /** A live key with all its numbers and its value. */
+  ObjectNode json(KeyValue row, Optional<DecodedValue> object) {
+    ObjectNode line = jsonOfKey(row);
+    line.put("size", row.getValue().size());
+    // An object replaces protobuf. JSON stays beside it, and so do bytes that could not be read.
+    if (!StorageCodec.hasMagic(row.getValue()) || object.filter(DecodedValue::readable).isEmpty()) {
+      putBytes(line, "value", row.getValue());
+    }
+    object.ifPresent(value -> line.set("object", secrets.shown(value)));
+    return line;
+  }
+
+  /** A live key with all its numbers, without its value. */
+  public ObjectNode jsonOfKey(KeyValue row) {
+    ObjectNode line = JSON.createObjectNode();
+    putBytes(line, "key", row.getKey());
+    line.put("createRevision", row.getCreateRevision());
+    line.put("modRevision", row.getModRevision());
+    line.put("version", row.getVersion());
+    line.put("lease", Long.toHexString(row.getLease()));
+    return line;
+  }
+
+  /**
+   * Adds text under the name itself, and other bytes in Base64 under the name followed by {@code
+   * Base64}.
+   */
+  public static void putBytes(ObjectNode line, String name, ByteString bytes) {
+    if (bytes.isValidUtf8()) {
+      line.put(name, bytes.toStringUtf8());
+    } else {
+      line.put(name + "Base64", Base64.getEncoder().encodeToString(bytes.toByteArray()));
+    }
+  }
+
+  /** A version of a key, without its value. */
+  public static ObjectNode json(KeyVersion version) {
+    ObjectNode line = JSON.createObjectNode();
+    line.put("revision", version.revision());
+    version.at().ifPresent(at -> line.put("time", at.toString()));
+    line.put("deleted", version.deleted());
+    line.put("createRevision", version.createRevision());
+    line.put("version", version.version());
+    line.put("lease", Long.toHexString(version.lease()));
+    line.put("size", version.valueBytes());
+    return line;
+  }
+
+  /** A document on one line. */
+  static String line(JsonNode document) {
+    return write(JSON.writer(), document);
+  }
+
+  static String indented(JsonNode document) {
+    return write(JSON.writerWithDefaultPrettyPrinter(), document);
+  }
+
+  private static String write(ObjectWriter writer, JsonNode document) {
+    try {
+      return writer.writeValueAsString(document);
+    } catch (JsonProcessingException e) {
+      throw new IllegalStateException("strings and numbers have become no JSON", e);
+    }
+  }
+}

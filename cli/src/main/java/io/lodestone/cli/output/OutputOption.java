@@ -1,0 +1,119 @@
+package io.lodestone.cli.output;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.lodestone.kubernetes.print.KubectlYaml;
+import java.io.PrintWriter;
+import java.util.Locale;
+import java.util.stream.Stream;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/**
+ * The option {@code --output}, which selects a table, JSON or YAML. Also prints results in the
+ * selected form.
+ */
+public final class OutputOption {
+  public enum Form {
+    TABLE,
+    JSON,
+    YAML;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command;
+
+  @Option(
+      names = {"-o", "--output"},
+      description = "table (for people), json or yaml; default: ${DEFAULT-VALUE}")
+  private Form form;
+
+  private boolean hasYamlDocument;
+
+  public OutputOption() {
+    this(Form.TABLE);
+  }
+
+  public OutputOption(Form byDefault) {
+    form = byDefault;
+  }
+
+  public boolean isTable() {
+    return form == Form.TABLE;
+  }
+
+  boolean isJson() {
+    return form == Form.JSON;
+  }
+
+  public boolean isYaml() {
+    return form == Form.YAML;
+  }
+
+  /** Prints a document that has no table: as YAML if that is selected, and else as JSON. */
+  public void print(ObjectNode document) {
+    if (isYaml()) {
+      printYaml(document);
+    } else {
+      println(KeyValueFormatOptions.indented(document));
+    }
+    out().flush();
+  }
+
+  public void print(Report report) {
+    if (isYaml()) {
+      printYaml(report.tree());
+    } else {
+      out().print(isJson() ? report.json() : report.text());
+    }
+    out().flush();
+  }
+
+  /**
+   * Prints one of many results: as a YAML document if that is selected, and else as a line of JSON.
+   */
+  void printItem(ObjectNode item) {
+    if (isYaml()) {
+      printYaml(item);
+    } else {
+      println(KeyValueFormatOptions.line(item));
+    }
+  }
+
+  /** Prints one of many results, which is {@code text} for people. */
+  public void printItem(ObjectNode item, String text) {
+    if (isTable()) {
+      println(text);
+    } else {
+      printItem(item);
+    }
+  }
+
+  /** Prints the next document of a YAML stream, below its comments. */
+  public void printYaml(JsonNode document, String... comments) {
+    if (hasYamlDocument) {
+      println("---");
+    }
+    hasYamlDocument = true;
+    Stream.of(comments).forEach(comment -> println("# " + comment));
+    out().print(KubectlYaml.of(document));
+  }
+
+  public void println(String line) {
+    out().println(line);
+  }
+
+  public void flush() {
+    out().flush();
+  }
+
+  private PrintWriter out() {
+    return command.commandLine().getOut();
+  }
+}

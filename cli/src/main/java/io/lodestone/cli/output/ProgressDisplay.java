@@ -1,0 +1,51 @@
+package io.lodestone.cli.output;
+
+import java.util.Optional;
+import me.tongfei.progressbar.ProgressBar;
+import me.tongfei.progressbar.ProgressBarBuilder;
+import me.tongfei.progressbar.ProgressBarStyle;
+
+/**
+ * Shows a progress bar on standard error during a long operation. Shows nothing if standard error
+ * is not a terminal.
+ */
+public final class ProgressDisplay implements AutoCloseable {
+  private final Optional<ProgressBar> bar;
+
+  private ProgressDisplay(Optional<ProgressBar> bar) {
+    this.bar = bar;
+  }
+
+  /**
+   * @param unit the unit of the display, for example {@code " rows"}; one unit stands for {@code
+   *     unitSize} of what is counted
+   */
+  public static ProgressDisplay of(String task, String unit, long unitSize) {
+    if (!isShown()) {
+      return new ProgressDisplay(Optional.empty());
+    }
+    ProgressBarBuilder builder =
+        new ProgressBarBuilder().setTaskName(task).setUnit(unit, unitSize).setInitialMax(-1);
+    builder.setStyle(ProgressBarStyle.ASCII).showSpeed().setUpdateIntervalMillis(200);
+    return new ProgressDisplay(Optional.of(builder.build()));
+  }
+
+  /** Whether standard error is a terminal, which can show the bar. */
+  public static boolean isShown() {
+    return Boolean.getBoolean("lodestone.terminal");
+  }
+
+  public void at(long done) {
+    bar.ifPresent(shown -> shown.stepTo(done));
+  }
+
+  /** Shows the progress towards a known total. */
+  public void at(long done, long total) {
+    bar.ifPresent(shown -> shown.maxHint(total).stepTo(done));
+  }
+
+  @Override
+  public void close() {
+    bar.ifPresent(ProgressBar::close);
+  }
+}

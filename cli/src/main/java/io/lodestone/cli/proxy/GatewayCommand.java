@@ -1,0 +1,140 @@
+package io.lodestone.cli.proxy;
+
+import io.lodestone.cli.option.CommaList;
+import io.lodestone.cli.option.EtcdctlVariables;
+import io.lodestone.cli.option.UsageErrors;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Program;
+import io.lodestone.client.Endpoint;
+import io.lodestone.server.gateway.TcpGateway;
+import io.lodestone.settings.InvalidConfigException;
+import io.lodestone.settings.ListenAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
+
+/** Implements {@code gateway}, which gives clients one address for several members. */
+@Command(
+    name = "gateway",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Hands each connection to one of several members, in turn, as etcd's gateway does.",
+      "Bytes pass as they are, TLS and all. A member that cannot be connected to is passed over. Runs until it is",
+      "stopped (SIGTERM)."
+    },
+    footerHeading = "%nExample:%n",
+    footer =
+        "  lodestone gateway --endpoints 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379 --listen-addr 127.0.0.1:23790")
+public final class GatewayCommand implements Callable<Integer> {
+  @Spec private CommandSpec command;
+  @ParentCommand private Program program;
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "start",
+      description = "as etcd's gateway has it; the same without it")
+  private Optional<String> start = Optional.empty();
+
+  @Option(
+      names = "--endpoints",
+      split = ",",
+      preprocessor = CommaList.class,
+      paramLabel = "HOST:PORT",
+      description = "client addresses of the members, by commas; default: ETCDCTL_ENDPOINTS")
+  private List<String> endpoints = List.of();
+
+  @Option(
+      names = "--listen-addr",
+      paramLabel = "HOST:PORT",
+      defaultValue = "127.0.0.1:23790",
+      description = "where clients connect; default: 127.0.0.1:23790")
+  private InetSocketAddress listen = ListenAddress.parse("127.0.0.1:23790");
+
+  @Option(
+      names = "--retry-delay",
+      paramLabel = "TIME",
+      defaultValue = "1m",
+      description = "how long a member that cannot be reached is left alone; default: 1m")
+  private Duration retryDelay = Duration.ofMinutes(1);
+
+  @Option(
+      names = "--discovery-srv",
+      paramLabel = "DOMAIN",
+      converter = Undiscovered.class,
+      description = "a flag of etcd's gateway, refused: members are not discovered by DNS")
+  @SuppressWarnings("UnusedVariable") // its converter refuses all but an empty one
+  private String discoveryDomain = "";
+
+  @Option(
+      names = {"--discovery-srv-name", "--trusted-ca-file"},
+      paramLabel = "TEXT",
+      description = "flags of etcd's gateway for --discovery-srv; without effect")
+  private List<String> discoveryTexts = List.of();
+
+  @Option(
+      names = "--insecure-discovery",
+      description = "a flag of etcd's gateway for --discovery-srv; without effect")
+  private boolean insecureDiscovery;
+
+  /** Accepts only an empty domain, which scripts may pass without meaning to choose one. */
+  static final class Undiscovered implements ITypeConverter<String> {
+    @Override
+    public String convert(String domain) {
+      if (domain.isBlank()) {
+        return "";
+      }
+      TypeConversionException refused =
+          new TypeConversionException("members are not discovered by DNS");
+      refused.initCause(
+          new InvalidConfigException(
+              "members are not discovered by DNS",
+              "name the targets of _etcd-client._tcp." + domain + " with --endpoints"));
+      throw refused;
+    }
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    if (start.filter(word -> !word.equals("start")).isPresent()) {
+      throw new ParameterException(
+          command.commandLine(), "there is no 'gateway " + start.get() + "'; only 'start'");
+    }
+    List<String> named = endpoints.isEmpty() ? EtcdctlVariables.ofProcess().endpoints() : endpoints;
+    if (named.isEmpty()) {
+      throw new ParameterException(
+          command.commandLine(), "Missing required option: '--endpoints=HOST:PORT'");
+    }
+    List<InetSocketAddress> members =
+        UsageErrors.in(
+            "--endpoints",
+            () ->
+                named.stream()
+                    .map(Endpoint::parse)
+                    .map(member -> InetSocketAddress.createUnresolved(member.host(), member.port()))
+                    .toList());
+    if (insecureDiscovery || !discoveryTexts.isEmpty()) {
+      command.commandLine().getErr().println("note:  there is no discovery by DNS to set up");
+    }
+    CountDownLatch stopped = new CountDownLatch(1);
+    program.shutdown().onStop(stopped::countDown);
+    try (TcpGateway gateway = new TcpGateway(listen, members, retryDelay)) {
+      InetSocketAddress listening = gateway.start();
+      String at = listening.getHostString() + ":" + listening.getPort();
+      command.commandLine().getErr().println("listening on " + at);
+      stopped.await();
+      return ExitCodes.DONE;
+    }
+  }
+}

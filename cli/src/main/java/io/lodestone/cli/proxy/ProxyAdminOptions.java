@@ -1,0 +1,68 @@
+package io.lodestone.cli.proxy;
+
+import io.lodestone.api.proxypb.ProxyStatusResponse;
+import io.lodestone.cli.option.ClusterOptions;
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.client.Endpoint;
+import io.lodestone.client.ProxyAdminClient;
+import io.lodestone.settings.TextFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Function;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options of the commands that control running proxies, and the report that they print. */
+final class ProxyAdminOptions {
+  @Mixin private final ClusterOptions proxies = new ClusterOptions();
+
+  @Option(
+      names = "--admin-token-file",
+      required = true,
+      paramLabel = "FILE",
+      description = "file with the proxies' admin token")
+  private Path tokenFile = Path.of("");
+
+  @Mixin private final OutputOption output = new OutputOption();
+
+  /** Sends a call to each proxy of {@code --endpoints} in turn, and prints their states. */
+  int run(Function<ProxyAdminClient, ProxyStatusResponse> call) throws IOException {
+    ClientOptions options = proxies.toClientOptions();
+    Optional<String> token = Optional.of(TextFile.secret(tokenFile, tokenFile.toString()));
+    Report report = new Report();
+    try {
+      for (Endpoint proxy : options.endpoints()) {
+        try (ProxyAdminClient client = new ProxyAdminClient(proxy, options, token)) {
+          add(report, proxy, call.apply(client));
+        }
+      }
+    } finally {
+      // After a failure, the report shows which proxies were reached.
+      if (!report.tree().isEmpty()) {
+        output.print(report);
+      }
+    }
+    return ExitCodes.DONE;
+  }
+
+  private static void add(Report report, Endpoint proxy, ProxyStatusResponse status) {
+    report.row(
+        "proxies",
+        "proxy",
+        proxy.toString(),
+        "healthy",
+        status.getHealthy(),
+        "member",
+        status.getMember(),
+        "endpoints",
+        String.join(",", status.getEndpointsList()),
+        "holdMillis",
+        status.getHoldMillis(),
+        "heldWrites",
+        status.getHeldWrites());
+  }
+}

@@ -1,0 +1,36 @@
+package io.lodestone.cli.proxy;
+
+import io.lodestone.cli.option.Converters;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Implements {@code proxy hold}, which begins maintenance mode. */
+@Command(
+    name = "hold",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Makes running proxies hold writes for some seconds. Reads, watches and keepalives go on.",
+      "Returns when the cluster has answered all earlier writes."
+    },
+    footerHeading = "%nExample:%n",
+    footer =
+        "  lodestone proxy hold --for 10s --endpoints 10.0.1.1:23790,10.0.1.2:23790 --admin-token-file token")
+public final class ProxyHoldCommand implements Callable<Integer> {
+  @Option(
+      names = "--for",
+      paramLabel = "TIME",
+      converter = Converters.Seconds.class,
+      description = "unless they are released earlier; at most 1m; default: 5s")
+  private Duration duration = Duration.ofSeconds(5);
+
+  @Mixin private final ProxyAdminOptions proxies = new ProxyAdminOptions();
+
+  @Override
+  public Integer call() throws IOException {
+    return proxies.run(proxy -> proxy.holdWrites(duration));
+  }
+}

@@ -1,0 +1,24 @@
+package io.lodestone.cli.proxy;
+
+import io.lodestone.client.ProxyAdminClient;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Implements {@code proxy release}, which ends maintenance mode. */
+@Command(
+    name = "release",
+    mixinStandardHelpOptions = true,
+    description = "Makes running proxies forward the writes that they hold, and all further ones.",
+    footerHeading = "%nExample:%n",
+    footer =
+        "  lodestone proxy release --endpoints 10.0.1.1:23790,10.0.1.2:23790 --admin-token-file token")
+public final class ProxyReleaseCommand implements Callable<Integer> {
+  @Mixin private final ProxyAdminOptions proxies = new ProxyAdminOptions();
+
+  @Override
+  public Integer call() throws IOException {
+    return proxies.run(ProxyAdminClient::releaseWrites);
+  }
+}

@@ -1,0 +1,25 @@
+package io.lodestone.cli.proxy;
+
+import io.lodestone.client.ProxyAdminClient;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Implements {@code proxy status}. */
+@Command(
+    name = "status",
+    mixinStandardHelpOptions = true,
+    description =
+        "Shows which cluster and member running proxies use, and whether they hold writes.",
+    footerHeading = "%nExample:%n",
+    footer =
+        "  lodestone proxy status --endpoints 10.0.1.1:23790,10.0.1.2:23790 --admin-token-file token")
+public final class ProxyStatusCommand implements Callable<Integer> {
+  @Mixin private final ProxyAdminOptions proxies = new ProxyAdminOptions();
+
+  @Override
+  public Integer call() throws IOException {
+    return proxies.run(ProxyAdminClient::status);
+  }
+}

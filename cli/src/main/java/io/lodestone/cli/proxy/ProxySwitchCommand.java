@@ -1,0 +1,49 @@
+package io.lodestone.cli.proxy;
+
+import io.lodestone.cli.option.CommaList;
+import io.lodestone.cli.option.UsageErrors;
+import io.lodestone.client.Endpoint;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Implements {@code proxy switch}, the step of a cutover by hand. */
+@Command(
+    name = "switch",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Makes running proxies use another cluster, also after a restart.",
+      "It must have the same revisions, as after migrate: watches go on there. Held writes stay held."
+    },
+    footerHeading = "%nExample:%n",
+    footer =
+        "  lodestone proxy switch --to-endpoints 10.0.2.1:2379 --endpoints 10.0.1.1:23790 --admin-token-file token")
+public final class ProxySwitchCommand implements Callable<Integer> {
+  @Option(
+      names = "--to-endpoints",
+      required = true,
+      split = ",",
+      preprocessor = CommaList.class,
+      paramLabel = "URL",
+      description =
+          "the new cluster's members as the proxies reach them, by commas; https:// for TLS")
+  private List<String> endpoints = List.of();
+
+  @Option(
+      names = "--force",
+      description =
+          "switch even if the new cluster has a lower revision; watches then miss changes")
+  private boolean force;
+
+  @Mixin private final ProxyAdminOptions proxies = new ProxyAdminOptions();
+
+  @Override
+  public Integer call() throws IOException {
+    List<Endpoint> members =
+        UsageErrors.in("--to-endpoints", () -> endpoints.stream().map(Endpoint::parse).toList());
+    return proxies.run(proxy -> force ? proxy.forceSwitch(members) : proxy.switchCluster(members));
+  }
+}

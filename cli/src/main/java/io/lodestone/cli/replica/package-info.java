@@ -1,0 +1,2 @@
+/** {@code lodestone replica} and its subcommands. */
+package io.lodestone.cli.replica;

@@ -1,0 +1,176 @@
+package io.lodestone.cli.restore;
+
+import io.lodestone.api.KeyText;
+import io.lodestone.cli.option.KeysetOption;
+import io.lodestone.cli.option.LineageOption;
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.output.ProgressDisplay;
+import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.repository.LogTail;
+import io.lodestone.restore.BackupPoint;
+import io.lodestone.restore.RestoreResult;
+import io.lodestone.restore.TransferReport;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/**
+ * Implements {@code restore}, which restores any source into etcd data directories, a store, or a
+ * snapshot file.
+ */
+@Command(
+    name = "restore",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Restores a cluster to any revision or time in the backup, into data directories for stock etcd, a store, or a snapshot file.",
+      "It takes another way if an object is damaged, and asks for --lineage if the cluster has lost its data.",
+      "The target becomes complete in one step, even if it is a mounted volume; one that is not empty is refused."
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  # every member of a new cluster, in /srv/m1 and /srv/m2",
+      "  lodestone restore --repository s3://backups/prod --data-dir /srv \\",
+      "      --initial-cluster m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380",
+      "  # one member, as it was at noon",
+      "  lodestone restore --repository file:/backups/prod --to-time 2026-11-01T12:00:00Z --name m1 \\",
+      "      --initial-cluster m1=http://10.0.0.1:2380 --data-dir /var/lib/etcd",
+      "  # a store, to be served by: lodestone store --data-dir /var/lib/lodestone",
+      "  lodestone restore --repository s3://backups/prod --store-dir /var/lib/lodestone",
+      "  # the last disk of a lost quorum",
+      "  lodestone restore --from-member-dir /mnt/old/etcd --initial-cluster m1=http://10.0.0.1:2380 --data-dir /srv",
+      "  # the same where the member had its log on another disk",
+      "  lodestone restore --from-member-dir /mnt/old/etcd --from-wal-dir /mnt/log/wal --store-dir /srv/store",
+      "  # a snapshot file at revision 12345",
+      "  lodestone restore --repository file:/backups/prod --to-revision 12345 --output-file snapshot.db"
+    })
+public final class RestoreCommand implements Callable<Integer> {
+  @Spec private CommandSpec command;
+
+  @ArgGroup(exclusive = false, heading = "From where%n")
+  private final RestoreSourceOptions source = new RestoreSourceOptions();
+
+  @ArgGroup(exclusive = false, heading = "Whereto%n")
+  private final RestoreTargetOptions target = new RestoreTargetOptions();
+
+  @Mixin private final LineageOption lineage = new LineageOption();
+  @Mixin private final KeysetOption keyset = new KeysetOption();
+  @Mixin private final OutputOption output = new OutputOption();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    Optional<String> misuse = source.misuse().or(target::misuse);
+    if (misuse.isPresent()) {
+      throw new ParameterException(command.commandLine(), misuse.get());
+    }
+    if (target.bump().isAuto() && !source.isRepository()) {
+      throw new ParameterException(
+          command.commandLine(), "--bump-revision auto goes with --repository: give a number");
+    }
+    RestoreResult result;
+    try (Display display = new Display()) {
+      result = target.applyTo(source.toRestore(lineage, keyset).reportingTo(display)).run();
+    }
+    output.print(describe(result));
+    showNextSteps(result);
+    return ExitCodes.DONE;
+  }
+
+  /** Shows the bytes read of a repository, with the remaining time, and the rows of all else. */
+  private final class Display extends RestoreDisplay {
+    Display() {
+      super(command);
+    }
+
+    @Override
+    public void opened(Optional<BackupPoint> point) {
+      point.ifPresent(found -> found.tail().ifPresent(tail -> announce(found, tail)));
+      if (source.isRepository()) {
+        beginBar("restored", " MiB", 1 << 20);
+      } else {
+        beginBar("restored", " rows", 1);
+      }
+    }
+
+    @Override
+    public boolean wantsBytes() {
+      return ProgressDisplay.isShown();
+    }
+
+    @Override
+    public void bytesRead(long bytes, long totalBytes) {
+      show(bytes, totalBytes);
+    }
+
+    @Override
+    public void rowsRead(long rows) {
+      if (!source.isRepository()) {
+        show(rows);
+      }
+    }
+  }
+
+  /** Says what the restore leaves out, before it writes. */
+  private void announce(BackupPoint point, LogTail tail) {
+    long leftOut = point.leftOutRevisions();
+    String later =
+        leftOut == 0
+            ? ", the newest that was captured, complete until " + tail.at()
+            : "; "
+                + leftOut
+                + " later ones, up to "
+                + tail.revision()
+                + " and "
+                + tail.at()
+                + ", are left out";
+    PrintWriter err = command.commandLine().getErr();
+    err.println(
+        "restoring revision "
+            + point.revision()
+            + later
+            + "; what changed after that time is lost");
+    if (leftOut > 0 && target.bump().revisions(leftOut) == 0) {
+      err.println(
+          "hint:  if clients that saw the later ones live on, such as Kubernetes' API servers, add"
+              + " --bump-revision auto");
+    }
+  }
+
+  /** Says how to start what was restored: etcd comes up empty if it is given another directory. */
+  private void showNextSteps(RestoreResult result) {
+    PrintWriter err = command.commandLine().getErr();
+    target.nextSteps().forEach(line -> err.println(KeyText.visible(line)));
+    if (result.bumpRevisions() == 0 && result.leftOutRevisions() == 0) {
+      err.println(
+          "hint:  if clients of the old cluster keep running, they may have seen later revisions:"
+              + " restore with --bump-revision then");
+    }
+  }
+
+  private Report describe(RestoreResult result) {
+    TransferReport transfer = result.transfer();
+    Report report =
+        new Report()
+            .fact("revision", result.revision())
+            .fact("stateOf", transfer.completeAt())
+            .fact("leftOutRevisions", result.leftOutRevisions())
+            .fact("compactRevision", result.compactRevision())
+            .fact("rows", transfer.records())
+            .fact("bytes", new Report.Size(transfer.bytes()))
+            .fact("leases", transfer.leases())
+            .fact("users", transfer.users())
+            .fact("seconds", transfer.elapsed().toMillis() / 1000.0)
+            .list("written");
+    target
+        .written()
+        .forEach((member, path) -> report.row("written", "member", member, "path", path));
+    return report;
+  }
+}

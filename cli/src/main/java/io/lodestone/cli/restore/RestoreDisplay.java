@@ -1,0 +1,48 @@
+package io.lodestone.cli.restore;
+
+import io.lodestone.cli.option.RepositoryOption;
+import io.lodestone.cli.output.ProgressDisplay;
+import io.lodestone.restore.RestoreListener;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import picocli.CommandLine.Model.CommandSpec;
+
+/**
+ * Shows a restore on standard error: its warnings, and one progress bar at a time. Commands
+ * override the events that they show.
+ */
+@NullMarked
+public class RestoreDisplay implements RestoreListener, AutoCloseable {
+  private final Consumer<String> warnings;
+  private Optional<ProgressDisplay> bar = Optional.empty();
+
+  public RestoreDisplay(CommandSpec command) {
+    this.warnings = RepositoryOption.warningsOf(command);
+  }
+
+  @Override
+  public final void warning(String text) {
+    warnings.accept(text);
+  }
+
+  /** Ends the present bar, and begins one as {@link ProgressDisplay#of} does. */
+  public final void beginBar(String task, String unit, long unitSize) {
+    close();
+    bar = Optional.of(ProgressDisplay.of(task, unit, unitSize));
+  }
+
+  public final void show(long done) {
+    bar.ifPresent(shown -> shown.at(done));
+  }
+
+  final void show(long done, long total) {
+    bar.ifPresent(shown -> shown.at(done, total));
+  }
+
+  @Override
+  public final void close() {
+    bar.ifPresent(ProgressDisplay::close);
+    bar = Optional.empty();
+  }
+}

@@ -1,0 +1,119 @@
+package io.lodestone.cli.restore;
+
+import com.google.protobuf.ByteString;
+import io.lodestone.cli.option.ClusterOptions;
+import io.lodestone.cli.option.RepositoryPointOptions;
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.output.ProgressDisplay;
+import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
+import io.lodestone.restore.drill.DrillReport;
+import io.lodestone.restore.drill.DrillReport.CapturedHash;
+import io.lodestone.restore.drill.DrillReport.SourceAnswer;
+import io.lodestone.restore.drill.RepositoryDrill;
+import io.lodestone.restore.drill.RepositoryDrill.Outcome;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/**
+ * Implements {@code restore drill}, which restores a backup into temporary directories, only to
+ * prove that this works.
+ */
+@Command(
+    name = "drill",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Restores a point into a scratch store and a scratch etcd member directory, and compares the two.",
+      "By default it restores the newest point. The two are compared by HashKV and key by key, and with the last",
+      "HashKV that the source reported up to that point; with --compare-source also with the running source's hash.",
+      "Records the result in the repository. Exit code 3 where anything differs or is damaged."
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  lodestone restore drill --repository s3://backups/prod",
+      "  lodestone restore drill --repository s3://backups/prod --compare-source --endpoints 10.0.0.1:2379"
+    })
+public final class RestoreDrillCommand implements Callable<Integer> {
+  @Mixin private final RepositoryPointOptions point = new RepositoryPointOptions();
+
+  @Option(
+      names = "--work-dir",
+      paramLabel = "DIR",
+      description =
+          "where both copies are made, and deleted afterwards; default: the system's temporary directory")
+  private Optional<Path> workDirectory = Optional.empty();
+
+  @Option(
+      names = "--compare-source",
+      description =
+          "ask the first of --endpoints for its HashKV at that revision; a member of etcd answers no writes meanwhile")
+  private boolean compareSource;
+
+  @Mixin private final ClusterOptions cluster = new ClusterOptions();
+  @Mixin private final OutputOption output = new OutputOption();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    Path parent = workDirectory.orElse(Path.of(System.getProperty("java.io.tmpdir")));
+    Optional<EtcdConnection> liveCluster =
+        compareSource
+            ? Optional.of(EtcdConnection.open(cluster.toClientOptions()))
+            : Optional.empty();
+    try (Repository repository = point.openRepository();
+        ProgressDisplay progress = ProgressDisplay.of("restored", " rows", 1)) {
+      RepositorySource source = point.toCheck(repository);
+      RepositoryDrill drill = new RepositoryDrill(repository, parent, liveCluster, progress::at);
+      Outcome outcome = drill.run(source);
+      output.print(describe(source, outcome.report(), outcome.bytes()));
+      return outcome.report().proved() ? ExitCodes.DONE : ExitCodes.DAMAGE;
+    } finally {
+      liveCluster.ifPresent(EtcdConnection::close);
+    }
+  }
+
+  private static Report describe(RepositorySource source, DrillReport drill, long bytes) {
+    Report report =
+        new Report()
+            .fact("proved", drill.proved())
+            .fact("lineage", source.lineage())
+            .fact("revision", drill.transfer().revision())
+            .fact("stateOf", drill.transfer().completeAt())
+            .fact("compactRevision", drill.transfer().compactRevision())
+            .fact("hashKv", Integer.toUnsignedLong(drill.hash().hash()))
+            .fact("memberHashKv", Integer.toUnsignedLong(drill.memberHash().hash()))
+            .fact("sideStateEqual", drill.sideStateEqual())
+            .fact("captured", drill.captured().map(RestoreDrillCommand::spoken).orElse("not told"))
+            .fact(
+                "capturedRevision", drill.captured().map(told -> told.hash().revision()).orElse(0L))
+            .fact("source", drill.source().map(RestoreDrillCommand::spoken).orElse("not asked"))
+            .fact("rows", drill.transfer().records())
+            .fact("bytes", new Report.Size(bytes))
+            .fact("seconds", drill.transfer().elapsed().toMillis() / 1000.0)
+            .list("differingKeys");
+    for (ByteString key : drill.differing()) {
+      report.row("differingKeys", "key", key);
+    }
+    return report;
+  }
+
+  private static String spoken(CapturedHash captured) {
+    return captured.agrees()
+        ? "agrees"
+        : "differs: " + captured.hash().describeDifference(captured.ours());
+  }
+
+  private static String spoken(SourceAnswer answer) {
+    if (answer.hash().isEmpty()) {
+      return "has compacted past this revision";
+    }
+    return answer.agrees() ? "agrees" : "differs: " + answer.hash().orElseThrow();
+  }
+}

@@ -1,0 +1,228 @@
+package io.lodestone.cli.restore;
+
+import com.google.protobuf.ByteString;
+import io.lodestone.cli.option.ClusterOptions;
+import io.lodestone.cli.option.KeysetOption;
+import io.lodestone.cli.option.LineageOption;
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.restore.BackupPoint;
+import io.lodestone.restore.PartialRestore;
+import io.lodestone.restore.PartialRestoreResult;
+import io.lodestone.restore.keys.KeyDifference;
+import io.lodestone.restore.keys.KeyRestoreReport;
+import io.lodestone.restore.keys.KeyRestoreRules;
+import io.lodestone.restore.keys.KeySelection;
+import io.lodestone.restore.keys.KeySelection.Rename;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * Implements {@code restore keys}, which writes selected keys of any source back into a running
+ * cluster.
+ */
+@Command(
+    name = "keys",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Puts selected keys, as they were, back into a running cluster.",
+      "Without further words only keys that are missing are created. Each write holds only if the key is still",
+      "as it was when it was compared. If it breaks off, run it again. For Kubernetes, use 'restore objects'."
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  # what would be done to bring back keys that were deleted at noon",
+      "  lodestone restore keys --repository s3://backups/prod --to-time 2026-11-01T12:00:00Z \\",
+      "      --prefix /config/ --endpoints 10.0.0.1:2379 --dry-run",
+      "  # next to the present keys, to compare",
+      "  lodestone restore keys --repository file:/backups/prod --to-revision 12345 --prefix /app/ \\",
+      "      --rename /app/=/app-of-noon/ --endpoints 10.0.0.1:2379",
+      "  # exactly as it was, from a snapshot file",
+      "  lodestone restore keys --from-snapshot-file snapshot.db --prefix /app/ --overwrite --delete-extra"
+    })
+public final class RestoreKeysCommand implements Callable<Integer> {
+  @Spec private CommandSpec command;
+
+  @ArgGroup(exclusive = false, heading = "From where%n")
+  private final RestoreSourceOptions source = new RestoreSourceOptions();
+
+  @Mixin private final LineageOption lineage = new LineageOption();
+  @Mixin private final KeysetOption keyset = new KeysetOption();
+
+  @Parameters(
+      paramLabel = "KEY",
+      description =
+          "keys to restore, as 'backup get' shows them: \\xHH is a byte, \\\\ a backslash")
+  private List<ByteString> keys = List.of();
+
+  @Option(
+      names = "--prefix",
+      paramLabel = "P",
+      description = "restore every key below; may be repeated; '--prefix=' means all keys")
+  private List<ByteString> prefixes = List.of();
+
+  @Option(
+      names = "--rename",
+      paramLabel = "FROM=TO",
+      description =
+          "keys that begin with FROM begin with TO in the cluster; may be repeated, the longest FROM counts; write = "
+              + "as \\x3d where it is part of one of them")
+  private List<Rename> renames = List.of();
+
+  @Option(
+      names = "--overwrite",
+      description = "put back keys that have another value now, which is newer")
+  private boolean overwrite;
+
+  @Option(
+      names = "--delete-extra",
+      description = "delete keys below the prefixes that the source does not have")
+  private boolean deleteExtra;
+
+  @Option(
+      names = "--with-leases",
+      description =
+          "restore keys that hung on a lease, on new leases with the granted TTL; else they are left out")
+  private boolean withLeases;
+
+  @Option(names = "--dry-run", description = "show the differences and change nothing")
+  private boolean dryRun;
+
+  @Option(
+      names = "--show",
+      paramLabel = "N",
+      defaultValue = "50",
+      description = "list at most so many of the keys that differ; default: 50")
+  private int show = 50;
+
+  @Option(
+      names = "--spool-dir",
+      paramLabel = "DIR",
+      description =
+          "where the selected keys are kept meanwhile; default: the system's temporary directory")
+  private Optional<Path> spoolDirectory = Optional.empty();
+
+  @Mixin private final ClusterOptions cluster = new ClusterOptions();
+  @Mixin private final OutputOption output = new OutputOption();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    Optional<String> misuse = source.misuse();
+    if (misuse.isEmpty() && keys.isEmpty() && prefixes.isEmpty()) {
+      misuse =
+          Optional.of("nothing is selected: give keys or --prefix; '--prefix=' means all keys");
+    }
+    if (misuse.isPresent()) {
+      throw new ParameterException(command.commandLine(), misuse.get());
+    }
+    List<KeyDifference> shown = new ArrayList<>();
+    PartialRestoreResult result;
+    try (Display display = new Display(shown)) {
+      PartialRestore restore = restore(display);
+      result = dryRun ? restore.plan() : restore.run();
+    }
+    output.print(report(result, shown));
+    return ExitCodes.DONE;
+  }
+
+  private PartialRestore restore(Display display) throws IOException {
+    PartialRestore restore =
+        source
+            .toRestore(lineage, keyset)
+            .reportingTo(display)
+            .keys(new KeySelection(keys, prefixes, renames))
+            .into(cluster.toClientOptions())
+            .withRules(new KeyRestoreRules(overwrite, deleteExtra, withLeases));
+    return spoolDirectory.map(restore::spoolingTo).orElse(restore);
+  }
+
+  /** Shows the rows that are read, then the keys that are compared. Collects the differences. */
+  private final class Display extends RestoreDisplay {
+    private final List<KeyDifference> shown;
+
+    Display(List<KeyDifference> shown) {
+      super(command);
+      this.shown = shown;
+    }
+
+    @Override
+    public void opened(Optional<BackupPoint> point) {
+      beginBar("read", " rows", 1);
+    }
+
+    @Override
+    public void rowsRead(long rows) {
+      show(rows);
+    }
+
+    @Override
+    public void keysCompared(long compared) {
+      if (compared == 0) {
+        beginBar(dryRun ? "compared" : "restored", " keys", 1);
+      }
+      show(compared);
+    }
+
+    @Override
+    public void keyDiffers(KeyDifference difference) {
+      if (shown.size() < show) {
+        shown.add(difference);
+      }
+    }
+
+    @Override
+    public void brokeOff(long writtenKeys) {
+      command
+          .commandLine()
+          .getErr()
+          .printf(Locale.ROOT, "broke off after %,d keys; what is restored stays%n", writtenKeys);
+    }
+  }
+
+  private Report report(PartialRestoreResult result, List<KeyDifference> differences) {
+    KeyRestoreReport done = result.keys();
+    Report report =
+        new Report()
+            .fact("dryRun", dryRun)
+            .fact("revision", result.revision())
+            .fact("stateOf", result.stateOf())
+            .fact("selected", done.selected())
+            .fact("same", done.same())
+            .fact("created", done.created())
+            .fact("overwritten", done.overwritten())
+            .fact("deleted", done.deleted())
+            .fact("keptNewer", done.kept())
+            .fact("keptExtra", done.extra())
+            .fact("leftOutForLease", done.leased())
+            .fact("changedMeanwhile", done.raced())
+            .fact("leases", done.leases())
+            .list("differences");
+    for (KeyDifference difference : differences) {
+      report.row(
+          "differences",
+          "kind",
+          difference.kind(),
+          "key",
+          difference.key(),
+          "revision",
+          difference.selectedRevision(),
+          "livingRevision",
+          difference.liveRevision());
+    }
+    return report;
+  }
+}

@@ -1,0 +1,220 @@
+package io.lodestone.cli.restore;
+
+import io.lodestone.api.KeyText;
+import io.lodestone.cli.hint.Hints;
+import io.lodestone.cli.option.KubernetesStorageOptions;
+import io.lodestone.cli.option.ObjectQueryOptions;
+import io.lodestone.cli.option.PointInTime;
+import io.lodestone.cli.option.RepositoryQueryOptions;
+import io.lodestone.cli.output.ObjectProblems;
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.output.Report;
+import io.lodestone.kubernetes.apply.ApplyPlan;
+import io.lodestone.kubernetes.apply.DryRun;
+import io.lodestone.kubernetes.apply.ObjectOutcome;
+import io.lodestone.kubernetes.apply.ObjectOutcome.RestoreAction;
+import io.lodestone.kubernetes.apply.ObjectRestore;
+import io.lodestone.kubernetes.backup.ClusterObjects;
+import io.lodestone.kubernetes.client.ApiServerClient;
+import io.lodestone.kubernetes.client.Kubeconfig;
+import io.lodestone.kubernetes.resource.ObjectQuery;
+import io.lodestone.kubernetes.resource.ObjectRef;
+import io.lodestone.kubernetes.resource.ObjectSelection;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Stack;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.IParameterPreprocessor;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * Implements {@code restore objects}, which creates Kubernetes objects of a backup through an API
+ * server.
+ */
+@Command(
+    name = "objects",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Puts Kubernetes objects back as they were, through the API server of a kubeconfig.",
+      "Creates those that are missing, in an order that works, and deletes none. It never writes into etcd.",
+      "What acts once, such as an EtcdRestore or a finished Job, comes only if you name it.",
+      "Lists what it does, and what it cannot put back and why; it then ends with 1. If it breaks off, run it again."
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  # what would be done to bring back a namespace that was deleted just now",
+      "  lodestone restore objects ns/shop --all --at '10 minutes ago' --repository s3://backups/prod --dry-run=server",
+      "  # undo a change",
+      "  lodestone restore objects deployment/web -n shop --at 48213 --overwrite \\",
+      "      --repository s3://backups/prod --kubeconfig admin.conf"
+    })
+public final class RestoreObjectsCommand implements Callable<Integer> {
+  @Spec private CommandSpec command;
+  @Mixin private final RepositoryQueryOptions query = new RepositoryQueryOptions();
+
+  @Option(
+      names = {"--at", "--to-time", "--to-revision"},
+      paramLabel = "REV|TIME",
+      description = "the objects at this revision or time; default: the newest")
+  private Optional<PointInTime> point = Optional.empty();
+
+  @Parameters(
+      paramLabel = "TYPE[/NAME]",
+      description = "objects as for kubectl: deployment/web, deploy web, cm,secrets")
+  private List<String> arguments = List.of();
+
+  @Mixin private final ObjectQueryOptions objects = new ObjectQueryOptions();
+  @Mixin private final KubernetesStorageOptions storage = new KubernetesStorageOptions();
+
+  @Option(
+      names = "--kubeconfig",
+      paramLabel = "FILE",
+      description = "kubectl's configuration; default: KUBECONFIG, or ~/.kube/config")
+  private Optional<Path> kubeconfigFile = Optional.empty();
+
+  @Option(
+      names = "--context",
+      paramLabel = "NAME",
+      description = "its context; default: the current one")
+  private Optional<String> context = Optional.empty();
+
+  @Option(
+      names = "--overwrite",
+      description = "change objects back that exist and differ; else they stay as they are")
+  private boolean overwrite;
+
+  @Option(
+      names = "--dry-run",
+      arity = "0..1",
+      fallbackValue = "server",
+      preprocessor = BareDryRun.class,
+      paramLabel = "server|client",
+      description =
+          "change nothing; with server (the default) the API server checks each object, with client it is only read")
+  private DryRun dryRun = DryRun.NONE;
+
+  @Mixin private final OutputOption output = new OutputOption();
+
+  private final Report report = new Report();
+  private final Map<RestoreAction, Long> counts = new EnumMap<>(RestoreAction.class);
+
+  @Override
+  public Integer call() throws IOException {
+    ObjectQuery wanted = objects.explicitQuery(arguments);
+    Kubeconfig kubeconfig =
+        Kubeconfig.read(
+            kubeconfigFile.map(List::of).orElseGet(() -> Kubeconfig.defaultFiles(System.getenv())),
+            context);
+    return query.askToRestore(
+        PointInTime.target(point),
+        chosen -> {
+          try (ClusterObjects cluster = storage.backup(chosen.contents()).at(chosen.state())) {
+            return restore(cluster, wanted.resolve(cluster.customTypes()), kubeconfig);
+          }
+        });
+  }
+
+  private int restore(ClusterObjects cluster, ObjectSelection selection, Kubeconfig kubeconfig)
+      throws IOException {
+    ObjectProblems problems = new ObjectProblems(command.commandLine().getErr());
+    ObjectRestore restore =
+        new ObjectRestore(ApiServerClient.connect(kubeconfig), dryRun, overwrite);
+    long revision = cluster.state().revision();
+    problems.note(
+        (dryRun == DryRun.NONE ? "restoring" : "dry run, which changes nothing:")
+            + " revision "
+            + revision
+            + " into "
+            + kubeconfig.server()
+            + ", context "
+            + kubeconfig.context());
+    report
+        .fact("dryRun", dryRun != DryRun.NONE)
+        .fact("revision", revision)
+        .fact("server", kubeconfig.server());
+    List<ObjectRef> missing = restore.run(new ApplyPlan(cluster, selection), this::add);
+    Stream.of(RestoreAction.values())
+        .forEach(action -> report.fact(name(action), counts.getOrDefault(action, 0L)));
+    if (output.isTable()) {
+      output.println("");
+    } else {
+      report.list("objects");
+    }
+    output.print(report);
+    problems.checkFound(missing, counts.size(), cluster);
+    if (counts.containsKey(RestoreAction.FAILED)) {
+      problems.fail(
+          counts.get(RestoreAction.FAILED) + " of the objects cannot be put back",
+          "the list says why; remove the causes, and run this again");
+    }
+    return problems.exitCode();
+  }
+
+  /** People see each object as soon as it is done. */
+  private void add(ObjectOutcome outcome) {
+    ObjectRef ref = outcome.object();
+    if (output.isTable()) {
+      if (counts.isEmpty()) {
+        printRow(dryRun == DryRun.NONE ? "RESULT" : "WOULD BE", "NAMESPACE", "OBJECT");
+      }
+      printRow(
+          name(outcome.action()),
+          ref.namespace(),
+          ref.typeAndName() + (outcome.note().isEmpty() ? "" : "  (" + note(outcome) + ")"));
+    } else {
+      report.row(
+          "objects",
+          "result",
+          name(outcome.action()),
+          "resource",
+          ref.type().qualifiedName(),
+          "namespace",
+          ref.namespace(),
+          "name",
+          ref.name(),
+          "note",
+          note(outcome));
+    }
+    counts.merge(outcome.action(), 1L, Long::sum);
+  }
+
+  private void printRow(Object... cells) {
+    output.println(KeyText.visible(String.format(Locale.ROOT, "%-11s  %-20s  %s", cells)));
+    command.commandLine().getOut().flush();
+  }
+
+  /** Keeps {@code --dry-run ns/shop} from taking the object for the option's value. */
+  static final class BareDryRun implements IParameterPreprocessor {
+    @Override
+    @SuppressWarnings("JdkObsolete") // picocli's interface has the Stack
+    public boolean preprocess(
+        Stack<String> rest, CommandSpec command, ArgSpec option, Map<String, Object> info) {
+      if (" ".equals(info.get("separator"))
+          && !rest.isEmpty()
+          && !rest.peek().matches("server|client|none")) {
+        rest.push("server");
+      }
+      return false;
+    }
+  }
+
+  private static String name(RestoreAction action) {
+    return action.name().toLowerCase(Locale.ROOT);
+  }
+
+  private static String note(ObjectOutcome outcome) {
+    return Hints.of(outcome.note(), outcome.remedies());
+  }
+}

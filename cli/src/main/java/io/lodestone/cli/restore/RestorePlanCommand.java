@@ -1,0 +1,75 @@
+package io.lodestone.cli.restore;
+
+import io.lodestone.cli.option.RepositoryPointOptions;
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.repository.DrillProof;
+import io.lodestone.repository.RestorePlan;
+import io.lodestone.restore.RestorePreview;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/**
+ * Implements {@code restore plan}, which shows what a restore from a repository will read, and how
+ * long it may take.
+ */
+@Command(
+    name = "plan",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Tells what a restore will read, and how long that may take.",
+      "Shows the base, the changes after it, objects and bytes; the time is estimated from the speed of the last drill.",
+      "Reads a few headers and lists names."
+    },
+    footerHeading = "%nExample:%n",
+    footer =
+        "  lodestone restore plan --repository s3://backups/prod --to-time 2026-11-01T12:00:00Z --output json")
+public final class RestorePlanCommand implements Callable<Integer> {
+  @Spec private CommandSpec command;
+
+  @Mixin private final RepositoryPointOptions point = new RepositoryPointOptions();
+  @Mixin private final OutputOption output = new OutputOption();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    try (RestoreDisplay display = new RestoreDisplay(command)) {
+      RestorePreview.Backup backup =
+          point.toRestore().reportingTo(display).plan().backup().orElseThrow();
+      if (!backup.intact()) {
+        display.warning(
+            "this point needs a damaged object; a restore looks for another way to it, and may fail. The backup "
+                + backup.verdict().summary());
+      }
+      output.print(report(backup.reads(), backup.lastProof()).fact("intact", backup.intact()));
+      return ExitCodes.DONE;
+    }
+  }
+
+  private static Report report(RestorePlan plan, Optional<DrillProof> proof) {
+    Report report =
+        new Report()
+            .fact("lineage", plan.lineage())
+            .fact("revision", plan.revision())
+            .fact("baseRevision", plan.baseRevision())
+            .fact("baseOf", plan.baseAt())
+            .fact("entries", plan.lastSeq() - plan.baseSeq() + 1)
+            .fact("objects", plan.objects())
+            .fact("bytes", new Report.Size(plan.bytes()));
+    proof.ifPresent(
+        known -> {
+          known
+              .secondsFor(plan.bytes())
+              .ifPresent(seconds -> report.fact("estimatedSeconds", seconds));
+          report
+              .fact("lastProvedRevision", known.revision())
+              .fact("lastProvedAt", known.provedAt());
+        });
+    return report;
+  }
+}

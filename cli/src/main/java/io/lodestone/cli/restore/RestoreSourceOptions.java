@@ -1,0 +1,179 @@
+package io.lodestone.cli.restore;
+
+import io.lodestone.cli.option.Converters;
+import io.lodestone.cli.option.KeysetOption;
+import io.lodestone.cli.option.LineageOption;
+import io.lodestone.cli.option.RepositoryOption;
+import io.lodestone.cli.option.RestorePointOptions;
+import io.lodestone.cli.option.SecondRepositoryOption;
+import io.lodestone.replica.ReplicaDirectorySource;
+import io.lodestone.repository.RepositoryCopySettings;
+import io.lodestone.restore.BackupRepository;
+import io.lodestone.restore.Restore;
+import io.lodestone.restore.RestoreSource;
+import io.lodestone.restore.StoppedMember;
+import io.lodestone.server.DataDirectorySource;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Option;
+
+/** The options for what to restore: the kind of source, and the revision or time in its history. */
+public final class RestoreSourceOptions {
+  @Option(
+      names = "--repository",
+      paramLabel = "URI",
+      converter = Converters.Repository.class,
+      description = RepositoryOption.HELP)
+  private Optional<String> repository = Optional.empty();
+
+  @Option(
+      names = "--from-snapshot-file",
+      paramLabel = "FILE",
+      description = "a snapshot of any etcd v3, or a member's db file")
+  private Optional<Path> snapshotFile = Optional.empty();
+
+  @Option(
+      names = "--skip-hash-check",
+      description =
+          "take a snapshot file without a trailer, or with a wrong one, as etcdctl's option of that name does")
+  private boolean skipHashCheck;
+
+  @Option(
+      names = "--from-member-dir",
+      paramLabel = "DIR",
+      description =
+          "a stopped etcd member's data directory: its database and the committed entries of its log")
+  private Optional<Path> memberDirectory = Optional.empty();
+
+  @Option(
+      names = "--from-wal-dir",
+      paramLabel = "DIR",
+      description = "where that member had its log, if it ran with --wal-dir")
+  private Optional<Path> walDirectory = Optional.empty();
+
+  @Option(
+      names = "--include-uncommitted",
+      description =
+          "take the member's log to its last entry: right for the only member of a cluster, "
+              + "which commits them all when it starts; else entries may be among them that no client "
+              + "was told of")
+  private boolean includeUncommitted;
+
+  @Option(
+      names = "--from-store-dir",
+      paramLabel = "DIR",
+      description = "the data directory of a stopped `lodestone store`")
+  private Optional<Path> storeDirectory = Optional.empty();
+
+  @Option(
+      names = "--from-replica-dir",
+      paramLabel = "DIR",
+      description = "the data directory of a stopped `lodestone replica`")
+  private Optional<Path> replicaDirectory = Optional.empty();
+
+  @Option(
+      names = "--from-gardener",
+      paramLabel = "URI",
+      converter = Converters.Repository.class,
+      description =
+          "backups of Gardener's etcd-backup-restore, the address above v1 or v2; one cluster's only")
+  private Optional<String> gardener = Optional.empty();
+
+  @Option(
+      names = "--unpack-dir",
+      paramLabel = "DIR",
+      description =
+          "where objects of --from-gardener are unpacked, and keys wait that the log of "
+              + "--from-member-dir changes and that do not fit into memory; default: the system's "
+              + "temporary directory")
+  private Path unpackDirectory = Path.of(System.getProperty("java.io.tmpdir"));
+
+  @ArgGroup(validate = false)
+  private final RestorePointOptions point = new RestorePointOptions();
+
+  @ArgGroup(validate = false)
+  private final SecondRepositoryOption second = new SecondRepositoryOption();
+
+  @Option(
+      names = "--parallel",
+      paramLabel = "N",
+      defaultValue = "4",
+      description =
+          "objects of the repository that are read and checked at a time, up to 32, 8 MiB of memory each; default: 4")
+  private int parallel;
+
+  /** What is wrong with the options, if anything. */
+  public Optional<String> misuse() {
+    List<Optional<?>> kinds =
+        List.of(
+            repository, snapshotFile, memberDirectory, storeDirectory, replicaDirectory, gardener);
+    if (kinds.stream().filter(Optional::isPresent).count() != 1) {
+      return Optional.of(
+          "a restore needs one source: --repository, --from-snapshot-file, --from-member-dir,"
+              + " --from-store-dir, --from-replica-dir or --from-gardener");
+    }
+    if (walDirectory.isPresent() && memberDirectory.isEmpty()) {
+      return Optional.of("--from-wal-dir goes with --from-member-dir");
+    }
+    if (parallel < 1 || parallel > RepositoryCopySettings.MAX_PARALLEL) {
+      return Optional.of(
+          "--parallel "
+              + parallel
+              + " is not between 1 and "
+              + RepositoryCopySettings.MAX_PARALLEL);
+    }
+    if (point.isTime() && repository.isEmpty() && gardener.isEmpty()) {
+      return Optional.of("--to-time goes with --repository or --from-gardener");
+    }
+    return point.misuse();
+  }
+
+  boolean isRepository() {
+    return repository.isPresent();
+  }
+
+  /** Returns a restore of the chosen source and point. There must be no {@link #misuse}. */
+  public Restore toRestore(LineageOption lineage, KeysetOption keyset) throws IOException {
+    RestoreSource source =
+        repository.isPresent() ? repository(repository.get(), lineage, keyset) : otherSource();
+    return Restore.from(source).at(point.target());
+  }
+
+  private RestoreSource repository(String address, LineageOption lineage, KeysetOption keyset)
+      throws IOException {
+    BackupRepository backup =
+        lineage
+            .in(RestoreSource.repository(address).withKeyset(keyset.cipher()))
+            .readingAhead(parallel);
+    return second.address().map(backup::withSecondRepository).orElse(backup);
+  }
+
+  private RestoreSource otherSource() {
+    return snapshotFile
+        .map(
+            skipHashCheck
+                ? RestoreSource::snapshotFileWithoutHashCheck
+                : RestoreSource::snapshotFile)
+        .or(() -> memberDirectory.map(this::member))
+        .or(
+            () ->
+                storeDirectory.map(
+                    dir -> RestoreSource.of(dir.toString(), new DataDirectorySource(dir))))
+        .or(() -> replicaDirectory.map(RestoreSourceOptions::replica))
+        .or(() -> gardener.map(address -> RestoreSource.gardener(address, unpackDirectory)))
+        .orElseThrow();
+  }
+
+  public static RestoreSource replica(Path directory) {
+    return RestoreSource.of(directory.toString(), new ReplicaDirectorySource(directory));
+  }
+
+  private RestoreSource member(Path directory) {
+    StoppedMember member = RestoreSource.memberDirectory(directory).spillingTo(unpackDirectory);
+    StoppedMember withLog = walDirectory.map(member::withWalDirectory).orElse(member);
+    return includeUncommitted ? withLog.includingUncommitted() : withLog;
+  }
+}

@@ -1,0 +1,226 @@
+package io.lodestone.cli.restore;
+
+import io.lodestone.api.ShellWords;
+import io.lodestone.cli.option.CommaList;
+import io.lodestone.etcdfile.member.ClusterSpec;
+import io.lodestone.etcdfile.member.MemberSpec;
+import io.lodestone.restore.DataDirectories;
+import io.lodestone.restore.FullRestore;
+import io.lodestone.restore.InitialCluster;
+import io.lodestone.restore.Restore;
+import io.lodestone.restore.RestoreTarget;
+import io.lodestone.restore.RevisionBump;
+import io.lodestone.revisions.LeasePolicy;
+import io.lodestone.server.DataDirectorySink;
+import io.lodestone.settings.Numbers;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/**
+ * The options for where a restore writes: data directories of a new cluster, the data directory of
+ * a store, or a snapshot file.
+ */
+public final class RestoreTargetOptions {
+
+  @Option(
+      names = "--data-dir",
+      paramLabel = "DIR",
+      description =
+          "write every member's data directory to DIR/<name>; with --name, that member's to DIR itself")
+  private Optional<Path> dataDir = Optional.empty();
+
+  @Option(
+      names = "--wal-dir",
+      paramLabel = "DIR",
+      description =
+          "write the members' logs to DIR/<name>, with --name to DIR itself: for members that run"
+              + " with etcd's flag of this name")
+  private Optional<Path> walDir = Optional.empty();
+
+  @Option(names = "--name", paramLabel = "NAME", description = "write this member only")
+  private Optional<String> name = Optional.empty();
+
+  @Option(
+      names = "--initial-cluster",
+      split = ",",
+      preprocessor = CommaList.class,
+      paramLabel = "NAME=URL",
+      description =
+          "every member of the new cluster and its peer URL, as etcd's flag; a member's further URLs under its name again")
+  private List<String> initialCluster = List.of();
+
+  @Option(
+      names = "--initial-cluster-token",
+      paramLabel = "TOKEN",
+      defaultValue = "etcd-cluster",
+      description = "as etcd's flag; default: etcd-cluster")
+  private String token = "etcd-cluster";
+
+  @Option(
+      names = "--store-dir",
+      paramLabel = "DIR",
+      description = "write the data directory of `lodestone store`, to DIR itself")
+  private Optional<Path> storeDir = Optional.empty();
+
+  @Option(
+      names = "--output-file",
+      paramLabel = "FILE",
+      description = "write a snapshot file, as etcd's snapshot tools take it")
+  private Optional<Path> outputFile = Optional.empty();
+
+  @Option(
+      names = "--lease-ttl",
+      defaultValue = "full",
+      paramLabel = "HOW",
+      description =
+          "how long restored leases live: full (their granted TTL, from the start of the cluster; default), "
+              + "remaining (what they had left when captured), or hold (until a client first keeps them "
+              + "alive). The last two need etcd to be started with --experimental-enable-lease-checkpoint, "
+              + "from 3.7 on --feature-gates=LeaseCheckpoint=true: without it, a renewed lease gets no more "
+              + "than the same time again. A store needs no flag")
+  private LeasePolicy leaseTtl = LeasePolicy.FULL;
+
+  @Option(
+      names = "--bump-revision",
+      paramLabel = "N|auto",
+      defaultValue = "0",
+      converter = BumpConverter.class,
+      description =
+          "continue N revisions higher, and mark everything below as compacted; for clients of "
+              + "the old cluster that live on and saw later revisions than the one restored. auto: a million"
+              + " above the last revision that the repository knows of")
+  private RevisionBump bump = RevisionBump.NONE;
+
+  RevisionBump bump() {
+    return bump;
+  }
+
+  /** What is wrong with the options, if anything. */
+  Optional<String> misuse() {
+    if (Stream.of(dataDir, storeDir, outputFile).filter(Optional::isPresent).count() != 1) {
+      return Optional.of("a restore needs one target: --data-dir, --store-dir or --output-file");
+    }
+    if (dataDir.isPresent() && initialCluster.isEmpty()) {
+      return Optional.of(
+          "--data-dir needs the members of the new cluster: --initial-cluster m1=http://10.0.0.1:2380,m2=...");
+    }
+    if (walDir.isPresent() && dataDir.isEmpty()) {
+      return Optional.of("--wal-dir goes with --data-dir");
+    }
+    return Optional.empty();
+  }
+
+  /** Completes a restore with this target. There must be no {@link #misuse}. */
+  FullRestore applyTo(Restore restore) {
+    return restore.into(target()).withLeases(leaseTtl).withBump(bump).resumable();
+  }
+
+  private RestoreTarget target() {
+    return outputFile
+        .map(RestoreTarget::snapshotFile)
+        .or(() -> storeDir.map(RestoreTargetOptions::store))
+        .orElseGet(this::members);
+  }
+
+  public static RestoreTarget store(Path directory) {
+    return RestoreTarget.storeDirectory(directory, DataDirectorySink::new);
+  }
+
+  private DataDirectories members() {
+    ClusterSpec cluster = InitialCluster.parse(token, initialCluster);
+    Path root = dataDir.orElseThrow();
+    DataDirectories members =
+        name.map(member -> RestoreTarget.dataDirectory(root, member, cluster))
+            .orElseGet(() -> RestoreTarget.dataDirectories(root, cluster));
+    return walDir.map(members::withWalDirectory).orElse(members);
+  }
+
+  /** Paths by member name; a store gets its name when it starts, a snapshot file has none. */
+  Map<String, Path> written() {
+    return outputFile
+        .or(() -> storeDir)
+        .map(path -> Map.of("-", path))
+        .orElseGet(() -> members().dataDirectories());
+  }
+
+  /** Lines that tell a person how to start a cluster from what was written. */
+  List<String> nextSteps() {
+    if (storeDir.isPresent()) {
+      return List.of(
+          "next:  start the store:", "  lodestone store --data-dir " + quoted(storeDir.get()));
+    }
+    if (outputFile.isPresent()) {
+      return List.of(
+          "next:  make the members' data directories of it:",
+          "  lodestone restore --from-snapshot-file "
+              + quoted(outputFile.get())
+              + " --data-dir DIR --initial-cluster NAME=URL,...");
+    }
+    List<String> lines =
+        new ArrayList<>(
+            List.of(
+                "next:  start each member on exactly this directory, with its usual client and TLS flags:"));
+    DataDirectories target = members();
+    Map<String, Path> directories = target.dataDirectories();
+    for (MemberSpec member : target.cluster().members()) {
+      if (directories.containsKey(member.name())) {
+        String urls = ShellWords.quote(String.join(",", member.peerUrls()));
+        lines.add(
+            "  etcd --name "
+                + ShellWords.quote(member.name())
+                + " --data-dir "
+                + quoted(directories.get(member.name()))
+                + Optional.ofNullable(target.walDirectories().get(member.name()))
+                    .map(log -> " --wal-dir " + quoted(log))
+                    .orElse("")
+                + " --initial-advertise-peer-urls "
+                + urls
+                + " --listen-peer-urls "
+                + ShellWords.quote(listenUrls(member)));
+      }
+    }
+    return lines;
+  }
+
+  /** etcd listens on addresses, not on names. */
+  private static String listenUrls(MemberSpec member) {
+    return member.peerUrls().stream()
+        .map(url -> url.replaceFirst("://(?![0-9.]+:|\\[|localhost:)[^/:]+", "://0.0.0.0"))
+        .distinct()
+        .collect(Collectors.joining(","));
+  }
+
+  private static String quoted(Path path) {
+    return ShellWords.quote(path.toAbsolutePath().normalize().toString());
+  }
+
+  /** Reads {@code auto} or a number. */
+  static final class BumpConverter implements ITypeConverter<RevisionBump> {
+    /** Revisions above this limit are close to the largest possible number. */
+    private static final long MOST = 1_000_000_000_000_000_000L;
+
+    @Override
+    public RevisionBump convert(String text) {
+      if (text.strip().equalsIgnoreCase("auto")) {
+        return RevisionBump.AUTO;
+      }
+      return Numbers.parse(text)
+          .filter(revisions -> revisions >= 0 && revisions < MOST)
+          .map(RevisionBump::of)
+          .orElseThrow(() -> refused(text));
+    }
+
+    private static TypeConversionException refused(String text) {
+      return new TypeConversionException(
+          "'" + text + "' must be auto or a number from 0 on: time must not be turned back");
+    }
+  }
+}

@@ -1,0 +1,2 @@
+/** {@code lodestone restore} and its subcommands. */
+package io.lodestone.cli.restore;

@@ -1,0 +1,134 @@
+package io.lodestone.cli.store;
+
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Program;
+import io.lodestone.server.StoreServer;
+import io.lodestone.server.config.StoreConfig;
+import io.lodestone.settings.Booleans;
+import io.lodestone.settings.InvalidConfigException;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.PrintWriter;
+import java.nio.channels.ClosedByInterruptException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.Unmatched;
+
+/**
+ * Implements {@code store}, which runs a server in the foreground. etcd's own flags configure it.
+ */
+@Command(
+    name = "store",
+    description = {
+      "Serves the etcd v3 API, alone or as a member of a cluster, until it is stopped (SIGTERM).",
+      "Takes etcd's flags, its ETCD_* variables, and its configuration file."
+    },
+    customSynopsis = "lodestone store [FLAGS]",
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  lodestone store",
+      "  lodestone store --data-dir /var/lib/lodestone --listen-client-urls http://0.0.0.0:2379 \\",
+      "      --advertise-client-urls http://10.0.0.1:2379",
+      "  lodestone store --config-file /etc/etcd.conf.yml"
+    })
+public final class StoreCommand implements Callable<Integer> {
+
+  private static final String WARM_UP = "LODESTONE_WARM_UP";
+
+  @Spec private CommandSpec command;
+
+  @ParentCommand private Program program;
+
+  @Option(
+      names = {"-h", "--help"},
+      description = "show this and every flag")
+  private boolean help;
+
+  @Option(names = "--version", description = "show the version")
+  private boolean version;
+
+  /** etcd's flags, which the server reads itself. */
+  @Unmatched private List<String> flags = new ArrayList<>();
+
+  @Override
+  public Integer call() throws IOException {
+    if (help) {
+      printHelp(command.commandLine().getOut());
+      return ExitCodes.DONE;
+    }
+    if (version) {
+      command.root().commandLine().printVersionHelp(command.commandLine().getOut());
+      return ExitCodes.DONE;
+    }
+    Thread.setDefaultUncaughtExceptionHandler(StoreCommand::end);
+    StoreConfig config = StoreConfig.read(flags, System.getenv());
+    boolean warmUp = wantsWarmUp();
+    StoreLogging.use(config.log());
+    Thread starter = Thread.currentThread();
+    program.shutdown().onStop(starter::interrupt);
+    try (StoreServer server = StoreServer.start(config)) {
+      if (warmUp) {
+        server.warmUp();
+      }
+      CountDownLatch stop = new CountDownLatch(1);
+      program.shutdown().onStop(stop::countDown);
+      CompletableFuture<Void> ended = server.ended();
+      var unused = ended.whenComplete((nothing, failure) -> stop.countDown());
+      stop.await();
+      if (ended.isCompletedExceptionally()) {
+        return ExitCodes.FAILED;
+      }
+    } catch (InterruptedIOException | ClosedByInterruptException | InterruptedException e) {
+      log().atInfo().log("was stopped while it started");
+    }
+    return ExitCodes.DONE;
+  }
+
+  private static boolean wantsWarmUp() {
+    String value = System.getenv().getOrDefault(WARM_UP, "");
+    return value.isEmpty()
+        || Booleans.parse(value)
+            .orElseThrow(
+                () ->
+                    new InvalidConfigException(
+                        "invalid value \"" + value + "\" for " + WARM_UP, "write true or false"));
+  }
+
+  /**
+   * Ends the process at once, as if killed, since a store that has lost a thread must not continue.
+   */
+  private static void end(Thread thread, Throwable failure) {
+    log().atError().setCause(failure).addKeyValue("thread", thread.getName()).log("the store ends");
+    Runtime.getRuntime().halt(ExitCodes.FAILED);
+  }
+
+  private void printHelp(PrintWriter out) {
+    out.println(command.commandLine().getUsageMessage());
+    out.println("Flags:");
+    for (StoreConfig.FlagHelp flag : StoreConfig.help()) {
+      String fallback = flag.fallback().isEmpty() ? "" : " (default: " + flag.fallback() + ")";
+      out.printf(
+          Locale.ROOT, "  %s %s%n      %s%s%n", flag.name(), flag.takes(), flag.help(), fallback);
+    }
+    out.println();
+    out.println("A new store warms its code up while it is idle, unless " + WARM_UP + "=false.");
+    out.println();
+    out.println("Accepted without effect: " + String.join(" ", StoreConfig.pointless()));
+  }
+
+  /** Not a field, since {@code --help} loads this class and should not start the logging. */
+  private static Logger log() {
+    return LoggerFactory.getLogger(StoreCommand.class);
+  }
+}

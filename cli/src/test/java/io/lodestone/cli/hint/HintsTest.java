@@ -1,0 +1,53 @@
+package io.lodestone.cli.hint;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.reflect.ClassPath;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Remedy;
+import io.lodestone.repository.remedy.LineageRemedy;
+import io.lodestone.repository.remedy.RepositoryRemedy;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class HintsTest {
+  @Test
+  void everyRemedyOnTheClassPathHasAText() throws IOException {
+    for (Class<? extends Remedy> type : remedyTypes()) {
+      assertThat(Hints.covers(type)).as("Hints has a table for %s", type).isTrue();
+      if (type.isEnum()) {
+        assertThat(type.getEnumConstants())
+            .allSatisfy(
+                remedy -> assertThat(Hints.of("hint", List.of(remedy))).matches("hint; .+"));
+      }
+    }
+  }
+
+  @Test
+  void theClausesOfTheRemediesFollowTheHintInTheirOrder() {
+    LodestoneException failure =
+        new LodestoneException("it is damaged", "drop it, or begin again")
+            .remediedBy(
+                new LineageRemedy(LineageRemedy.Action.DROP, "7-1"), RepositoryRemedy.TAKE_BASE);
+
+    assertThat(Hints.of(failure))
+        .isEqualTo(
+            "drop it, or begin again; 'lodestone backup drop --lineage 7-1' deletes it;"
+                + " 'lodestone backup snapshot' takes a base");
+  }
+
+  @Test
+  void aHintWithoutRemediesStaysAsItIs() {
+    assertThat(Hints.of(new LodestoneException("it failed", "try again"))).isEqualTo("try again");
+  }
+
+  private static List<Class<? extends Remedy>> remedyTypes() throws IOException {
+    return ClassPath.from(HintsTest.class.getClassLoader()).getAllClasses().stream()
+        .filter(found -> found.getName().startsWith("io.lodestone."))
+        .map(ClassPath.ClassInfo::load)
+        .filter(type -> Remedy.class.isAssignableFrom(type) && !type.isInterface())
+        .<Class<? extends Remedy>>map(type -> type.asSubclass(Remedy.class))
+        .toList();
+  }
+}
