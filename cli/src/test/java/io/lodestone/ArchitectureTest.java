@@ -38,6 +38,10 @@ final class ArchitectureTest {
           .withImportOption(new ImportOption.DoNotIncludeTests())
           .importPackages("io.lodestone");
 
+  private static final DescribedPredicate<JavaClass> FEATURES_OF_THE_REPOSITORY =
+      JavaClass.Predicates.resideInAPackage(
+          "io.lodestone.repository.[write|point|detour|lookup|lineage|retention|copy|verify|notes]");
+
   @Test
   void arrowsPointDown() {
     layeredArchitecture()
@@ -210,9 +214,27 @@ final class ArchitectureTest {
         .check(HOUSE);
   }
 
+  /** The repository's root package is its API: it calls the features, and they return its types. */
   @Test
   void packagesFormNoCycles() {
-    slices().matching("io.lodestone.(**)").should().beFreeOfCycles().check(HOUSE);
+    slices()
+        .matching("io.lodestone.(**)")
+        .should()
+        .beFreeOfCycles()
+        .ignoreDependency(
+            JavaClass.Predicates.resideInAPackage("io.lodestone.repository"),
+            FEATURES_OF_THE_REPOSITORY)
+        .check(HOUSE);
+  }
+
+  @Test
+  void otherModulesReachTheFeaturesOfTheRepositoryThroughItsApi() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("io.lodestone.repository..")
+        .should()
+        .dependOnClassesThat(FEATURES_OF_THE_REPOSITORY)
+        .check(HOUSE);
   }
 
   @Test
