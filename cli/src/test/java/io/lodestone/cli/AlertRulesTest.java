@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The alert rules in {@code docs}, by Prometheus' own checker: each fires for the series in {@code
  * alerts/*.test.yaml} that it is there for.
  */
+@Tag("slow")
 @Tag("once")
 final class AlertRulesTest {
   private static final Path EXAMPLES = Path.of("..", "docs", "examples");

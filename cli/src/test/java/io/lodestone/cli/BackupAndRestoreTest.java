@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * The main promise, on stock etcd at both ends: what was captured while writers ran comes back
  * exactly, at any revision; {@code -Dlodestone.restored=N} says at how many.
  */
+@Tag("slow")
 @Tag("once")
 final class BackupAndRestoreTest {
   private static final int WRITES = 3_000;

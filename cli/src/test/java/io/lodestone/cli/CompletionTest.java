@@ -22,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the shells themselves complete. */
+@Tag("slow")
 @Tag("once")
 final class CompletionTest {
   /** Shows what was typed once it is complete, a word in brackets each. */

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console as a process. The module {@code console} has the tests of its pages. */
+@Tag("slow")
 final class ConsoleCommandTest {
   private static final Pattern LINK =
       Pattern.compile("http://127\\.0\\.0\\.1:[0-9]+/login\\?token=[0-9a-f]+");

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code lodestone ctl} as a process, started by the launcher: arguments, input, signals, exit
  * codes and a real terminal.
  */
+@Tag("slow")
 @Tag("once")
 final class CtlCommandTest {
   @TempDir static Path folder;

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster and its backups, inspected from the command line. */
+@Tag("slow")
 @Tag("once")
 final class InspectCommandTest {
   private static final String THING =

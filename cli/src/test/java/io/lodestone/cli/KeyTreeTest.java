@@ -45,6 +45,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The tree of keys, of stock etcd and of a store, against a sorted set. */
+@Tag("slow")
 @Tag("once")
 final class KeyTreeTest {
   private static final Comparator<ByteString> ORDER =

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the documentation says of restoring the etcd of a Kubernetes cluster. */
+@Tag("slow")
 @Tag("once")
 @EnabledIf("io.lodestone.testkit.Kubernetes#isInstalled")
 final class KubernetesTest {

@@ -1,7 +1,5 @@
 package io.lodestone.cli;
 
-import java.time.Duration;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -15,6 +13,7 @@ import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.server.EmbeddedCluster;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Of a cluster whose majority is lost for good, the member that is left can be saved. */
+@Tag("slow")
 @Tag("once")
 final class LastMemberTest {
   @TempDir Path folder;
@@ -50,8 +50,10 @@ final class LastMemberTest {
       List<String> endpoints =
           cluster.names().stream().map(name -> cluster.member(name).endpoint()).toList();
       // On a busy machine, the first write to a new cluster takes longer than the default timeout.
-ClientOptions patient = ClientOptions.of(endpoints.get(0)).withTimeouts(Duration.ofMinutes(1), Duration.ofMinutes(1));
-try (EtcdConnection client = EtcdConnection.open(patient)) {
+      ClientOptions patient =
+          ClientOptions.of(endpoints.get(0))
+              .withTimeouts(Duration.ofMinutes(1), Duration.ofMinutes(1));
+      try (EtcdConnection client = EtcdConnection.open(patient)) {
         for (String value : List.of("1", "2")) {
           PutRequest put =
               PutRequest.newBuilder()

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** {@code migrate verify} between two stock clusters that were written alike. */
+@Tag("slow")
 @Tag("once")
 class MigrateVerifyCommandTest {
   private static final int KEYS = 60;

@@ -40,6 +40,7 @@ import org.slf4j.LoggerFactory;
  * Requests and memory of queries in a large backup with an hour of changes. The long form has
  * {@code -Dlodestone.objects.keys=1000000}, and so 100,000 changes.
  */
+@Tag("slow")
 @Tag("once")
 final class ObjectQueryCostTest {
   private static final Logger LOG = LoggerFactory.getLogger(ObjectQueryCostTest.class);

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * -Dlodestone.days.events=N} happen in a day, and {@code -Dlodestone.days.keys=N} are deleted in
  * one revision. The seed also says what the members are, and where backups are kept.
  */
+@Tag("slow")
 @Tag("once")
 final class OperatorsDaysTest {
   private static final long FIRST_SEED = Long.getLong("lodestone.days.seed", 1);

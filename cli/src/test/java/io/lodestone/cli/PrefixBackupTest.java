@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tenants who may read their own prefix and nothing else back it up, on real clusters. */
+@Tag("slow")
 @Tag("once")
 final class PrefixBackupTest {
   private static final String ROOT = "root:secret";

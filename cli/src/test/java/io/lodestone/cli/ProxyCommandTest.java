@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 /** {@code proxy} as people type it, with stock etcdctl as its client. */
+@Tag("slow")
 @Tag("once")
 final class ProxyCommandTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

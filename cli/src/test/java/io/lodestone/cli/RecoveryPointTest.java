@@ -35,6 +35,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** How much is lost when a cluster and its agent die at the same moment, under writes. */
+@Tag("slow")
 @Tag("once")
 final class RecoveryPointTest {
   private static final Logger LOG = LoggerFactory.getLogger(RecoveryPointTest.class);

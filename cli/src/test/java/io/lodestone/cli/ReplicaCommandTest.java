@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code replica} as a process, and the commands that look at it. */
+@Tag("slow")
 @Tag("once")
 final class ReplicaCommandTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -55,6 +55,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * the replica, and for it alone, are at another address: the members name themselves by a host name
  * that its process resolves otherwise.
  */
+@Tag("slow")
 @Tag("once")
 final class ReplicaFaultsTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);

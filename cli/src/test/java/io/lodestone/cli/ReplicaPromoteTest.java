@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * A replica whose source is gone becomes a store, or members of stock etcd; one begins on a backup.
  */
+@Tag("slow")
 @Tag("once")
 final class ReplicaPromoteTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -14,12 +14,14 @@ import io.lodestone.sandbox.EtcdRelease;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A prefix was deleted and is brought back out of a repository. */
+@Tag("slow")
 final class RestoreKeysCommandTest {
   @TempDir Path folder;
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Mistakes in a real control plane with its controllers, found in the backup and undone. */
+@Tag("slow")
 @Tag("once")
 @EnabledIf("io.lodestone.testkit.Kubernetes#isInstalled")
 final class RestoreObjectsTest {

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A cluster comes back under its id with another history, and passes its old revision unseen. */
+@Tag("slow")
 @Tag("once")
 final class RestoredSourceTest {
   @TempDir Path folder;

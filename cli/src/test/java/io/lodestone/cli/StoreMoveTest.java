@@ -43,6 +43,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * -Dlodestone.migrate.stores="store 3.4,3.5 store,store store"} says which; {@code
  * -Dlodestone.migrate.writes=2000} how much is written meanwhile.
  */
+@Tag("slow")
 @Tag("once")
 final class StoreMoveTest {
   private static final String RUNS = System.getProperty("lodestone.migrate.stores", "store 3.5");

@@ -48,6 +48,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Into our own store and out of it: backups, snapshot files and disks of stock etcd, and back. */
+@Tag("slow")
 @Tag("once")
 final class StoreRestoreTest {
   private static final long HELD_LEASE = 0x10de5704eL;

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The keys of a stock etcd, now and in its backup. */
+@Tag("slow")
 @Tag("once")
 @EnabledIf(Chromium.IS_INSTALLED)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The objects of a real API server. */
+@Tag("slow")
 @Tag("once")
 @EnabledIf("isPossible")
 final class KubernetesInBrowserTest {

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The three ways to log in. */
+@Tag("slow")
 @Tag("once")
 @EnabledIf(Chromium.IS_INSTALLED)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands that need several members, a second cluster, TLS or files, against stock etcd. */
+@Tag("slow")
 @Tag("once")
 final class ClusterCommandsTest {
   private static final EtcdRelease ETCD = EtcdRelease.of("3.5");

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * keys more.
  */
 @Timeout(120)
+@Tag("slow")
 @Tag("once")
 final class DivergedMembersTest {
   private static final EtcdRelease RELEASE = EtcdRelease.of("3.5");

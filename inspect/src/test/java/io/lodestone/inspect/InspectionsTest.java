@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Inspections of three members of stock etcd, whole and harmed. */
 @Timeout(120)
+@Tag("slow")
 @Tag("once")
 final class InspectionsTest {
   private static final EtcdRelease RELEASE = EtcdRelease.of("3.5");

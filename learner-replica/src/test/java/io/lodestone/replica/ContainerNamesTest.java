@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A learner of members whose hosts are called as docker compose calls them. */
+@Tag("slow")
 @Tag("once")
 final class ContainerNamesTest {
   private static final String HOST = "project_etcd_1.test";

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A replica whose disk is, or becomes, too small: it ends, says so, and goes on with more room. */
+@Tag("slow")
 @Tag("once")
 final class FullDiskTest {
   private static final int VALUE_BYTES = 64 << 10;

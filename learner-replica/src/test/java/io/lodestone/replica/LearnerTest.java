@@ -74,6 +74,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replica that is a learner of real clusters, beside their members. */
+@Tag("slow")
 @Tag("once")
 final class LearnerTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);

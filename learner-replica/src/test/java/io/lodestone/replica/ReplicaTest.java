@@ -50,6 +50,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replica of real clusters, beside its source. */
+@Tag("slow")
 @Tag("once")
 final class ReplicaTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

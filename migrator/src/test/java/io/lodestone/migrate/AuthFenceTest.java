@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The fence that takes the permission to write away from every role. */
+@Tag("slow")
 @Tag("once")
 final class AuthFenceTest {
   @TempDir Path folder;

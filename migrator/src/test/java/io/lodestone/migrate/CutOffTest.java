@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * a source that takes writes. {@code -Dlodestone.migrate.faults=40} makes the run longer, {@code
  * -Dlodestone.migrate.seed=...} another one.
  */
+@Tag("slow")
 @Tag("once")
 final class CutOffTest {
   private static final int FAULTS = Integer.getInteger("lodestone.migrate.faults", 4);

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Moves whose destination is written once the source stands still. */
+@Tag("slow")
 @Tag("once")
 final class LateSeedTest {
   @TempDir Path folder;

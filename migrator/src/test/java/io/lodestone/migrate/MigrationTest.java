@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Whole moves between stock clusters, under load. */
+@Tag("slow")
 @Tag("once")
 final class MigrationTest {
   private static final boolean ALL = Boolean.getBoolean("lodestone.migrate.allPairs");

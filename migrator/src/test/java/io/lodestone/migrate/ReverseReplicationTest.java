@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Moves that are taken back after clients have written to the destination. */
+@Tag("slow")
 @Tag("once")
 final class ReverseReplicationTest {
   @TempDir Path folder;

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * What the chart and the operator do before any pod runs. The operator starts after one of its two
  * namespaces was deleted, and backs up the API server's own etcd in the other.
  */
+@Tag("slow")
 @Tag("once")
 @EnabledIf("io.lodestone.operator.ControlPlane#isPossible")
 final class LodestoneOperatorTest {

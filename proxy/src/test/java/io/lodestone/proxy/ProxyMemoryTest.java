@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
  * Clients ask for far more than the proxy's memory. It runs in a process that ends if it needs
  * more.
  */
+@Tag("slow")
 @Tag("once")
 final class ProxyMemoryTest extends SharedEtcdTestBase {
   private static final int CROWD = 200;

@@ -49,6 +49,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Damages each object of a repository with two bases and a log in turn, and compares the revisions
  * that can be restored with those for which the intact objects suffice.
  */
+@Tag("slow")
 @Tag("once")
 final class DamageSweepTest {
 

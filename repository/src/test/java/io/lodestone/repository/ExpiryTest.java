@@ -70,6 +70,7 @@ final class ExpiryTest {
   }
 
   @Test
+  @Tag("slow")
   void randomLivesKeepWhatRandomPoliciesPromise() throws Exception {
     for (long seed = FIRST_SEED; seed < FIRST_SEED + LIVES; seed++) {
       new ExpiryTest().keepsPromises(seed);

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * made of the log, compaction, expiry and copying that break off anywhere, answers that get lost.
  * Whatever happens, what is promised can be restored, from both.
  */
+@Tag("slow")
 final class LifeTest {
   private static final int LIVES = Integer.getInteger("lodestone.lives", 3);
   private static final int STRETCHES = Integer.getInteger("lodestone.life.stretches", 6);

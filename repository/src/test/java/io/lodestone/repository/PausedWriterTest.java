@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
  * over, and merge and expire what they left. What any of them reports as durable is in the log at
  * that moment.
  */
+@Tag("slow")
 @Tag("once")
 final class PausedWriterTest {
   private static final int LIVES = Integer.getInteger("lodestone.pauses.lives", 10);

@@ -49,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 @Tag("once")
 class AgentDaemonTest {
   private static final String EVERY_SECOND = "'* * * * * ?'";

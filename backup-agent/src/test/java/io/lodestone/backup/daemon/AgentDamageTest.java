@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a running agent says and does when its backup is harmed, or its cluster is. */
+@Tag("slow")
 @Tag("once")
 final class AgentDamageTest {
 

@@ -39,6 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an agent does where something outside is not as it should be. */
+@Tag("slow")
 @Tag("once")
 class AgentTroubleTest {
   @TempDir Path folder;

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Agents that inspect stock etcd every second. */
+@Tag("slow")
 @Tag("once")
 @Timeout(120)
 final class ScheduledInspectionsTest {

@@ -89,6 +89,7 @@ import org.slf4j.LoggerFactory;
  * and the object store is at its worst. In the end every promised revision is what a client saw,
  * and nothing that is not promised is left.
  */
+@Tag("slow")
 @Tag("once")
 final class ThreeDaysTest {
   private static final Logger LOG = LoggerFactory.getLogger(ThreeDaysTest.class);

@@ -12,10 +12,12 @@ import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Against one member that wants a client certificate and one that does not. */
+@Tag("slow")
 class TlsTest {
   @TempDir static Path folder;
   private static CertificateAuthority authority;

@@ -46,6 +46,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replays into stock etcd, held against what the history itself hashes to. */
+@Tag("slow")
 @Tag("once")
 final class RevisionReplaySinkTest {
   private static final LeaseId LEASE = new LeaseId(0x77);

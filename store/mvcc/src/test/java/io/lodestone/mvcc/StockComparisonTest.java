@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The same requests to stock etcd and to the engine: responses, refusals, revisions and hashes must
  * be equal.
  */
+@Tag("slow")
 @Tag("once")
 final class StockComparisonTest {
   private static final int REQUESTS = 4000;

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What members refuse, and how they leave; etcdctl is told what stock etcd tells. */
+@Tag("slow")
 @Tag("once")
 @Timeout(240)
 final class ClusterRulesTest {

@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three stores that are one cluster, in this process. */
 @Timeout(240)
+@Tag("slow")
 @Tag("once")
 final class ClusterTest {
   /** So long that some 50 of them fill a piece of the log, as it is cut where that many go. */

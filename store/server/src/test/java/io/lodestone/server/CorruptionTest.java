@@ -34,6 +34,7 @@ import org.rocksdb.RocksIterator;
 import org.slf4j.LoggerFactory;
 
 /** A member whose stored data were changed behind its back. */
+@Tag("slow")
 @Tag("once")
 @Timeout(300)
 final class CorruptionTest {

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Data directories that exist before they are written, as the root of a volume does: it can be
  * neither renamed nor deleted.
  */
+@Tag("slow")
 @Tag("once")
 final class ExistingMemberDirectoryTest {
   private static final int KEYS = 5;

@@ -57,6 +57,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Directories written by us, served by stock etcd. */
+@Tag("slow")
 @Tag("once")
 class RestoredClusterTest {
   /** So that no lease of the source expires while the test looks at the target. */

@@ -16,11 +16,13 @@ import io.lodestone.operator.crd.RestoreResource;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The chart's {@code lodestone store}, with a client that writes through its Service. */
 @OnNode
+@Tag("slow")
 final class ChartStoreTest {
   private static final String STORE = "db-store";
   private static final String PODS = "app.kubernetes.io/component=store";

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @OnNode
 @Isolated
 @LongForm
+@Tag("slow")
 final class FootprintTest {
   private static final int BACKUPS = 50;
 

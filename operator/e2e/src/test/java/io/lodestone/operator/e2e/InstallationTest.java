@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** The chart, and the plain manifests that are made of it. */
 @OnNode
 @Isolated
+@Tag("slow")
 final class InstallationTest {
   private static final Path MANIFESTS = KubernetesNode.PROJECT.resolve("operator/manifests.yaml");
   private static final String CHART = KubernetesNode.CHART.toString();

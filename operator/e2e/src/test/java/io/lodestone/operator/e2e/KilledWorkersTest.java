@@ -11,11 +11,13 @@ import io.lodestone.operator.crd.MigrationResource;
 import io.lodestone.operator.crd.RestoreResource;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The pods of restores and of a migration are killed in the middle of a database of 300 MiB. */
 @OnNode
 @LongForm
+@Tag("slow")
 final class KilledWorkersTest {
   private static final int KEYS = 9_600;
   private static final int VALUE_BYTES = 32 << 10;

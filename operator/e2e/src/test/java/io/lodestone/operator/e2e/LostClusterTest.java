@@ -12,6 +12,7 @@ import io.lodestone.operator.crd.EtcdRestoreStatus.RestorePhase;
 import io.lodestone.operator.crd.RestoreResource;
 import java.time.Instant;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
  * ways.
  */
 @OnNode
+@Tag("slow")
 final class LostClusterTest {
   @Test
   void itComesBackAsItWasTenSecondsBeforeABadDelete(TestNamespace here) {

@@ -9,12 +9,14 @@ import io.lodestone.operator.crd.ClusterResource;
 import io.lodestone.operator.crd.MigrationResource;
 import io.lodestone.operator.crd.RestoreResource;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The API server refuses what it can see to be wrong. Conditions name the rest. */
 @OnNode
+@Tag("slow")
 final class MistakenSpecsTest {
   @ParameterizedTest
   @CsvSource(

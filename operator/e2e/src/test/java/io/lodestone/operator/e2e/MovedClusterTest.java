@@ -10,10 +10,12 @@ import io.lodestone.operator.crd.EtcdMigrationStatus;
 import io.lodestone.operator.crd.MigrationResource;
 import io.lodestone.operator.crd.ReplicaResource;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Migrations and replicas between pods, with a client that writes through a Service. */
 @OnNode
+@Tag("slow")
 final class MovedClusterTest {
   static final String MOVE =
       "source: old, destination: new, leaseGrace: 1s, service: {name: clients, disconnectClients:"

@@ -49,6 +49,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * <p>A long run: {@code -Dlodestone.cluster.soak=SECONDS}; with {@code
  * -Dlodestone.cluster.release=3.5} the same for stock etcd.
  */
+@Tag("slow")
 @Tag("once")
 @Timeout(value = 1, unit = TimeUnit.DAYS)
 final class AuthHistoryTest {

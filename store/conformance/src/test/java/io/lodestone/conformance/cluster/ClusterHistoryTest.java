@@ -50,6 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * clocks jump.
  */
 @Timeout(value = 1, unit = TimeUnit.DAYS)
+@Tag("slow")
 @Tag("once")
 final class ClusterHistoryTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);

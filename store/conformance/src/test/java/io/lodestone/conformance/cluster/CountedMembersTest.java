@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Of three members, one may be killed in the moment in which they have come to be three voters, as
  * far as anyone can see; and who is no member any more ends. Ours and stock etcd's.
  */
+@Tag("slow")
 @Tag("once")
 @Timeout(240)
 final class CountedMembersTest {

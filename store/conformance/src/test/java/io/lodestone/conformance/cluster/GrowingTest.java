@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * change, under a client that writes: nothing that was acknowledged is lost, it serves again, and
  * takes the other one.
  */
+@Tag("slow")
 @Tag("once")
 @Timeout(240)
 final class GrowingTest {

@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * A member that takes over the leader's state becomes its equal, although in the middle of that it
  * is killed, loses power or has a full disk, or its leader is killed.
  */
+@Tag("slow")
 @Tag("once")
 @Timeout(240)
 final class KilledTakeoverTest {

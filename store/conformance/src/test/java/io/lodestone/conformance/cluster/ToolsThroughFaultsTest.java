@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * -Dlodestone.cluster.soak=SECONDS}, in {@link Surroundings} as asked for; with {@code
  * -Dlodestone.cluster.release=3.5} the same for stock etcd.
  */
+@Tag("slow")
 @Tag("once")
 @Timeout(value = 1, unit = TimeUnit.DAYS)
 final class ToolsThroughFaultsTest {

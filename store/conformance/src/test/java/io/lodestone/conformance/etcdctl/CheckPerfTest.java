@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * long the slowest request took is as much about this machine as about the server, so either will
  * do.
  */
+@Tag("slow")
 @Tag("once")
 final class CheckPerfTest {
   private static final Pattern SHAPE =

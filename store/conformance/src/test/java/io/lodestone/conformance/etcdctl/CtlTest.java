@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The same commands typed at etcdctl and at {@code lodestone ctl}: the same output, the same errors
  * of the cluster, the same exit code.
  */
+@Tag("slow")
 @Tag("once")
 final class CtlTest {
   /** Lines of standard error that only one of the two has: logs, notes and hints. */

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The same commands typed at both sides: the same output, the same errors, the same exit code. */
+@Tag("slow")
 @Tag("once")
 final class EtcdctlTest {
   @TempDir static Path folder;

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The same HTTP requests to both sides: the same status, the same content type, the same body. */
+@Tag("slow")
 @Tag("once")
 final class GatewayTest {
   /** etcd ends it with nothing where the reason is that nobody is logged in; our store says why. */

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Dashboards and alerts made for etcd find the metrics they ask for, and what they mean. */
+@Tag("slow")
 @Tag("once")
 final class MetricsTest {
   private static final String[] TIMED = {"--metrics=extensive"};

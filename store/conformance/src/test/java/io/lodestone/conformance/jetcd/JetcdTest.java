@@ -16,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("slow")
 @Tag("once")
 @ParameterizedClass
 @MethodSource("io.lodestone.conformance.Contestants#candidates")

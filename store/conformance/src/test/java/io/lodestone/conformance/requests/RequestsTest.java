@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@code -Dlodestone.conformance.requests=100000} makes the runs longer, {@code
  * -Dlodestone.conformance.seed=...} makes another one, {@code random} one that nobody has seen.
  */
+@Tag("slow")
 @Tag("once")
 @ParameterizedClass
 @MethodSource("io.lodestone.conformance.Contestants#candidates")

@@ -59,6 +59,7 @@ import org.junit.jupiter.api.io.TempDir;
  * or refuses, and lives.
  */
 @Timeout(180)
+@Tag("slow")
 @Tag("once")
 final class LargeRequestsTest {
   private static final int KEYS = Integer.getInteger("lodestone.large.keys", 150_000);

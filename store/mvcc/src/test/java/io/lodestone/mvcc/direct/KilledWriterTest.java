@@ -13,10 +13,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** kill -9 at any moment: whatever was acknowledged is there, in whole revisions. */
+@Tag("slow")
 final class KilledWriterTest {
   private static final int KILLS = 5;
 

@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
@@ -36,6 +37,7 @@ import org.slf4j.LoggerFactory;
  * With {@code -Dlodestone.raft.soak=SECONDS}, as root, five members in network namespaces, for that
  * long; {@code -Dlodestone.raft.seed} repeats a run's choices.
  */
+@Tag("slow")
 class FaultsTest {
   private static final Logger LOG = LoggerFactory.getLogger(FaultsTest.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
