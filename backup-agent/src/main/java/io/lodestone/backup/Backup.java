@@ -233,10 +233,12 @@ public final class Backup {
    * #untilCaughtUp} has set. Every failure is a {@link LodestoneException} with a hint, except for
    * those of local I/O.
    *
-   * @throws UnavailableException if the cluster cannot be reached at the start
-   * @throws UnreachableStoreException if the repository cannot be reached at the start
-   * @throws RepositoryHeldException if another process backs this cluster up into the repository
-   * @throws FencedException if another process has taken over meanwhile
+   * @throws io.lodestone.client.UnavailableException if the cluster cannot be reached at the start
+   * @throws io.lodestone.repository.objects.UnreachableStoreException if the repository cannot be
+   *     reached at the start
+   * @throws io.lodestone.repository.RepositoryHeldException if another process backs this cluster
+   *     up into the repository
+   * @throws io.lodestone.repository.FencedException if another process has taken over meanwhile
    * @throws BackupDamagedException if the backup is damaged, and new bases have not healed it
    * @throws InterruptedException if the thread is interrupted. The run drops what it has not
    *     flushed; the repository stays valid, and the next run continues it

@@ -1,6 +1,6 @@
 /**
- * The {@code lodestone} program: what people type and see. Each command is one class that wires its
- * parts top to bottom, runs them, and prints a {@link Report}. Nothing else in the house prints.
- * Start at {@link Lodestone}.
+ * The {@code lodestone} program: what people type and see. Start at {@link Lodestone}; {@link
+ * Commands} lists all commands. Each has a package, and a class that parses its options, calls the
+ * job's library and prints a {@code Report}. No other module prints.
  */
 package io.lodestone.cli;

@@ -124,7 +124,7 @@ public final class ReplicaBuilder {
   /**
    * Makes the replica, which contacts no cluster yet.
    *
-   * @throws InvalidConfigException if a URL or one of etcd's flags is wrong
+   * @throws io.lodestone.settings.InvalidConfigException if a URL or one of etcd's flags is wrong
    * @throws IllegalArgumentException if the options do not fit the mode
    */
   public Replica build() {
