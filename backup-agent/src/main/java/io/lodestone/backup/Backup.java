@@ -230,7 +230,7 @@ public final class Backup {
 
   /**
    * Backs up on this thread until {@link #stop}, or until the end that {@link #snapshot} or {@link
-   * #untilCaughtUp} has set. Every failure is a {@link LodestoneException} with a hint, except for
+   * #untilCaughtUp} has set. Every failure is a {@link io.lodestone.api.LodestoneException} with a hint, except for
    * those of local I/O.
    *
    * @throws io.lodestone.client.UnavailableException if the cluster cannot be reached at the start
