@@ -17,6 +17,8 @@ public final class ProgressDisplay implements AutoCloseable {
   }
 
   /**
+   * Begins a progress bar, which shows nothing without a terminal.
+   *
    * @param unit the unit of the display, for example {@code " rows"}; one unit stands for {@code
    *     unitSize} of what is counted
    */

@@ -31,6 +31,8 @@ public final class RestorePlanner {
   }
 
   /**
+   * Returns what a restore would read.
+   *
    * @param until the revision to restore; empty for the end of {@code range}
    */
   public RestorePlan plan(

@@ -51,6 +51,8 @@ public final class OriginFinder {
   }
 
   /**
+   * Returns how the lineage relates to the others in {@code all}.
+   *
    * @param source the agent's host and endpoints, by which a cluster with a new id is recognized
    */
   public LineageOrigin find(List<Lineage> all, String source) throws IOException {

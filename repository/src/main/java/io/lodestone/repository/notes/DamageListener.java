@@ -21,6 +21,8 @@ public final class DamageListener {
   }
 
   /**
+   * Warns of damage, and records it for the verdict.
+   *
    * @param consequence what the reader does about it
    */
   public void found(EntryLog log, List<Damage> damage, String consequence) {

@@ -17,6 +17,8 @@ public final class ExpiredSpan {
   private ExpiredSpan() {}
 
   /**
+   * Returns the header of a span that takes the place of expired entries.
+   *
    * @param previous the hash of the entry before {@code firstSeq}
    * @param last the header of the last of the entries; empty if it cannot be read
    * @param behind the header of the entry after them

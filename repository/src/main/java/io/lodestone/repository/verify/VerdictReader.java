@@ -49,6 +49,8 @@ public final class VerdictReader {
   }
 
   /**
+   * Returns the verdict on the lineage.
+   *
    * @param index has the newest range at least
    * @param audit the last look at the objects
    */
