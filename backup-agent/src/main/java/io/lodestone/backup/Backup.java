@@ -230,8 +230,8 @@ public final class Backup {
 
   /**
    * Backs up on this thread until {@link #stop}, or until the end that {@link #snapshot} or {@link
-   * #untilCaughtUp} has set. Every failure is a {@link io.lodestone.api.LodestoneException} with a hint, except for
-   * those of local I/O.
+   * #untilCaughtUp} has set. Every failure is a {@link io.lodestone.api.LodestoneException} with a
+   * hint, except for those of local I/O.
    *
    * @throws io.lodestone.client.UnavailableException if the cluster cannot be reached at the start
    * @throws io.lodestone.repository.objects.UnreachableStoreException if the repository cannot be
