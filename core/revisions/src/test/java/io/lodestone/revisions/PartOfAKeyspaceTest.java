@@ -56,7 +56,7 @@ final class PartOfAKeyspaceTest {
             LodestoneException.class,
             e -> {
               assertThat(e).hasMessageContaining("'/one/' only");
-              assertThat(e.hint()).contains("restore keys");
+              assertThat(e.remedies()).containsExactly(StreamRemedy.USE_SELECTED_KEYS);
             });
     assertThatThrownBy(() -> StreamOrder.after(10).advance(PART))
         .isInstanceOf(LodestoneException.class);
