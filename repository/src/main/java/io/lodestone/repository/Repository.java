@@ -37,7 +37,6 @@ import io.lodestone.repository.retention.SpanMerge;
 import io.lodestone.repository.verify.RepositoryDescriber;
 import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.repository.verify.VerdictReader;
-import io.lodestone.repository.write.FencedLogWriter;
 import io.lodestone.repository.write.PartUploader;
 import io.lodestone.repository.write.ResumePositionFinder;
 import io.lodestone.revisions.RevisionRecord;

@@ -2,6 +2,7 @@ package io.lodestone.repository;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.concurrent.Threads;
+import io.lodestone.repository.FencedLogWriter.Facts;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.chain.LiveLeases;
@@ -18,10 +19,6 @@ import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.write.BaseEntryBuilder;
 import io.lodestone.repository.write.BaseSynthesis;
-import io.lodestone.repository.write.CommitOperation;
-import io.lodestone.repository.write.EntryBuilder;
-import io.lodestone.repository.write.FencedLogWriter;
-import io.lodestone.repository.write.FencedLogWriter.Facts;
 import io.lodestone.repository.write.Heartbeat;
 import io.lodestone.repository.write.PartUploader;
 import io.lodestone.repository.write.ResumePositionFinder;

@@ -1,6 +1,7 @@
 package io.lodestone.repository.copy;
 
 import io.lodestone.concurrent.Threads;
+import io.lodestone.repository.FencedLogWriter;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.RepositoryCopyReport;
 import io.lodestone.repository.RepositoryCopySettings;
@@ -9,7 +10,6 @@ import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.ObjectPrefetcher;
 import io.lodestone.repository.notes.DamageListener;
-import io.lodestone.repository.write.FencedLogWriter;
 import io.lodestone.repository.write.Heartbeat;
 import io.lodestone.repository.write.PartUploader;
 import io.lodestone.repository.write.SpanReservation;

@@ -1,5 +1,7 @@
 package io.lodestone.repository.copy;
 
+import io.lodestone.repository.EntryBuilder;
+import io.lodestone.repository.EntryBuilder.Content;
 import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.chain.ChainLink;
 import io.lodestone.repository.chain.EntryContentStream;
@@ -20,8 +22,6 @@ import io.lodestone.repository.format.SealedObject;
 import io.lodestone.repository.format.Sha256;
 import io.lodestone.repository.format.Span;
 import io.lodestone.repository.point.LogStream;
-import io.lodestone.repository.write.EntryBuilder;
-import io.lodestone.repository.write.EntryBuilder.Content;
 import io.lodestone.repository.write.PartUploader;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Complete;

@@ -1,6 +1,8 @@
 package io.lodestone.repository.retention;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.EntryBuilder;
+import io.lodestone.repository.EntryBuilder.Content;
 import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.chain.ChainLink;
 import io.lodestone.repository.chain.EntryContentStream;
@@ -23,8 +25,6 @@ import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.StoredObject;
 import io.lodestone.repository.objects.UnreachableStoreException;
 import io.lodestone.repository.point.LogStream;
-import io.lodestone.repository.write.EntryBuilder;
-import io.lodestone.repository.write.EntryBuilder.Content;
 import io.lodestone.repository.write.PartUploader;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.End;

@@ -33,7 +33,7 @@ public final class PartUploader implements AutoCloseable {
   }
 
   /** Waits until another upload may begin, then begins to store this part. */
-  void upload(String name, SealedObject part) throws IOException, InterruptedException {
+  public void upload(String name, SealedObject part) throws IOException, InterruptedException {
     while (underWay.size() >= uploads) {
       awaitOldest();
     }

@@ -1,5 +1,6 @@
 package io.lodestone.repository.write;
 
+import io.lodestone.repository.FencedLogWriter;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.ResumePosition;
 import io.lodestone.repository.ResumePosition.End;

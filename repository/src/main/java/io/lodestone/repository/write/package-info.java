@@ -1,5 +1,5 @@
 /**
- * Builds entries, uploads their parts, and appends them to a log that has one writer at a time.
- * Start with {@link FencedLogWriter}.
+ * The parts of a {@link io.lodestone.repository.RepositoryWriter}: builds bases, uploads parts, and
+ * keeps the heartbeat.
  */
 package io.lodestone.repository.write;

@@ -1,6 +1,5 @@
-package io.lodestone.repository.write;
+package io.lodestone.repository;
 
-import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.format.CompressedFrames;
 import io.lodestone.repository.format.ContentCipher;
@@ -13,6 +12,7 @@ import io.lodestone.repository.format.PartHeader;
 import io.lodestone.repository.format.PartReference;
 import io.lodestone.repository.format.SealedObject;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.write.PartUploader;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import java.io.IOException;

@@ -1,10 +1,9 @@
-package io.lodestone.repository.write;
+package io.lodestone.repository;
 
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.write.FencedLogWriter.Facts;
+import io.lodestone.repository.FencedLogWriter.Facts;
 
 /** One step of a writer's next commit, such as appending an entry to the backup log. */
-public sealed interface CommitOperation {
+sealed interface CommitOperation {
 
   /** Append an entry. */
   record Append(EntryBuilder entry, EntryBuilder.Content content, Facts facts)

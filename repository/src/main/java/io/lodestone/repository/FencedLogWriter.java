@@ -1,10 +1,6 @@
-package io.lodestone.repository.write;
+package io.lodestone.repository;
 
 import io.lodestone.api.LodestoneException;
-import io.lodestone.repository.FencedException;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.RepositoryHeldException;
-import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.chain.ChainLink;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.LineageObjectNames;
@@ -24,6 +20,8 @@ import io.lodestone.repository.format.OpenedObject;
 import io.lodestone.repository.format.PartReference;
 import io.lodestone.repository.format.SealedObject;
 import io.lodestone.repository.format.WriterIdentity;
+import io.lodestone.repository.write.Heartbeat;
+import io.lodestone.repository.write.SpanReservation;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
