@@ -3,8 +3,11 @@ package io.lodestone.repository;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.ImmutableList;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.objects.MemoryObjectStore;
+import io.lodestone.repository.objects.StoredObject;
 import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.revisions.StreamItem.Reason;
 import java.io.IOException;
@@ -170,6 +173,23 @@ final class LineageResolverTest {
     assertThat(repository.resolver(CLOCK).toRestore(RecoveryTarget.NEWEST).lineage())
         .isEqualTo(second);
     assertThat(repository.verdict(second).findings()).isEmpty();
+  }
+
+  @Test
+  void aLossStaysOpenIfTheOldLineageLosesItsLogWithoutBeingDropped() throws Exception {
+    Lineage second = backUp(empty(1), Reason.DIVERGED, 2, "old");
+    LineageObjectNames names = new LineageObjectNames(first.toString());
+
+    for (StoredObject object : ImmutableList.copyOf(store.list(names.root(), ""))) {
+      if (List.of(names.entries(), names.spans(), names.parts()).stream()
+          .anyMatch(object.name()::startsWith)) {
+        store.delete(object.name());
+      }
+    }
+
+    assertThat(repository.verdict(second).has(BackupVerdict.Kind.DATA_LOST)).isTrue();
+    assertThatThrownBy(() -> restored(RecoveryTarget.NEWEST))
+        .isInstanceOf(LineageChoiceException.class);
   }
 
   @Test

@@ -86,7 +86,7 @@ public final class Origins {
   public List<Loss> openLosses(LineageOrigin origin) throws IOException {
     List<Loss> open = new ArrayList<>();
     for (Loss loss : origin.accepted() ? List.<Loss>of() : origin.losses()) {
-      if (hasContent(loss.lineage())) {
+      if (isKept(loss.lineage())) {
         open.add(loss);
       }
     }
@@ -120,16 +120,18 @@ public final class Origins {
   }
 
   /**
-   * Whether any entry, span or part of a lineage is left. Notes do not count: a drill or a
-   * verification that ran while the lineage was dropped still writes its result there.
+   * Whether a lineage was not dropped. One that has only lost its log still has its origin or its
+   * writer's note. Results of checks do not count: a drill that ran during the drop still writes
+   * one.
    */
-  private boolean hasContent(String lineage) throws IOException {
+  private boolean isKept(String lineage) throws IOException {
     if (Lineage.parse(lineage).isEmpty()) {
       return false;
     }
     LineageObjectNames names = new LineageObjectNames(lineage);
-    for (String directory : List.of(names.entries(), names.spans(), names.parts())) {
-      if (store.list(directory, "").hasNext()) {
+    for (String prefix :
+        List.of(names.entries(), names.spans(), names.parts(), names.origin(), names.writer())) {
+      if (store.list(prefix, "").hasNext()) {
         return true;
       }
     }
