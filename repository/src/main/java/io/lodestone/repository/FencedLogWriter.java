@@ -182,9 +182,9 @@ public final class FencedLogWriter {
   public void append(Facts facts, CompressedFrames inline, List<PartReference> parts)
       throws IOException {
     settle();
-    if (System.nanoTime() - checkedNanos > LONG_PAUSE.toNanos()) {
-      // Avoids storing an entry that would not count. The decisive check follows the append.
-      checkNotFenced();
+    // Avoids storing an entry that would not count. The decisive check follows the append.
+    if (System.nanoTime() - checkedNanos > LONG_PAUSE.toNanos() && log.isOvertaken(last.seq())) {
+      throw overtaken(last.seq());
     }
     EntryHeader header = header(facts, inline, parts);
     inDoubt = Optional.of(new Sealed(header, SealedObject.entry(log.cipher(), header, inline)));
@@ -194,7 +194,7 @@ public final class FencedLogWriter {
   /** Fails with a FencedException if another writer has taken over. */
   public void checkNotFenced() throws IOException {
     settle();
-    if (log.isOvertaken(last.seq())) {
+    if (log.hasEntryAfter(last.seq())) {
       throw overtaken(last.seq());
     }
     checkedNanos = System.nanoTime();

@@ -72,6 +72,19 @@ final class TakeoverTimeoutTest {
     assertThat(Repository.open(store).verify(Progress.NONE).isIntact()).isTrue();
   }
 
+  @Test
+  void aWriterWithNothingToWriteCanFindOutThatItWasReplaced() throws Exception {
+    try (RepositoryWriter first = open(FIRST, TakeoverTimeout.WHEN_SILENT, NOON)) {
+      first.checkNotFenced();
+
+      open(SECOND, TakeoverTimeout.FORCED, NOON).close();
+
+      assertThatThrownBy(first::checkNotFenced)
+          .isInstanceOf(FencedException.class)
+          .hasMessageContaining("agent-2");
+    }
+  }
+
   private void feed(RepositoryWriter writer, List<StreamItem> items) throws Exception {
     for (StreamItem item : items) {
       writer.accept(item);
