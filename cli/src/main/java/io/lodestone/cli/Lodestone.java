@@ -1,6 +1,7 @@
 package io.lodestone.cli;
 
 import io.lodestone.api.DnsCacheSettings;
+import io.lodestone.cli.backup.BackupAgentCommand;
 import io.lodestone.cli.ctl.CtlCommand;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.output.HelpPage;
@@ -58,6 +59,7 @@ public final class Lodestone implements Program {
   }
 
   public static void main(String[] arguments) {
+    BackupAgentCommand.ignoreReloadsUntilStarted(arguments);
     // The program is not translated, and libraries would write names of files with the language's
     // digits.
     Locale.setDefault(Locale.ROOT);

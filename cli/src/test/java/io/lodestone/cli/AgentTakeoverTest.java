@@ -6,12 +6,14 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lodestone.cli.SourceSampler.Sample;
 import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Shutdown;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.ResumePosition;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.sandbox.JavaProgram;
 import io.lodestone.sandbox.Workload;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -129,6 +132,32 @@ final class AgentTakeoverTest {
     }
     JsonNode described = Cli.report("backup", "describe", "--repository", repository());
     assertThat(described.path("writerStopped").asBoolean()).isTrue();
+  }
+
+  @Test
+  void aSighupDuringTheStartDoesNotEndTheAgent() throws Exception {
+    try (EtcdCluster source =
+        EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("source")).start()) {
+      List<String> command =
+          JavaProgram.command(
+              Lodestone.class,
+              List.of("-verbose:class"),
+              "backup",
+              "agent",
+              "--config",
+              settings(source).toString());
+      try (ChildProcess agent = ChildProcess.start(command, Map.of(), folder.resolve("log"))) {
+        // The program makes this object before it parses its arguments.
+        await()
+            .pollInterval(Duration.ofMillis(5))
+            .atMost(Duration.ofSeconds(30))
+            .until(() -> agent.output().contains(Shutdown.class.getName()));
+
+        signal(agent, "HUP");
+
+        await().atMost(Duration.ofSeconds(30)).until(() -> agent.output().contains(WRITES));
+      }
+    }
   }
 
   @Test

@@ -1,26 +1,33 @@
 package io.lodestone.cli;
 
+import static org.awaitility.Awaitility.await;
+
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.JavaProgram;
 import io.lodestone.testkit.WallClocks;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * A program of ours under operators and machines: it is killed, paused, and its clock is set.
  * Confined to one thread.
  */
 final class OperatedProcess implements AutoCloseable {
+  private static final Pattern LOG_LEVEL = Pattern.compile("INFO|WARN");
+
   private final Path log;
   private final String name;
   private final List<String> javaOptions;
   private final List<String> arguments;
   private final Optional<WallClocks> clocks;
   private ChildProcess process;
+  private int outputBeforeStart;
 
   /** Starts it. */
   OperatedProcess(Path folder, String name, List<String> javaOptions, List<String> arguments)
@@ -38,6 +45,7 @@ final class OperatedProcess implements AutoCloseable {
   }
 
   void start() throws IOException {
+    outputBeforeStart = Files.exists(log) ? Files.readString(log).length() : 0;
     process =
         ChildProcess.start(
             JavaProgram.command(Lodestone.class, javaOptions, arguments.toArray(String[]::new)),
@@ -56,6 +64,13 @@ final class OperatedProcess implements AutoCloseable {
 
   void resume() throws IOException, InterruptedException {
     signal("CONT");
+  }
+
+  /** Waits for the first line of its log. By then it has read its settings, and hears signals. */
+  void awaitStart() {
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> LOG_LEVEL.matcher(output()).find(outputBeforeStart));
   }
 
   /** Lets it read its settings again. */
@@ -82,7 +97,7 @@ final class OperatedProcess implements AutoCloseable {
     return process.isAlive();
   }
 
-  /** What it has said since it started the last time. */
+  /** What it has said, in all its runs. */
   String output() throws IOException {
     return process.output();
   }

@@ -122,6 +122,7 @@ final class OperatorsDay {
       }
       case SETTINGS_WRONG -> {
         end(agent);
+        agent.awaitStart();
         cluster.writeSettings(agent.name(), "any point for ever and a day");
         agent.reload();
         last(

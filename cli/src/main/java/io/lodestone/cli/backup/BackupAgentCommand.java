@@ -66,6 +66,16 @@ public final class BackupAgentCommand implements Callable<Integer> {
     STOP
   }
 
+  /**
+   * Keeps SIGHUP from ending the process while it starts, if the arguments name this command. No
+   * request is lost: the command installs its own handler before it first reads the settings.
+   */
+  public static void ignoreReloadsUntilStarted(String... arguments) {
+    if (arguments.length > 1 && arguments[0].equals("backup") && arguments[1].equals("agent")) {
+      Signals.register("HUP", () -> {});
+    }
+  }
+
   @Override
   public Integer call() throws InterruptedException {
     AgentConfigFile file = new AgentConfigFile(config, System.getenv());
