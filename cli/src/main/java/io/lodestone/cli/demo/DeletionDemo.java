@@ -8,6 +8,8 @@ import io.lodestone.api.etcdserverpb.DeleteRangeRequest;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.store.ServedStore;
+import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
@@ -30,7 +32,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class DeletionDemo {
   private static final ByteString ALL = KeyRange.all().start();
-  private static final Duration UNDER_WRITES = Duration.ofSeconds(5);
+  private static final Duration UNDER_WRITES = Duration.ofSeconds(3);
 
   private final DemoStage stage;
   private final Path folder;
@@ -84,8 +86,10 @@ final class DeletionDemo {
               "\nThe accident: somebody deletes all %d keys, at revision %d",
               state.keys(),
               deleted));
-      double captured =
-          stage.awaitCaptured(deleted, Map.of(), repository, agent).toMillis() / 1000.0;
+      double captured;
+      try (ObjectStore backups = ObjectStores.open(repository)) {
+        captured = stage.awaitCaptured(deleted, backups, agent).toMillis() / 1000.0;
+      }
       stage.print(String.format(Locale.ROOT, "  the backup knows of it %.1f s later", captured));
       report
           .fact("keys", state.keys())

@@ -4,6 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.json.JsonMappers;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.ResumePosition;
+import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
@@ -26,6 +30,7 @@ import java.util.stream.Collectors;
  */
 final class DemoStage implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   private final Class<?> program;
   private final PrintWriter out;
@@ -110,30 +115,37 @@ final class DemoStage implements AutoCloseable {
     return ask(Map.of(), arguments).isPresent();
   }
 
-  /** The last revision in a repository; 0 if there is no backup yet. */
-  long captured(Map<String, String> environment, String repository)
-      throws IOException, InterruptedException {
-    return ask(environment, List.of("backup", "describe", "--repository", repository))
-        .map(described -> described.path("lastRevision").asLong())
-        .orElse(0L);
-  }
-
   /**
    * Waits until an agent has captured {@code revision}, and returns how long that took. If the
    * agent does not, fails with its output.
    */
-  Duration awaitCaptured(
-      long revision, Map<String, String> environment, String repository, ChildProcess agent)
+  Duration awaitCaptured(long revision, ObjectStore backups, ChildProcess agent)
       throws IOException, InterruptedException {
     long start = System.nanoTime();
-    while (captured(environment, repository) < revision) {
-      if (!agent.isAlive() || System.nanoTime() - start > TIMEOUT.toNanos()) {
+    while (captured(backups) < revision) {
+      if (agent.endsWithin(POLL_INTERVAL) || System.nanoTime() - start > TIMEOUT.toNanos()) {
         throw new LodestoneException(
             "the agent does not capture revision " + revision + ":\n" + agent.output(),
             "the demo ends here; the message above is the agent's");
       }
     }
     return Duration.ofNanos(System.nanoTime() - start);
+  }
+
+  /** The last revision in a repository; 0 if there is no backup yet. */
+  private static long captured(ObjectStore backups) throws IOException {
+    if (!backups.list("", "").hasNext()) {
+      return 0;
+    }
+    Repository repository = Repository.open(backups);
+    List<Lineage> lineages = repository.lineages();
+    return lineages.isEmpty()
+        ? 0
+        : repository
+            .lastPosition(lineages.get(0))
+            .flatMap(ResumePosition::end)
+            .map(ResumePosition.End::revision)
+            .orElse(0L);
   }
 
   /** The arguments that restore into {@code target} for the members of {@code plan}. */

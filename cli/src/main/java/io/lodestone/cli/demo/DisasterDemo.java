@@ -3,6 +3,9 @@ package io.lodestone.cli.demo;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.Channel;
 import io.lodestone.cli.output.Report;
+import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.objects.ObjectStoreCredentials;
+import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
@@ -19,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
@@ -28,14 +32,32 @@ import java.util.concurrent.TimeUnit;
  * installed. Then all members lose their disks, and the cluster is restored from each repository.
  */
 final class DisasterDemo {
-  private static final Duration UNDER_WRITES = Duration.ofSeconds(8);
+  private static final Duration UNDER_WRITES = Duration.ofSeconds(4);
 
   private final DemoStage stage;
   private final EtcdRelease release;
   private final Path folder;
 
-  /** A repository, and the environment variables for commands that use it. */
-  private record Store(String kind, String address, Map<String, String> environment) {}
+  /** A repository, and its keys if it is in a bucket. */
+  private record Store(String kind, String address, Optional<ObjectStoreCredentials> keys) {
+    ObjectStore open() {
+      return keys.isPresent() ? ObjectStores.open(address, keys.get()) : ObjectStores.open(address);
+    }
+
+    /** The variables for commands that use the repository. */
+    Map<String, String> environment() {
+      return keys.map(
+              known ->
+                  Map.of(
+                      "AWS_ACCESS_KEY_ID",
+                      known.accessKey(),
+                      "AWS_SECRET_ACCESS_KEY",
+                      known.secretKey(),
+                      "AWS_REGION",
+                      "us-east-1"))
+          .orElse(Map.of());
+    }
+  }
 
   DisasterDemo(DemoStage stage, EtcdRelease release) throws IOException {
     this.stage = stage;
@@ -65,7 +87,7 @@ final class DisasterDemo {
   }
 
   private Store files() {
-    return new Store("file", "file:" + folder.resolve("backups"), Map.of());
+    return new Store("file", "file:" + folder.resolve("backups"), Optional.empty());
   }
 
   private static Store objects(S3Server s3) {
@@ -76,13 +98,7 @@ final class DisasterDemo {
             "s3://%s/demo?endpoint=%s&path-style=true&region=us-east-1",
             s3.bucket(),
             s3.endpoint()),
-        Map.of(
-            "AWS_ACCESS_KEY_ID",
-            s3.accessKey(),
-            "AWS_SECRET_ACCESS_KEY",
-            s3.secretKey(),
-            "AWS_REGION",
-            "us-east-1"));
+        Optional.of(new ObjectStoreCredentials(s3.accessKey(), s3.secretKey())));
   }
 
   /**
@@ -111,8 +127,9 @@ final class DisasterDemo {
                     "backup", "run", "--endpoints", endpoints, "--repository", store.address())));
       }
       for (int i = 0; i < stores.size(); i++) {
-        Store store = stores.get(i);
-        stage.awaitCaptured(1, store.environment(), store.address(), agents.get(i));
+        try (ObjectStore backups = stores.get(i).open()) {
+          stage.awaitCaptured(1, backups, agents.get(i));
+        }
       }
       watch(cluster, states, UNDER_WRITES);
       stage.print(
