@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lodestone.cli.SourceSampler.Sample;
 import io.lodestone.cli.process.ExitCodes;
-import io.lodestone.cli.process.Shutdown;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.ResumePosition;
 import io.lodestone.repository.objects.ObjectStores;
@@ -147,11 +146,11 @@ final class AgentTakeoverTest {
               "--config",
               settings(source).toString());
       try (ChildProcess agent = ChildProcess.start(command, Map.of(), folder.resolve("log"))) {
-        // The program makes this object before it parses its arguments.
+        // The parser of arguments is loaded well before the command runs.
         await()
             .pollInterval(Duration.ofMillis(5))
             .atMost(Duration.ofSeconds(30))
-            .until(() -> agent.output().contains(Shutdown.class.getName()));
+            .until(() -> agent.output().contains("picocli.CommandLine$Interpreter"));
 
         signal(agent, "HUP");
 
