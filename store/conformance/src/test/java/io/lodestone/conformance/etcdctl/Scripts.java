@@ -116,7 +116,7 @@ final class Scripts {
   private static List<Step> leases() {
     List<Step> steps = new ArrayList<>(inAllFormats("lease grant 600"));
     steps.add(etcdctl("lease grant 600").capturing("lease", "lease ([0-9a-f]+) granted"));
-    steps.add(etcdctl("lease grant 0"));
+
     steps.add(etcdctl("lease grant x"));
     steps.add(etcdctl("lease grant 9000000001"));
     steps.add(etcdctl("put held 1 --lease={lease}"));
@@ -132,6 +132,8 @@ final class Scripts {
     steps.add(etcdctl("lease revoke {lease}"));
     steps.add(etcdctl("lease revoke nonsense"));
     steps.add(etcdctl("get held"));
+    // Last, since this lease runs out within seconds, and on one side first.
+    steps.add(etcdctl("lease grant 0"));
     return steps;
   }
 
