@@ -21,6 +21,11 @@
 
   <dependencies>
     <dependency>
+      <!-- Named, so that an embedding project takes this version, and not an older one of another library. -->
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-annotations</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
