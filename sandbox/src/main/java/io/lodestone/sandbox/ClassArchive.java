@@ -45,20 +45,33 @@ record ClassArchive(Path folder) {
       loaded = files.toList();
     }
     List<String> options = new ArrayList<>(List.of("-Xlog:cds=off", "-XX:ArchiveRelocationMode=0"));
-    for (int starts : AFTER_STARTS) {
-      Path archive = folder.resolve(starts + ".jsa");
-      Path classes = folder.resolve(starts + ".classes");
-      if (loaded.size() < starts) {
-        options.add("-XX:DumpLoadedClassList=" + Files.createTempFile(lists, "", ""));
-        break;
-      }
+    List<Integer> reached = AFTER_STARTS.stream().filter(n -> n <= loaded.size()).toList();
+    if (reached.size() < AFTER_STARTS.size()) {
+      options.add("-XX:DumpLoadedClassList=" + Files.createTempFile(lists, "", ""));
+    }
+    Path archives = Files.createDirectories(folder.resolve(fingerprint(java)));
+    for (int starts : reached) {
+      Path archive = archives.resolve(starts + ".jsa");
+      Path classes = archives.resolve(starts + ".classes");
       if (Files.exists(archive)) {
         options.add("-XX:SharedArchiveFile=" + archive); // the last one counts
-      } else if (classes.toFile().createNewFile()) {
+      } else if (starts == reached.get(reached.size() - 1) && classes.toFile().createNewFile()) {
         dump(java, Files.write(classes, union(loaded)), archive);
       }
     }
     return options;
+  }
+
+  /**
+   * Changes whenever an archive becomes invalid. A JVM that is given such a one does not say so,
+   * and starts even without the JDK's own archive.
+   */
+  private static String fingerprint(String java) {
+    return Integer.toHexString(
+        Stream.concat(Stream.of(java), entries(true))
+            .map(file -> file + new File(file).lastModified())
+            .toList()
+            .hashCode());
   }
 
   private static Set<String> union(List<Path> lists) throws IOException {

@@ -12,14 +12,20 @@ public final class JavaProgram {
   /**
    * Options for a quick start. Such a program ends before a garbage collector with threads of its
    * own, or full compilation, pays off. Its classes are not verified, since they also run in this
-   * JVM; this saves a sixth of the start.
+   * JVM; this saves a sixth of the start. Like {@code ./lodestone}, it does without Netty's
+   * diagnostics.
    */
   private static final List<String> QUICK_START =
       List.of(
           "-XX:+UseSerialGC",
           "-XX:TieredStopAtLevel=1",
+          "-XX:Tier3InvocationThreshold=800",
+          "-XX:Tier3MinInvocationThreshold=400",
+          "-XX:Tier3CompileThreshold=4000",
           "-XX:+UnlockDiagnosticVMOptions",
-          "-XX:-BytecodeVerificationRemote");
+          "-XX:-BytecodeVerificationRemote",
+          "-Dio.netty.jfr.enabled=false",
+          "-Dio.netty.leakDetection.level=disabled");
 
   /**
    * Options against the warnings that newer JDKs print about gRPC and zstd. {@code ./lodestone} has
