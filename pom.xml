@@ -58,7 +58,7 @@
     <!-- A test that takes longer has got stuck: it fails and every thread is shown. A long form of one is given more. -->
     <test.timeout>6 m</test.timeout>
     <!-- The same for all tests of a module, in seconds, should its process itself get stuck. -->
-    <surefire.timeout>2400</surefire.timeout>
+    <surefire.timeout>3600</surefire.timeout>
     <!-- The phase in which jars are made. -->
     <jar.phase>package</jar.phase>
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>

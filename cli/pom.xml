@@ -17,6 +17,8 @@
 
   <properties>
     <module.name>io.lodestone.cli</module.name>
+    <!-- The last module has the machine for itself, and most of its tests wait for processes. -->
+    <test.forks>2</test.forks>
     <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>
 
@@ -206,11 +208,10 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- The last module has the machine for itself, and most of its tests wait for processes. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <forkCount>2</forkCount>
+          <forkCount>${test.forks}</forkCount>
           <systemPropertyVariables>
             <lodestone.classes>${project.build.directory}/class-archive</lodestone.classes>
           </systemPropertyVariables>
