@@ -48,7 +48,7 @@ final class LateSeedTest {
   void theDestinationBeginsWithTheSourcesLastRevision(String from, String to, int members)
       throws Exception {
     try (Move move = move(from, to, members).seededLate();
-        KeptLease lease = KeptLease.grant(move.source.channel(0), 5);
+        KeptLease lease = KeptLease.grant(move.source.channel(0), 10);
         WatchRecorder before = WatchRecorder.from(move.source.channel(0), 2)) {
       CompletableFuture<Void> run = move.start(move.migration(false));
       try (Acknowledged writer = Acknowledged.start(move.old);
@@ -66,10 +66,12 @@ final class LateSeedTest {
         writer.stop();
         writer.assertAllAt(move.fresh());
       }
+      // At once, since nobody keeps the lease alive on the destination.
+      assertThat(move.fresh().leases()).contains(lease.id()).isEqualTo(move.old.leases());
       long last = move.report().state().finalRevision().orElseThrow();
       await().atMost(Move.TIMEOUT).until(() -> before.lastRevision() == last);
       move.assertEqualAtEveryRevision();
-      assertThat(move.fresh().leases()).contains(lease.id()).isEqualTo(move.old.leases());
+
       assertThat(Move.put(move.fresh(), "first", "there")).isEqualTo(last + 1);
       assertThat(move.report().phases()).anyMatch(time -> time.phase() == Phase.LATE_SEED);
       assertThat(move.report().proof()).isEqualTo(Optional.of("HASH_KV"));

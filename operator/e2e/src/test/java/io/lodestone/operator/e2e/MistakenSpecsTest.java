@@ -105,7 +105,7 @@ final class MistakenSpecsTest {
         "busybox",
         "sh",
         "-c",
-        "etcdctl user add 'root:pa$(ss)' && etcdctl auth enable");
+        "export ETCDCTL_COMMAND_TIMEOUT=1m; etcdctl user add 'root:pa$(ss)' && etcdctl auth enable");
     here.putCredentials();
     here.declareBackup("etcd", "etcd");
     here.awaitReason(BackupResource.class, "etcd", "Failing");

@@ -168,8 +168,9 @@ final class Scripts {
     steps.add(etcdctl("member add"));
     steps.add(etcdctl("member add m2"));
     steps.add(etcdctl("member add m2 --peer-urls=nonsense"));
+    // A lone store starts Raft for its second member, which takes seconds on a busy machine.
     steps.add(
-        etcdctl("member add m2 --learner --peer-urls=http://127.0.0.1:1")
+        etcdctl("member add m2 --learner --peer-urls=http://127.0.0.1:1 --command-timeout=1m")
             .capturing("learner", "Member *([0-9a-f]+) added"));
     // In the same second it would get the same id, and be refused for that.
     steps.add(etcdctl("member add m3 --learner --peer-urls=http://127.0.0.1:1").inALaterSecond());
