@@ -99,25 +99,6 @@ tests:
       - eval_time: 30m
         alertname: EtcdBackupAgentMisconfigured
         exp_alerts: [{exp_labels: {severity: warning}}]
-  - name: the last base is old, and the agent was restarted since
-    interval: 1h
-    input_series:
-      - {series: 'lodestone_agent_task_success_timestamp_seconds{cluster="prod",task="base"}', values: '3600x10 0x90'}
-    alert_rule_test:
-      - {eval_time: 40h, alertname: EtcdBackupBaseOld}
-      - eval_time: 60h
-        alertname: EtcdBackupBaseOld
-        exp_alerts: [{exp_labels: {severity: warning, cluster: prod}}]
-
-  - name: no drill has succeeded for more than a week
-    interval: 1h
-    input_series:
-      - {series: 'lodestone_agent_task_success_timestamp_seconds{cluster="prod",task="drill"}', values: '3600x10 0x250'}
-    alert_rule_test:
-      - {eval_time: 150h, alertname: EtcdBackupNotProved}
-      - eval_time: 200h
-        alertname: EtcdBackupNotProved
-        exp_alerts: [{exp_labels: {severity: warning, cluster: prod}}]
   - name: inspections find something, and one warning passes
     interval: 1m
     input_series:
@@ -154,4 +135,28 @@ tests:
       - {eval_time: 70m, alertname: EtcdInspectionOverdue}
       - eval_time: 80m
         alertname: EtcdInspectionOverdue
+        exp_alerts: [{exp_labels: {severity: warning, cluster: prod}}]
+---
+# These cases span days, and promtool evaluates every rule at every step.
+rule_files: [RULES]
+evaluation_interval: 1h
+tests:
+  - name: the last base is old, and the agent was restarted since
+    interval: 1h
+    input_series:
+      - {series: 'lodestone_agent_task_success_timestamp_seconds{cluster="prod",task="base"}', values: '3600x10 0x90'}
+    alert_rule_test:
+      - {eval_time: 40h, alertname: EtcdBackupBaseOld}
+      - eval_time: 60h
+        alertname: EtcdBackupBaseOld
+        exp_alerts: [{exp_labels: {severity: warning, cluster: prod}}]
+
+  - name: no drill has succeeded for more than a week
+    interval: 1h
+    input_series:
+      - {series: 'lodestone_agent_task_success_timestamp_seconds{cluster="prod",task="drill"}', values: '3600x10 0x250'}
+    alert_rule_test:
+      - {eval_time: 150h, alertname: EtcdBackupNotProved}
+      - eval_time: 200h
+        alertname: EtcdBackupNotProved
         exp_alerts: [{exp_labels: {severity: warning, cluster: prod}}]

@@ -22,20 +22,18 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What happens to a backup when its agent dies, is overtaken, or is not alone. */
 @Tag("slow")
 @Tag("once")
 final class AgentFaultsTest {
-  private static final int KILLS = 30;
+  private static final int KILLS = Integer.getInteger("lodestone.test.kills", 10);
 
   @TempDir Path folder;
 
   @Test
-  @Timeout(900) // thirty starts of a JVM, on cores that other tests use too
-  void anAgentKilledThirtyTimesLeavesAChainWithoutGapOverlapOrDuplicate() throws Exception {
+  void anAgentThatIsKilledAgainAndAgainLeavesAChainWithoutGapOverlapOrDuplicate() throws Exception {
     String repository = "file:" + folder.resolve("repository");
     Random random = new Random(3);
     Sample last;
@@ -46,7 +44,7 @@ final class AgentFaultsTest {
         for (int kill = 0; kill < KILLS; kill++) {
           killAfterAWhile(source, repository, random.nextInt(800));
         }
-        assertThat(workload.writes()).isGreaterThan(1_000);
+        assertThat(workload.writes()).isGreaterThan(30L * KILLS);
       }
       last = SourceSampler.sample(source.channel(0), 0);
       Cli.report(

@@ -81,8 +81,10 @@ final class AlertRulesTest {
     String bare = ANNOTATIONS.matcher(Files.readString(shipped)).replaceAll("");
     Path rules = Files.writeString(folder.resolve("rules.yaml"), bare);
     String cases = resource(subject + ".test.yaml").replace("RULES", rules.toString());
-    Path test = Files.writeString(folder.resolve("test.yaml"), cases);
-    assertThat(Promtool.run("test", "rules", test.toString())).contains("SUCCESS");
+    for (String document : cases.split("(?m)^---\n", -1)) {
+      Path test = Files.writeString(folder.resolve("test.yaml"), document);
+      assertThat(Promtool.run("test", "rules", test.toString())).contains("SUCCESS");
+    }
   }
 
   @Test

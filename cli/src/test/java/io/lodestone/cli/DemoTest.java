@@ -41,6 +41,8 @@ final class DemoTest {
   }
 
   @Test
+  @Tag("slow")
+  @Tag("once")
   void withoutAnyEtcdOnTheMachineTheStoreIsShownAlone(@TempDir Path folder) throws Exception {
     Path nothing = Files.createDirectory(folder.resolve("nothing"));
     Path log = folder.resolve("demo.log");

@@ -1,5 +1,6 @@
 package io.lodestone.backup.daemon;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.backup.config.AgentConfig;

@@ -1,5 +1,6 @@
 package io.lodestone.server.watch;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.Futures;
