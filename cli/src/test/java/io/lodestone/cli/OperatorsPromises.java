@@ -67,7 +67,7 @@ final class OperatorsPromises {
   /** What operators keep when they expire backups by hand; the agents keep more. */
   static final RetentionPolicy KEPT = new RetentionPolicy(Duration.ofMinutes(3), List.of());
 
-  private static final Duration TIMEOUT =
+  static final Duration TIMEOUT =
       Duration.ofSeconds(Integer.getInteger("lodestone.days.patience", 60));
 
   /** Members hash all keys for each answer. */

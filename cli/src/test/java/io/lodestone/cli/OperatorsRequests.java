@@ -32,7 +32,7 @@ final class OperatorsRequests {
   private static final int LARGE_VALUES = 20;
   private static final int LARGE_BYTES = 1_000_000;
   private static final long DEADLINE_SECONDS = 10;
-  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = OperatorsPromises.TIMEOUT;
   private static final long PAUSE_MILLIS = 100;
 
   private final List<? extends Channel> members;
