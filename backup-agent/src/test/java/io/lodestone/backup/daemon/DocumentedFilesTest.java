@@ -1,6 +1,5 @@
 package io.lodestone.backup.daemon;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.backup.config.AgentConfig;

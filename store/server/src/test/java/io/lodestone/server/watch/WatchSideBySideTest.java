@@ -1,6 +1,5 @@
 package io.lodestone.server.watch;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.Futures;
