@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -23,6 +24,16 @@ record ClassArchive(Path folder) {
    * An archive is made after so many starts: soon, and again once most kinds of program have run.
    */
   private static final List<Integer> AFTER_STARTS = List.of(4, 60);
+
+  /**
+   * A class, a method handle or a lambda. Threads of a JVM sometimes write into each other's lines,
+   * and one such line would make the whole list invalid.
+   */
+  private static final Pattern WELL_FORMED =
+      Pattern.compile(
+          "[\\w/$]+"
+              + "|@lambda-form-invoker \\[\\w+\\]( [\\w.$]+){1,3}"
+              + "|@lambda-proxy( [^ @]+){4} REF_\\w+( [^ @]+){4}");
 
   /**
    * This JVM's class path with the jars first, since an archive holds only for such a beginning.
@@ -49,7 +60,8 @@ record ClassArchive(Path folder) {
     if (reached.size() < AFTER_STARTS.size()) {
       options.add("-XX:DumpLoadedClassList=" + Files.createTempFile(lists, "", ""));
     }
-    Path archives = Files.createDirectories(folder.resolve(fingerprint(java)));
+    List<String> inputs = Stream.concat(Stream.of(java), entries(true)).toList();
+    Path archives = Files.createDirectories(folder.resolve(fingerprint(inputs)));
     for (int starts : reached) {
       Path archive = archives.resolve(starts + ".jsa");
       Path classes = archives.resolve(starts + ".classes");
@@ -63,25 +75,25 @@ record ClassArchive(Path folder) {
   }
 
   /**
-   * Changes whenever an archive becomes invalid. A JVM that is given such a one does not say so,
-   * and starts even without the JDK's own archive.
+   * Changes with any of these files, as the validity of an archive does. A JVM that is given an
+   * invalid one does not say so, and starts even without the JDK's own archive.
    */
-  private static String fingerprint(String java) {
+  static String fingerprint(List<String> files) {
     return Integer.toHexString(
-        Stream.concat(Stream.of(java), entries(true))
-            .map(file -> file + new File(file).lastModified())
-            .toList()
-            .hashCode());
+        files.stream().map(file -> file + new File(file).lastModified()).toList().hashCode());
   }
 
-  private static Set<String> union(List<Path> lists) throws IOException {
+  /** The lines of all lists, each once. */
+  static Set<String> union(List<Path> lists) throws IOException {
     Set<String> classes = new LinkedHashSet<>();
     for (Path list : lists) {
       String text = Files.readString(list, StandardCharsets.ISO_8859_1);
       // A JVM that runs, or was killed, may have written half a line.
       text.substring(0, text.lastIndexOf('\n') + 1)
           .lines()
-          .forEach(line -> classes.add(line.replaceFirst(" id: .*", "")));
+          .map(line -> line.replaceFirst(" id: .*", ""))
+          .filter(WELL_FORMED.asMatchPredicate())
+          .forEach(classes::add);
     }
     return classes;
   }
