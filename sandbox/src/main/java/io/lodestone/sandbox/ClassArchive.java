@@ -33,7 +33,8 @@ record ClassArchive(Path folder) {
       Pattern.compile(
           "[\\w/$]+"
               + "|@lambda-form-invoker \\[\\w+\\]( [\\w.$]+){1,3}"
-              + "|@lambda-proxy( [^ @]+){4} REF_\\w+( [^ @]+){4}");
+              + "|@lambda-proxy( [\\w/$]+){2}( \\([\\w/$;)\\[]+){2}"
+              + " REF_\\w+( [\\w/$<>]+){2}( \\([\\w/$;)\\[]+){2}");
 
   /**
    * This JVM's class path with the jars first, since an archive holds only for such a beginning.
