@@ -22,18 +22,20 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What happens to a backup when its agent dies, is overtaken, or is not alone. */
 @Tag("slow")
 @Tag("once")
 final class AgentFaultsTest {
-  private static final int KILLS = Integer.getInteger("lodestone.test.kills", 10);
+  private static final int KILLS = 30;
 
   @TempDir Path folder;
 
   @Test
-  void anAgentThatIsKilledAgainAndAgainLeavesAChainWithoutGapOverlapOrDuplicate() throws Exception {
+  @Timeout(900) // thirty starts of a JVM, on cores that other tests use too
+  void anAgentKilledThirtyTimesLeavesAChainWithoutGapOverlapOrDuplicate() throws Exception {
     String repository = "file:" + folder.resolve("repository");
     Random random = new Random(3);
     Sample last;
@@ -44,7 +46,7 @@ final class AgentFaultsTest {
         for (int kill = 0; kill < KILLS; kill++) {
           killAfterAWhile(source, repository, random.nextInt(800));
         }
-        assertThat(workload.writes()).isGreaterThan(30L * KILLS);
+        assertThat(workload.writes()).isGreaterThan(1_000);
       }
       last = SourceSampler.sample(source.channel(0), 0);
       Cli.report(
