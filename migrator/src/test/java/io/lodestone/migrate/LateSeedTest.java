@@ -71,7 +71,6 @@ final class LateSeedTest {
       long last = move.report().state().finalRevision().orElseThrow();
       await().atMost(Move.TIMEOUT).until(() -> before.lastRevision() == last);
       move.assertEqualAtEveryRevision();
-
       assertThat(Move.put(move.fresh(), "first", "there")).isEqualTo(last + 1);
       assertThat(move.report().phases()).anyMatch(time -> time.phase() == Phase.LATE_SEED);
       assertThat(move.report().proof()).isEqualTo(Optional.of("HASH_KV"));

@@ -81,14 +81,6 @@ final class DemoStage implements AutoCloseable {
     }
   }
 
-  /** Runs a command without showing it, and returns its report; empty if it fails. */
-  private Optional<JsonNode> ask(Map<String, String> environment, List<String> arguments)
-      throws IOException, InterruptedException {
-    try (ChildProcess process = process(environment, reporting(arguments))) {
-      return report(process);
-    }
-  }
-
   private static List<String> reporting(List<String> arguments) {
     List<String> all = new ArrayList<>(arguments);
     all.addAll(List.of("--output", "json"));
@@ -112,7 +104,9 @@ final class DemoStage implements AutoCloseable {
 
   /** Runs a command without showing it, and returns whether it succeeds. */
   boolean succeeds(List<String> arguments) throws IOException, InterruptedException {
-    return ask(Map.of(), arguments).isPresent();
+    try (ChildProcess process = process(Map.of(), reporting(arguments))) {
+      return report(process).isPresent();
+    }
   }
 
   /**

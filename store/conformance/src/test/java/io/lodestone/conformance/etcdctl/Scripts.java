@@ -116,7 +116,6 @@ final class Scripts {
   private static List<Step> leases() {
     List<Step> steps = new ArrayList<>(inAllFormats("lease grant 600"));
     steps.add(etcdctl("lease grant 600").capturing("lease", "lease ([0-9a-f]+) granted"));
-
     steps.add(etcdctl("lease grant x"));
     steps.add(etcdctl("lease grant 9000000001"));
     steps.add(etcdctl("put held 1 --lease={lease}"));
