@@ -7,6 +7,7 @@ import java.util.function.LongConsumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
@@ -17,7 +18,8 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 /**
  * Makes Ratis handle append calls one after the other if other members send them on several
  * streams. Ratis checks and appends entries in two steps, which must not overlap. After a pause, a
- * member may get entries on a leader's old stream and on its new one at the same time. Thread-safe.
+ * member may get entries on a leader's old stream and on its new one at the same time. Snapshot
+ * notifications wait their turn too, since the response depends on where the log ends. Thread-safe.
  */
 final class AppendStreams implements ServerInterceptor {
   /**
@@ -56,6 +58,10 @@ final class AppendStreams implements ServerInterceptor {
       public void onMessage(Q message) {
         if (message instanceof AppendEntriesRequestProto request) {
           append(message, request);
+        } else if (message instanceof InstallSnapshotRequestProto) {
+          synchronized (appending) {
+            super.onMessage(message);
+          }
         } else {
           super.onMessage(message);
         }

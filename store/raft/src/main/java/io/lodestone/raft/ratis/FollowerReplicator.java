@@ -423,13 +423,19 @@ final class FollowerReplicator extends LogAppenderBase {
    * follower's log ends just before the first entry of this log, the follower takes that for
    * enough. But this leader cannot append to it, since it no longer knows the term of that last
    * entry. Once the follower has begun an installation, it accepts no lower index than the first
-   * one.
+   * one. The term is that of the entry before the index, by which the follower finds out whether
+   * its log matches.
    */
   @Override
   public TermIndex shouldNotifyToInstallSnapshot() {
     TermIndex due = super.shouldNotifyToInstallSnapshot();
     long index = Math.max(inPlace.getAndSet(NONE), due == null ? NONE : due.getIndex() + 1);
-    return index == NONE ? null : TermIndex.valueOf(getServer().getInfo().getCurrentTerm(), index);
+    if (index == NONE) {
+      return null;
+    }
+    TermIndex previous = getRaftLog().getTermIndex(index - 1);
+    return TermIndex.valueOf(
+        previous == null ? getServer().getInfo().getCurrentTerm() : previous.getTerm(), index);
   }
 
   /** Tells the follower that it needs a checkpoint, and waits for the response. */

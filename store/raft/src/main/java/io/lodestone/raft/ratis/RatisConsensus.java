@@ -35,6 +35,7 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageDirectory;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCallStreamObserver;
@@ -632,6 +633,11 @@ public final class RatisConsensus<R> implements Consensus<R> {
     @Override
     public long lastIndex() {
       return division.lastIndex();
+    }
+
+    @Override
+    public boolean logContains(TermIndex entry) {
+      return division.logContains(entry);
     }
 
     @Override

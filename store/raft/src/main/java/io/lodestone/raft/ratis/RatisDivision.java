@@ -48,6 +48,10 @@ final class RatisDivision {
     return Optional.ofNullable(division.getRaftLog().getLastEntryTermIndex());
   }
 
+  boolean logContains(TermIndex entry) {
+    return division.getRaftLog().contains(entry);
+  }
+
   /** Index up to which this member's log is on its disk. */
   long writtenIndex() {
     return division.getRaftLog().getFlushIndex();

@@ -76,6 +76,9 @@ final class RatisStateMachine<R> extends BaseStateMachine {
     /** Index of the last entry in this member's log, applied or not. */
     long lastIndex();
 
+    /** Whether this member's log has the entry. */
+    boolean logContains(TermIndex entry);
+
     /**
      * Fetches the leader's checkpoint into a directory; completes with this directory and the
      * checkpoint's position.
@@ -124,8 +127,8 @@ final class RatisStateMachine<R> extends BaseStateMachine {
   private volatile OptionalLong unnoticed = OptionalLong.empty();
 
   /**
-   * The end of the log when a snapshot was last declined. If a leader asks again and has added
-   * nothing, the entries after the position contradict its own log.
+   * The end of the log when a snapshot was last declined. Leaders of older builds do not tell the
+   * term of their first entry, so a log that may match theirs gets one attempt.
    */
   private volatile long declined = RaftLog.INVALID_LOG_INDEX;
 
@@ -325,18 +328,27 @@ final class RatisStateMachine<R> extends BaseStateMachine {
   /**
    * Fetches the leader's state if necessary. Called if the leader no longer has the next entries
    * for this member, or wants to be sure that it has them.
+   *
+   * <p>Ratis takes an installed snapshot for the end of the log, and fails at the next entry if
+   * matching entries follow it. So a member whose log the leader can continue declines, however
+   * often it is asked: after a pause, it finds several outdated notifications.
+   *
+   * @param firstAvailable an index, with the term of the leader's entry before that index
    */
   @Override
   public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(
       RoleInfoProto role, TermIndex firstAvailable) {
     CommandPosition reached = position();
     long last = events.lastIndex();
-    if (last > reached.index() && last + 1 >= firstAvailable.getIndex() && last != declined) {
-      // Ratis would take the position for the log's end, and fail at the next entry.
+    TermIndex previous = TermIndex.valueOf(firstAvailable.getTerm(), firstAvailable.getIndex() - 1);
+    boolean applied = !reached.isBeforeLog() && reached.index() >= previous.getIndex();
+    if (last > reached.index()
+        && last >= previous.getIndex()
+        && (applied || events.logContains(previous) || last != declined)) {
       declined = last;
       return CompletableFuture.completedFuture(null);
     }
-    if (!reached.isBeforeLog() && reached.index() + 1 >= firstAvailable.getIndex()) {
+    if (applied) {
       return keep();
     }
     RaftPeerProto leader = role.getFollowerInfo().getLeaderInfo().getId();

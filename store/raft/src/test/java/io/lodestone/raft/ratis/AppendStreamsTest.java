@@ -20,6 +20,9 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.NotificationProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
@@ -68,6 +71,49 @@ final class AppendStreamsTest {
     } finally {
       threads.shutdownNow();
     }
+  }
+
+  /** A member that was stopped finds entries, and then notifications that the leader gave up on. */
+  @Test
+  void outdatedSnapshotNotificationsLeaveAMatchingLogIntact() throws Exception {
+    List<Peer> voters = TestCluster.voters(3);
+    Peer self = voters.get(0);
+    try (TestCluster cluster = TestCluster.of(0, directory);
+        PeerCalls calls = new PeerCalls(Optional.empty(), TIMEOUT)) {
+      TestCluster.Member member = cluster.start(self, Start.NEW, voters);
+      BlockingQueue<AppendEntriesReplyProto> replies = new LinkedBlockingQueue<>();
+      StreamObserver<AppendEntriesRequestProto> stream =
+          calls.stream(
+              self, RaftServerProtocolServiceGrpc.getAppendEntriesMethod(), new Queued(replies));
+      for (int index = 1; index <= 3; index++) {
+        stream.onNext(append(index));
+        assertThat(next(replies).getResult()).isEqualTo(AppendResult.SUCCESS);
+      }
+
+      for (int attempt = 0; attempt < 3; attempt++) {
+        assertThat(notifyOfSnapshot(calls, self, TermIndex.valueOf(TERM, 2)))
+            .isEqualTo(InstallSnapshotResult.SNAPSHOT_UNAVAILABLE);
+      }
+
+      stream.onNext(append(4));
+      assertThat(next(replies).getResult()).isEqualTo(AppendResult.SUCCESS);
+      assertThat(member.stopped).isNotDone();
+    }
+  }
+
+  private static InstallSnapshotResult notifyOfSnapshot(
+      PeerCalls calls, Peer to, TermIndex firstAvailable) {
+    InstallSnapshotRequestProto notification =
+        InstallSnapshotRequestProto.newBuilder()
+            .setServerRequest(append(1).getServerRequest())
+            .setLeaderTerm(TERM)
+            .setNotification(
+                NotificationProto.newBuilder().setFirstAvailableTermIndex(firstAvailable.toProto()))
+            .build();
+    return calls
+        .call(to, RaftServerProtocolServiceGrpc.getInstallSnapshotMethod(), notification, TIMEOUT)
+        .join()
+        .getResult();
   }
 
   @Test

@@ -217,7 +217,7 @@ class FaultsTest {
   private void stopLeader() throws Exception {
     int id = leader();
     members(id).signal("STOP");
-    await().atMost(TIMEOUT).until(() -> otherLeads(id));
+    await().atMost(TIMEOUT).failFast(this::requireAllAlive).until(() -> otherLeads(id));
     awaitProgress();
     // Its own clients wait for responses from before the stop, which may be old.
     List<CompletableFuture<?>> reads =
@@ -234,6 +234,12 @@ class FaultsTest {
         .tell("read", "r")
         .thenAccept(value -> history.read(value, began, System.nanoTime()))
         .exceptionally(failure -> null);
+  }
+
+  private void requireAllAlive() {
+    for (int id = 1; id <= addresses.size(); id++) {
+      assertThat(members(id)).as("member %d", id).hasToString("alive");
+    }
   }
 
   private boolean otherLeads(int id) {

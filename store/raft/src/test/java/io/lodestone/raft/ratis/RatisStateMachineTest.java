@@ -80,15 +80,21 @@ final class RatisStateMachineTest {
 
   /** Ratis would forget that the log goes on behind the position. */
   @Test
-  void aLogThatGoesOnNeedsNoCheckpointUnlessTheLeaderInsists() {
+  void aLogThatGoesOnNeedsNoCheckpointHoweverOftenTheLeaderAsks() {
     logEnd = 12;
     TermIndex firstAvailable = TermIndex.valueOf(TERM, 11);
     RoleInfoProto role = RoleInfoProto.getDefaultInstance();
     assertThat(machine.notifyInstallSnapshotFromLeader(role, firstAvailable).join()).isNull();
-    assertThat(machine.notifyInstallSnapshotFromLeader(role, firstAvailable).join())
-        .isEqualTo(TermIndex.valueOf(TERM, 10));
-    logEnd = 13;
     assertThat(machine.notifyInstallSnapshotFromLeader(role, firstAvailable).join()).isNull();
+  }
+
+  @Test
+  void aLogThatContradictsTheLeadersIsReplacedAtTheSecondNotification() throws Exception {
+    logEnd = 102;
+    TermIndex firstAvailable = TermIndex.valueOf(TERM, 101);
+    RoleInfoProto role = RoleInfoProto.getDefaultInstance();
+    assertThat(machine.notifyInstallSnapshotFromLeader(role, firstAvailable).join()).isNull();
+    install(100);
   }
 
   /** Ratis takes what it is told for its newest snapshot, and none that is older after that. */
@@ -123,6 +129,11 @@ final class RatisStateMachineTest {
     @Override
     public long lastIndex() {
       return logEnd;
+    }
+
+    @Override
+    public boolean logContains(TermIndex entry) {
+      return false;
     }
 
     @Override
