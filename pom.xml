@@ -72,6 +72,7 @@
     <!-- The newest executable of the gRPC code generator on Central; its output works with grpc.version. -->
     <grpc.generator.version>1.83.1</grpc.generator.version>
     <!-- The one that the progress bar is made for. -->
+    <jagged.version>1.0.0</jagged.version>
     <jline.version>3.29.0</jline.version>
     <netty.version>4.2.17.Final</netty.version>
     <nullaway.version>0.12.10</nullaway.version>
@@ -189,6 +190,26 @@
         <groupId>org.jline</groupId>
         <artifactId>jline-reader</artifactId>
         <version>${jline.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-compress</artifactId>
+        <version>1.28.0</version>
+      </dependency>
+      <dependency>
+        <groupId>com.exceptionfactory.jagged</groupId>
+        <artifactId>jagged-api</artifactId>
+        <version>${jagged.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.exceptionfactory.jagged</groupId>
+        <artifactId>jagged-framework</artifactId>
+        <version>${jagged.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.exceptionfactory.jagged</groupId>
+        <artifactId>jagged-x25519</artifactId>
+        <version>${jagged.version}</version>
       </dependency>
       <dependency>
         <groupId>com.github.luben</groupId>

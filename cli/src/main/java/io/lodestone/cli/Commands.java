@@ -12,6 +12,7 @@ import io.lodestone.cli.backup.BackupExpireCommand;
 import io.lodestone.cli.backup.BackupExportCommand;
 import io.lodestone.cli.backup.BackupGetCommand;
 import io.lodestone.cli.backup.BackupHistoryCommand;
+import io.lodestone.cli.backup.BackupImportCommand;
 import io.lodestone.cli.backup.BackupKeygenCommand;
 import io.lodestone.cli.backup.BackupListCommand;
 import io.lodestone.cli.backup.BackupMarkCommand;
@@ -108,6 +109,7 @@ final class Commands {
               BackupRunCommand.class,
               BackupAgentCommand.class,
               BackupSnapshotCommand.class,
+              BackupImportCommand.class,
               BackupListCommand.class,
               BackupDescribeCommand.class,
               BackupGetCommand.class,

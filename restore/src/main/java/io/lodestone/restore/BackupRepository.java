@@ -2,6 +2,7 @@ package io.lodestone.restore;
 
 import com.google.common.base.Preconditions;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.DownloadCache;
 import io.lodestone.repository.DrillProof;
@@ -22,6 +23,7 @@ import io.lodestone.revisions.StreamItem.Reason;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
@@ -130,6 +132,17 @@ public final class BackupRepository extends RestoreSource {
       Optional<DrillProof> proof = repository.lastProof(history.lineage());
       return new RestorePreview(
           revision, Optional.of(new RestorePreview.Backup(reads, intact, verdict, proof)));
+    }
+  }
+
+  @Override
+  List<MemberSpec> members(RecoveryTarget point, RestoreListener listener)
+      throws IOException, InterruptedException {
+    try (Repository repository = open(openStore(), listener::warning)) {
+      RepositorySource newest = repository.source(resolve(repository, point).lineage());
+      try (RevisionStream base = atPoint(() -> newest.openAtBase(Reason.INITIAL))) {
+        return RecordedMembers.read(base, listener::warning);
+      }
     }
   }
 

@@ -6,6 +6,7 @@ import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.BaseStart;
 import io.lodestone.revisions.StreamItem.End;
+import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -22,6 +23,7 @@ final class OpenedSource implements RevisionStream {
   private final RevisionStream stream;
   private final RestoreListener listener;
   private final Owner owner;
+  private Closeable unpacked = () -> {};
   private long rows;
 
   /** What the stream is read from. Only a repository does more than close. */
@@ -44,6 +46,12 @@ final class OpenedSource implements RevisionStream {
     this.stream = PrefetchedStream.of(stream);
     this.listener = listener;
     this.owner = owner;
+  }
+
+  /** Closes {@code files} after the stream, and returns this. */
+  OpenedSource alsoClosing(Closeable files) {
+    unpacked = files;
+    return this;
   }
 
   /** Returns the point, if the source is a repository. */
@@ -85,6 +93,7 @@ final class OpenedSource implements RevisionStream {
       stream.close();
     } finally {
       owner.close();
+      unpacked.close();
     }
   }
 }

@@ -5,6 +5,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.TruncatedDataException;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.LineageChoiceException;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.objects.MissingObjectException;
@@ -14,6 +15,7 @@ import io.lodestone.revisions.RevisionStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
@@ -134,6 +136,25 @@ public final class Restore {
   }
 
   /**
+   * Returns the voting members that the source records, with their names and peer URLs, in the
+   * order of their names. Of a repository, these are the members in the newest base of the point's
+   * lineage. Reads only the beginning of that base. Empty if none are recorded, as in the backup of
+   * a prefix.
+   */
+  public List<MemberSpec> members() throws IOException, InterruptedException {
+    return Interrupts.checked(() -> source.members(point, listener));
+  }
+
+  /**
+   * Fetches and unpacks a snapshot once, for a caller that reads it more than once, as with {@link
+   * #members} and a run. Standard input cannot be read twice in any other way. Does nothing for
+   * other sources. The caller closes the result.
+   */
+  public PreparedRestore prepare() throws IOException, InterruptedException {
+    return Interrupts.checked(() -> source.prepare(this));
+  }
+
+  /**
    * Opens the point for a caller that writes a new cluster itself, as a cold migration does. The
    * repository records the restore at once, since an agent may follow the new cluster before that
    * caller returns. The caller closes the stream.
@@ -154,6 +175,10 @@ public final class Restore {
 
   OpenedSource open(Optional<Path> downloads) throws IOException, InterruptedException {
     return source.open(point, listener, downloads);
+  }
+
+  Restore withSource(RestoreSource other) {
+    return new Restore(other, point, listener);
   }
 
   RestoreSource source() {

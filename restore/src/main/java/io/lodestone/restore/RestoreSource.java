@@ -2,17 +2,17 @@ package io.lodestone.restore;
 
 import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.etcdfile.member.LogEnd;
+import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.objects.ObjectStores;
-import io.lodestone.restore.remedy.RestoreRemedy;
+import io.lodestone.restore.archive.SnapshotArchive;
 import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.revisions.StreamItem.End;
-import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
@@ -31,14 +31,29 @@ public abstract class RestoreSource {
     return new BackupRepository(address);
   }
 
-  /** A snapshot file of any etcd v3. It must match the hash at its end. */
+  /**
+   * A snapshot file of any etcd v3, bare or in one of the archives that {@link SnapshotArchive}
+   * reads. It must match the hash at its end.
+   */
   public static RestoreSource snapshotFile(Path file) {
-    return new DataAtRest(file.toString(), () -> SnapshotFileSource.verified(requireFile(file)));
+    return snapshot(SnapshotArchive.at(file));
   }
 
   /** A snapshot file whose hash is missing or wrong, such as a member's {@code db} file. */
   public static RestoreSource snapshotFileWithoutHashCheck(Path file) {
-    return new DataAtRest(file.toString(), () -> new SnapshotFileSource(requireFile(file)));
+    return snapshotWithoutHashCheck(SnapshotArchive.at(file));
+  }
+
+  /**
+   * Like {@link #snapshotFile}, also for a snapshot that is encrypted, piped in, or in a bucket.
+   */
+  public static RestoreSource snapshot(SnapshotArchive archive) {
+    return new SnapshotSource(archive, SnapshotFileSource::verified);
+  }
+
+  /** Like {@link #snapshot}, for one whose hash is missing or wrong. */
+  public static RestoreSource snapshotWithoutHashCheck(SnapshotArchive archive) {
+    return new SnapshotSource(archive, SnapshotFileSource::new);
   }
 
   /** The data directory of a stopped etcd member: its database, and its committed log entries. */
@@ -96,17 +111,20 @@ public abstract class RestoreSource {
     return new RestorePreview(revision, Optional.empty());
   }
 
-  static Path temporaryDirectory() {
-    return Path.of(System.getProperty("java.io.tmpdir"));
+  /** Reads the members from the beginning of the base. */
+  List<MemberSpec> members(RecoveryTarget point, RestoreListener listener)
+      throws IOException, InterruptedException {
+    try (OpenedSource opened = open(point, new RestoreListener() {}, Optional.empty())) {
+      return RecordedMembers.read(opened, listener::warning);
+    }
   }
 
-  private static Path requireFile(Path file) {
-    if (Files.isDirectory(file)) {
-      throw new InvalidConfigException(
-              file + " is a directory, and no snapshot file",
-              "name the file in it, or read it as a member's data directory")
-          .remediedBy(RestoreRemedy.READ_MEMBER_DIRECTORY);
-    }
-    return file;
+  /** Does the work that each {@link #open} would repeat. */
+  PreparedRestore prepare(Restore restore) throws IOException {
+    return new PreparedRestore(restore, () -> {});
+  }
+
+  static Path temporaryDirectory() {
+    return Path.of(System.getProperty("java.io.tmpdir"));
   }
 }

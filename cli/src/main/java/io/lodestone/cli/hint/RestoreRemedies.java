@@ -17,6 +17,10 @@ final class RestoreRemedies {
       case WRITE_ALL_MEMBERS -> "leave --name out to write all";
       case SKIP_LEASED_KEYS -> "leave out --with-leases";
       case CHOOSE_POINT -> "name the point with --to-revision or --to-time";
+      case NAME_AGE_IDENTITY -> "name it with --age-identity or LODESTONE_AGE_IDENTITY";
+      case CHOOSE_UNPACK_DIRECTORY -> "name the directory with --unpack-dir";
+      case IMPORT_SNAPSHOTS -> "'lodestone backup import SNAPSHOT --repository URI' does that";
+      case NAME_MEMBERS -> "give --initial-cluster m1=http://10.0.0.1:2380,m2=...";
     };
   }
 

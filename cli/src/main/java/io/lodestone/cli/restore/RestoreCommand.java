@@ -9,6 +9,8 @@ import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.repository.LogTail;
 import io.lodestone.restore.BackupPoint;
+import io.lodestone.restore.PreparedRestore;
+import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreResult;
 import io.lodestone.restore.TransferReport;
 import java.io.IOException;
@@ -39,6 +41,8 @@ import picocli.CommandLine.Spec;
       "  # every member of a new cluster, in /srv/m1 and /srv/m2",
       "  lodestone restore --repository s3://backups/prod --data-dir /srv \\",
       "      --initial-cluster m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380",
+      "  # the members that last night's snapshot records, each in /srv/<name>",
+      "  lodestone restore --from-snapshot-file etcd-snapshot-node1-1793534400.zip --data-dir /srv",
       "  # one member, as it was at noon",
       "  lodestone restore --repository file:/backups/prod --to-time 2026-11-01T12:00:00Z --name m1 \\",
       "      --initial-cluster m1=http://10.0.0.1:2380 --data-dir /var/lib/etcd",
@@ -76,11 +80,25 @@ public final class RestoreCommand implements Callable<Integer> {
     }
     RestoreResult result;
     try (Display display = new Display()) {
-      result = target.applyTo(source.toRestore(lineage, keyset).reportingTo(display)).run();
+      Restore restore = source.toRestore(lineage, keyset).reportingTo(display);
+      result =
+          target.lacksMembers() ? runForRecordedMembers(restore) : target.applyTo(restore).run();
     }
     output.print(describe(result));
     showNextSteps(result);
     return ExitCodes.DONE;
+  }
+
+  private RestoreResult runForRecordedMembers(Restore restore)
+      throws IOException, InterruptedException {
+    try (PreparedRestore prepared = restore.prepare()) {
+      String members = target.takeMembers(prepared.restore().members());
+      PrintWriter err = command.commandLine().getErr();
+      err.println(
+          "taking the members from the source: --initial-cluster " + KeyText.visible(members));
+      err.flush();
+      return target.applyTo(prepared.restore()).run();
+    }
   }
 
   /** Shows the bytes read of a repository, with the remaining time, and the rows of all else. */

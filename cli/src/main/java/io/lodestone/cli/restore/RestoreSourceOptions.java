@@ -6,6 +6,7 @@ import io.lodestone.cli.option.LineageOption;
 import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.option.RestorePointOptions;
 import io.lodestone.cli.option.SecondRepositoryOption;
+import io.lodestone.cli.option.SnapshotArchiveOptions;
 import io.lodestone.replica.ReplicaDirectorySource;
 import io.lodestone.repository.RepositoryCopySettings;
 import io.lodestone.restore.BackupRepository;
@@ -32,8 +33,10 @@ public final class RestoreSourceOptions {
   @Option(
       names = "--from-snapshot-file",
       paramLabel = "FILE",
-      description = "a snapshot of any etcd v3, or a member's db file")
-  private Optional<Path> snapshotFile = Optional.empty();
+      converter = Converters.Repository.class,
+      description =
+          "a snapshot of any etcd v3, or a member's db file, also inside zip, gzip, zstd, tar or age; a path, '-' for standard input, or s3://bucket/name")
+  private Optional<String> snapshotFile = Optional.empty();
 
   @Option(
       names = "--skip-hash-check",
@@ -82,14 +85,8 @@ public final class RestoreSourceOptions {
           "backups of Gardener's etcd-backup-restore, the address above v1 or v2; one cluster's only")
   private Optional<String> gardener = Optional.empty();
 
-  @Option(
-      names = "--unpack-dir",
-      paramLabel = "DIR",
-      description =
-          "where objects of --from-gardener are unpacked, and keys wait that the log of "
-              + "--from-member-dir changes and that do not fit into memory; default: the system's "
-              + "temporary directory")
-  private Path unpackDirectory = Path.of(System.getProperty("java.io.tmpdir"));
+  @ArgGroup(validate = false)
+  private final SnapshotArchiveOptions archives = new SnapshotArchiveOptions();
 
   @ArgGroup(validate = false)
   private final RestorePointOptions point = new RestorePointOptions();
@@ -153,17 +150,18 @@ public final class RestoreSourceOptions {
 
   private RestoreSource otherSource() {
     return snapshotFile
-        .map(
-            skipHashCheck
-                ? RestoreSource::snapshotFileWithoutHashCheck
-                : RestoreSource::snapshotFile)
+        .map(archives::at)
+        .map(skipHashCheck ? RestoreSource::snapshotWithoutHashCheck : RestoreSource::snapshot)
         .or(() -> memberDirectory.map(this::member))
         .or(
             () ->
                 storeDirectory.map(
                     dir -> RestoreSource.of(dir.toString(), new DataDirectorySource(dir))))
         .or(() -> replicaDirectory.map(RestoreSourceOptions::replica))
-        .or(() -> gardener.map(address -> RestoreSource.gardener(address, unpackDirectory)))
+        .or(
+            () ->
+                gardener.map(
+                    address -> RestoreSource.gardener(address, archives.unpackDirectory())))
         .orElseThrow();
   }
 
@@ -172,7 +170,8 @@ public final class RestoreSourceOptions {
   }
 
   private RestoreSource member(Path directory) {
-    StoppedMember member = RestoreSource.memberDirectory(directory).spillingTo(unpackDirectory);
+    StoppedMember member =
+        RestoreSource.memberDirectory(directory).spillingTo(archives.unpackDirectory());
     StoppedMember withLog = walDirectory.map(member::withWalDirectory).orElse(member);
     return includeUncommitted ? withLog.includingUncommitted() : withLog;
   }

@@ -54,7 +54,8 @@ public final class RestoreTargetOptions {
       preprocessor = CommaList.class,
       paramLabel = "NAME=URL",
       description =
-          "every member of the new cluster and its peer URL, as etcd's flag; a member's further URLs under its name again")
+          "every member of the new cluster and its peer URL, as etcd's flag; a member's further URLs under its name again;"
+              + " default: the voting members that the source records")
   private List<String> initialCluster = List.of();
 
   @Option(
@@ -108,14 +109,23 @@ public final class RestoreTargetOptions {
     if (Stream.of(dataDir, storeDir, outputFile).filter(Optional::isPresent).count() != 1) {
       return Optional.of("a restore needs one target: --data-dir, --store-dir or --output-file");
     }
-    if (dataDir.isPresent() && initialCluster.isEmpty()) {
-      return Optional.of(
-          "--data-dir needs the members of the new cluster: --initial-cluster m1=http://10.0.0.1:2380,m2=...");
-    }
+
     if (walDir.isPresent() && dataDir.isEmpty()) {
       return Optional.of("--wal-dir goes with --data-dir");
     }
     return Optional.empty();
+  }
+
+  /** Returns whether the members have to be {@linkplain #takeMembers taken} from the source. */
+  boolean lacksMembers() {
+    return dataDir.isPresent() && initialCluster.isEmpty();
+  }
+
+  /** Uses the members that the source records, and returns them in the form of the option. */
+  String takeMembers(List<MemberSpec> recorded) {
+    String members = InitialCluster.format(InitialCluster.ofRecorded(token, recorded).members());
+    initialCluster = List.of(members);
+    return members;
   }
 
   /** Completes a restore with this target. There must be no {@link #misuse}. */

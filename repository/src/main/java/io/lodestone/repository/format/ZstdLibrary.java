@@ -11,13 +11,13 @@ import java.util.Optional;
  * Loads the native library of zstd before its first use. By itself, zstd can load the library only
  * from the temporary directory, and hardened systems do not allow that. Thread-safe.
  */
-final class ZstdLibrary {
+public final class ZstdLibrary {
   private static final String FILE = "libzstd-jni-" + ZstdVersion.VERSION + ".so";
 
   private ZstdLibrary() {}
 
   /** Loads the library; fails with a hint if the system does not allow that. */
-  static synchronized void load() {
+  public static synchronized void load() {
     if (Native.isLoaded()) {
       return;
     }

@@ -8,14 +8,18 @@ import java.util.regex.Pattern;
  */
 final class ObjectNames {
   private static final Pattern LEGAL =
-      Pattern.compile("(?!.*(^|/)\\.{1,2}(/|$))[A-Za-z0-9._-]+(/[A-Za-z0-9._-]+)*");
+      Pattern.compile("(?!.*(^|/)\\.{1,2}(/|$))[A-Za-z0-9._:+-]+(/[A-Za-z0-9._:+-]+)*");
   private static final int MAX_LENGTH = 512;
 
   private ObjectNames() {}
 
+  static boolean isLegal(String name) {
+    return name.length() <= MAX_LENGTH && LEGAL.matcher(name).matches();
+  }
+
   /** Returns {@code name}, or throws IllegalArgumentException if it is not a legal name. */
   static String checked(String name) {
-    if (name.length() > MAX_LENGTH || !LEGAL.matcher(name).matches()) {
+    if (!isLegal(name)) {
       throw new IllegalArgumentException("not an object name: " + name);
     }
     return name;

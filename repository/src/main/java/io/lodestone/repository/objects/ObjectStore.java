@@ -8,8 +8,8 @@ import java.util.OptionalLong;
 
 /**
  * Stores objects by name, in one flat space. An object is always written as a whole, and never
- * changed in part. Names consist of letters, digits, {@code . _ -} and the separator {@code /}, and
- * are ordered as bytes. No name may be a directory of another one ({@code a} and {@code a/b}).
+ * changed in part. Names consist of letters, digits, {@code . _ - : +} and the separator {@code /},
+ * and are ordered as bytes. No name may be a directory of another one ({@code a} and {@code a/b}).
  * Thread-safe.
  *
  * <p>Failures: a {@link MissingObjectException} if no object has the name; an {@link

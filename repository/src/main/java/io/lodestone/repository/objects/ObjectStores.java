@@ -79,7 +79,8 @@ public final class ObjectStores {
     return address.strip().startsWith(S3) || address.strip().startsWith(MINIO);
   }
 
-  private static ObjectStore open(String text, Optional<ObjectStoreCredentials> credentials) {
+  /** Takes these credentials, or else those in the environment. */
+  public static ObjectStore open(String text, Optional<ObjectStoreCredentials> credentials) {
     String address = text.strip();
     check(address);
     if (address.startsWith(S3)) {

@@ -11,5 +11,17 @@ public enum RestoreRemedy implements Remedy {
   /** Leave out the keys that were attached to leases. */
   SKIP_LEASED_KEYS,
   /** Name another revision or time. */
-  CHOOSE_POINT
+  CHOOSE_POINT,
+
+  /** Name the file with the private key of an age recipient. */
+  NAME_AGE_IDENTITY,
+
+  /** Unpack in another directory. */
+  CHOOSE_UNPACK_DIRECTORY,
+
+  /** Import snapshots into a repository. */
+  IMPORT_SNAPSHOTS,
+
+  /** Name the members of the new cluster. */
+  NAME_MEMBERS
 }

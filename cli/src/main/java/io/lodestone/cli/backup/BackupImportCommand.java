@@ -1,0 +1,148 @@
+package io.lodestone.cli.backup;
+
+import io.lodestone.api.KeyText;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.cli.hint.Hints;
+import io.lodestone.cli.option.CompressionOption;
+import io.lodestone.cli.option.Converters;
+import io.lodestone.cli.option.RepositoryOption;
+import io.lodestone.cli.option.SnapshotArchiveOptions;
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.WriterSettings;
+import io.lodestone.restore.archive.ImportReport;
+import io.lodestone.restore.archive.ImportReport.Outcome;
+import io.lodestone.restore.archive.SnapshotImport;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.NullMarked;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code backup import}, which writes snapshot files into a repository. */
+@Command(
+    name = "import",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Makes a repository of snapshot files, one base each, in the order of their revisions.",
+      "Snapshots may be inside zip, gzip, zstd, tar and age. Each cluster gets a lineage of its own.",
+      "Run it again to add new ones. Files that hold no snapshot are named and skipped."
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  lodestone backup import /var/lib/rancher/k3s/server/db/snapshots --repository file:/backups/prod",
+      "  lodestone backup import s3://talos-backups/prod --age-identity key.txt --repository s3://backups/prod"
+    })
+@NullMarked
+public final class BackupImportCommand implements Callable<Integer> {
+  @Spec
+  @SuppressWarnings("NullAway.Init") // picocli sets it
+  private CommandSpec command;
+
+  @Parameters(
+      arity = "1..*",
+      paramLabel = "SOURCE",
+      converter = Converters.Repository.class,
+      description =
+          "a snapshot, or a folder of them, on disk or in a bucket; '-' is standard input")
+  private List<String> sources = List.of();
+
+  @Mixin private final RepositoryOption repository = new RepositoryOption();
+  @Mixin private final SnapshotArchiveOptions archives = new SnapshotArchiveOptions();
+  @Mixin private final CompressionOption compression = new CompressionOption();
+  @Mixin private final OutputOption output = new OutputOption();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    SnapshotImport job =
+        SnapshotImport.of(sources)
+            .withArchives(archives::applyTo)
+            .withWriterSettings(compression.applyTo(WriterSettings.DEFAULT))
+            .reportingTo(this::announce);
+    ImportReport result;
+    try (Repository opened = repository.openOrCreate()) {
+      result = job.into(opened);
+    }
+    output.print(describe(result));
+    return explainFailures(result);
+  }
+
+  private void announce(ImportReport.Snapshot snapshot) {
+    if (snapshot.outcome() == Outcome.IMPORTED) {
+      say("imported revision " + snapshot.revision() + " from " + snapshot.name());
+    } else if (snapshot.outcome() == Outcome.TOO_OLD) {
+      say(
+          "warning: "
+              + snapshot.name()
+              + " is left out: lineage "
+              + snapshot.lineage()
+              + " has a later revision already; import all of them into a new repository to keep it");
+    }
+  }
+
+  /** Returns the exit code: that of the worst failure, or 1 if there was no snapshot at all. */
+  private int explainFailures(ImportReport result) {
+    int code = ExitCodes.DONE;
+    for (ImportReport.Skipped skipped : result.skipped()) {
+      if (skipped.failure().isPresent()) {
+        say("error: " + skipped.name() + " was not imported");
+        say("hint:  " + Hints.of(skipped.failure().get()));
+        code = Math.max(code, ExitCodes.of(skipped.failure().get()));
+      }
+    }
+    if (code == ExitCodes.DONE && result.snapshots().isEmpty()) {
+      say("error: no snapshot was found");
+      say("hint:  name snapshot files, or folders that have some");
+      return ExitCodes.FAILED;
+    }
+    return code;
+  }
+
+  private void say(String line) {
+    PrintWriter err = command.commandLine().getErr();
+    err.println(KeyText.visible(line));
+    err.flush();
+  }
+
+  private static Report describe(ImportReport result) {
+    Report report =
+        new Report()
+            .fact("imported", result.count(Outcome.IMPORTED))
+            .fact("present", result.count(Outcome.PRESENT))
+            .fact("tooOld", result.count(Outcome.TOO_OLD))
+            .list("snapshots")
+            .list("skipped");
+    for (ImportReport.Snapshot snapshot : result.snapshots()) {
+      report.row(
+          "snapshots",
+          "lineage",
+          snapshot.lineage(),
+          "revision",
+          snapshot.revision(),
+          "takenAt",
+          snapshot.time().at(),
+          "timeFrom",
+          snapshot.time().basis(),
+          "outcome",
+          snapshot.outcome(),
+          "file",
+          snapshot.name());
+    }
+    for (ImportReport.Skipped skipped : result.skipped()) {
+      report.row(
+          "skipped",
+          "file",
+          skipped.name(),
+          "reason",
+          skipped.failure().map(LodestoneException::getMessage).orElse("no snapshot"));
+    }
+    return report;
+  }
+}

@@ -1,0 +1,50 @@
+package io.lodestone.restore;
+
+import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.restore.archive.SnapshotArchive;
+import io.lodestone.restore.archive.UnpackedSnapshot;
+import io.lodestone.revisions.RevisionSource;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+
+/** A snapshot, bare or in an archive, as the source of a restore. Immutable. */
+@NullMarked
+final class SnapshotSource extends RestoreSource {
+  private final SnapshotArchive archive;
+  private final Function<Path, RevisionSource> reader;
+
+  SnapshotSource(SnapshotArchive archive, Function<Path, RevisionSource> reader) {
+    this.archive = archive;
+    this.reader = reader;
+  }
+
+  @Override
+  String name() {
+    return archive.name();
+  }
+
+  @Override
+  OpenedSource open(RecoveryTarget point, RestoreListener listener, Optional<Path> downloads)
+      throws IOException, InterruptedException {
+    UnpackedSnapshot snapshot = archive.unpack();
+    try {
+      return of(snapshot).open(point, listener, downloads).alsoClosing(snapshot::close);
+    } catch (IOException | InterruptedException | RuntimeException e) {
+      snapshot.close();
+      throw e;
+    }
+  }
+
+  @Override
+  PreparedRestore prepare(Restore restore) throws IOException {
+    UnpackedSnapshot snapshot = archive.unpack();
+    return new PreparedRestore(restore.withSource(of(snapshot)), snapshot::close);
+  }
+
+  private RestoreSource of(UnpackedSnapshot snapshot) {
+    return new DataAtRest(name(), () -> reader.apply(snapshot.file()));
+  }
+}

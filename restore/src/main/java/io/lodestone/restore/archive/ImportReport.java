@@ -1,0 +1,44 @@
+package io.lodestone.restore.archive;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.Lineage;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a {@link SnapshotImport} did with each file. Immutable.
+ *
+ * @param snapshots the readable snapshots, in the order of their revisions
+ * @param skipped all other files
+ */
+public record ImportReport(List<Snapshot> snapshots, List<Skipped> skipped) {
+  public ImportReport {
+    snapshots = List.copyOf(snapshots);
+    skipped = List.copyOf(skipped);
+  }
+
+  /** What became of a readable snapshot. */
+  public enum Outcome {
+    /** It is a new base of its lineage. */
+    IMPORTED,
+    /** Its lineage has this state already. */
+    PRESENT,
+    /** Its lineage has a later base, and a log grows only at its end. */
+    TOO_OLD
+  }
+
+  /** A readable snapshot, and the lineage to which it belongs. */
+  public record Snapshot(
+      String name, long revision, SnapshotTime time, Lineage lineage, Outcome outcome) {}
+
+  /**
+   * A file that was not imported.
+   *
+   * @param failure why it could not be read; empty if it holds no snapshot
+   */
+  public record Skipped(String name, Optional<LodestoneException> failure) {}
+
+  public long count(Outcome outcome) {
+    return snapshots.stream().filter(snapshot -> snapshot.outcome() == outcome).count();
+  }
+}

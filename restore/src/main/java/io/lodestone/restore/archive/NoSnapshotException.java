@@ -1,0 +1,15 @@
+package io.lodestone.restore.archive;
+
+import io.lodestone.api.LodestoneException;
+
+/** Reports that a file or an object is readable, and holds no etcd snapshot. */
+final class NoSnapshotException extends LodestoneException {
+  private static final long serialVersionUID = 1L;
+
+  NoSnapshotException(String name) {
+    super(
+        name + " holds no etcd snapshot",
+        "name a snapshot file, which may be inside zip, gzip, zstd, tar or age; unpack any other"
+            + " format first");
+  }
+}
