@@ -192,6 +192,12 @@ public final class BackupState {
     }
   }
 
+  /** Visits the keys of a range that differ from another state, which may be of another backup. */
+  public void diff(BackupState before, KeyRange keys, BackupContents.ChangeVisitor visitor)
+      throws IOException {
+    new StateDiff(before.liveRows(keys), liveRows(keys)).visit(visitor);
+  }
+
   /** The folder for temporary files of whatever reads this state. */
   public Path spoolDirectory() {
     return spoolDirectory;

@@ -18,6 +18,9 @@ import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.repository.objects.ReadCountingStore;
+import io.lodestone.restore.archive.NotARepositoryException;
+import io.lodestone.restore.archive.RepositoryOrSnapshot;
+import io.lodestone.restore.archive.SnapshotArchive;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem.Reason;
 import java.io.IOException;
@@ -26,11 +29,16 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * A repository, as the source of a restore. {@link LineageResolver} chooses the lineage. If an
- * object is damaged, the restore reads it from a second repository or takes another way. Immutable.
+ * object is damaged, the restore reads it from a second repository or takes another way.
+ *
+ * <p>If the address names a snapshot instead, that is restored as by {@link
+ * RestoreSource#snapshot}; only {@link #locate} and {@link #locateForNewCluster} refuse it.
+ * Immutable.
  */
 @NullMarked
 public final class BackupRepository extends RestoreSource {
@@ -43,6 +51,8 @@ public final class BackupRepository extends RestoreSource {
   private Optional<String> second = Optional.empty();
   private int objectsAhead = DEFAULT_OBJECTS_AHEAD;
   private boolean recording = true;
+  private UnaryOperator<SnapshotArchive> archives = UnaryOperator.identity();
+  private boolean checksSnapshotHash = true;
 
   BackupRepository(String address) {
     this.address = address;
@@ -80,6 +90,16 @@ public final class BackupRepository extends RestoreSource {
    */
   public BackupRepository withoutRecording() {
     return with(copy -> copy.recording = false);
+  }
+
+  /** Applies settings, such as an age identity, if the address names a snapshot. */
+  public BackupRepository withArchives(UnaryOperator<SnapshotArchive> configure) {
+    return with(copy -> copy.archives = configure);
+  }
+
+  /** If the address names a snapshot, restores it even if its hash is missing or wrong. */
+  public BackupRepository withoutSnapshotHashCheck() {
+    return with(copy -> copy.checksSnapshotHash = false);
   }
 
   /** Finds the lineage and the revision that a restore would take, and reads no contents. */
@@ -120,7 +140,7 @@ public final class BackupRepository extends RestoreSource {
 
   @Override
   RestorePreview preview(RecoveryTarget point, RestoreListener listener) throws IOException {
-    try (Repository repository = open(openStore(), listener::warning)) {
+    try (Repository repository = openToRead(listener::warning)) {
       RepositorySource history = resolve(repository, point);
       RestorePlan reads = atPoint(history::plan);
       long revision = reads.revision();
@@ -143,17 +163,34 @@ public final class BackupRepository extends RestoreSource {
       try (RevisionStream base = atPoint(() -> newest.openAtBase(Reason.INITIAL))) {
         return RecordedMembers.read(base, listener::warning);
       }
+    } catch (NotARepositoryException e) {
+      return asSnapshot().members(point, listener);
+    }
+  }
+
+  @Override
+  PreparedRestore prepare(Restore restore) throws IOException {
+    try {
+      open(openStore(), warning -> {}).close();
+      return super.prepare(restore);
+    } catch (NotARepositoryException e) {
+      return asSnapshot().prepare(restore);
     }
   }
 
   @Override
   OpenedSource open(RecoveryTarget point, RestoreListener listener, Optional<Path> downloads)
-      throws IOException {
+      throws IOException, InterruptedException {
     ObjectStore store = openStore();
     Optional<DownloadCache> cache =
         downloads.isPresent() ? Optional.of(cache(downloads.get(), store)) : Optional.empty();
     ReadCountingStore reads = new ReadCountingStore(cache.isPresent() ? cache.get() : store);
-    Repository repository = open(reads, listener::warning);
+    Repository repository;
+    try {
+      repository = open(reads, listener::warning);
+    } catch (NotARepositoryException e) {
+      return asSnapshot().open(point, listener, Optional.empty());
+    }
     try {
       RepositorySource history = resolve(repository, point).readingAhead(objectsAhead);
       Optional<LogTail> tail = repository.tail(history.lineage());
@@ -179,9 +216,26 @@ public final class BackupRepository extends RestoreSource {
   }
 
   private ObjectStore openStore() {
-    return credentials.isPresent()
-        ? ObjectStores.open(address, credentials.get())
-        : ObjectStores.open(address);
+    return opener().openStore();
+  }
+
+  private RepositoryOrSnapshot opener() {
+    RepositoryOrSnapshot opener = RepositoryOrSnapshot.at(address).withArchives(archives);
+    return credentials.map(opener::withCredentials).orElse(opener);
+  }
+
+  private RestoreSource asSnapshot() {
+    SnapshotArchive archive = opener().archive();
+    return checksSnapshotHash ? snapshot(archive) : snapshotWithoutHashCheck(archive);
+  }
+
+  /** Returns the repository, or a temporary one with the snapshot that the address names. */
+  private Repository openToRead(Consumer<String> warnings) throws IOException {
+    try {
+      return open(openStore(), warnings);
+    } catch (NotARepositoryException e) {
+      return opener().openSnapshot().warningTo(warnings);
+    }
   }
 
   /** The cache closes {@code store}, and so does a failure. */
@@ -238,6 +292,8 @@ public final class BackupRepository extends RestoreSource {
     copy.second = second;
     copy.objectsAhead = objectsAhead;
     copy.recording = recording;
+    copy.archives = archives;
+    copy.checksSnapshotHash = checksSnapshotHash;
     change.accept(copy);
     return copy;
   }

@@ -5,6 +5,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.revisions.LeasePolicy;
 import io.lodestone.revisions.RevisionSink;
 import io.lodestone.revisions.StoreImportOptions;
+import io.lodestone.revisions.StreamOrigin;
 import io.lodestone.revisions.files.InPlaceDirectory;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
@@ -72,11 +73,15 @@ public final class FullRestore {
     check();
     try (TargetParentFolders folders = new TargetParentFolders(privateParents);
         OpenedSource source = Interrupts.checked(() -> restore.open(downloads(folders)))) {
+      if (bump.isAuto() && source.point().isEmpty()) {
+        throw laterRevisionsUnknown();
+      }
       restore.listener().opened(source.point());
       long leftOut = source.point().map(BackupPoint::leftOutRevisions).orElse(0L);
       StoreImportOptions rules = new StoreImportOptions(leases, bump.revisions(leftOut));
       TransferReport transfer = write(source, folders, rules);
       folders.keep();
+      warnOfImportedSnapshots(transfer);
       source.recordRestore();
       source.dropDownloads();
       return new RestoreResult(transfer, rules.bumpRevisions(), leftOut);
@@ -85,15 +90,29 @@ public final class FullRestore {
 
   private void check() throws IOException {
     if (bump.isAuto() && !(restore.source() instanceof BackupRepository)) {
-      throw new InvalidConfigException(
-          "only a repository knows the revisions after the restored one",
-          "give the number of revisions to skip");
+      throw laterRevisionsUnknown();
     }
     try {
       target.requireFree();
     } catch (LodestoneException e) {
       // Its subclasses say more, such as that a setting is wrong.
       throw e.getClass() == LodestoneException.class ? new TargetRefusedException(e) : e;
+    }
+  }
+
+  private static InvalidConfigException laterRevisionsUnknown() {
+    return new InvalidConfigException(
+        "only a repository knows the revisions after the restored one",
+        "give the number of revisions to skip");
+  }
+
+  /** An agent records where each base comes from, and an import cannot. */
+  private void warnOfImportedSnapshots(TransferReport transfer) {
+    if (bump.isAuto() && transfer.origin().equals(StreamOrigin.UNKNOWN)) {
+      restore
+          .listener()
+          .warning(
+              "this lineage has imported snapshots only, so the bump counts from the newest of them; if the cluster has made more than a million revisions since then, restore again with a number");
     }
   }
 

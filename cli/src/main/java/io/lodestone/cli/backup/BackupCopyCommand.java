@@ -20,7 +20,7 @@ import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.WriterIdentity;
-import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.restore.archive.RepositoryOrSnapshot;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -94,9 +94,11 @@ public final class BackupCopyCommand implements Callable<Integer> {
     }
     ContentCipher cipher = keyset.cipher();
     try (Repository source =
-            Repository.open(ObjectStores.open(from), cipher)
+            RepositoryOrSnapshot.at(from)
+                .withKeyset(cipher)
+                .open()
                 .warningTo(RepositoryOption.warningsOf(command));
-        Repository copy = Repository.openOrCreate(ObjectStores.open(to), cipher);
+        Repository copy = RepositoryOrSnapshot.at(to).withKeyset(cipher).openOrCreate();
         ProgressDisplay progress = ProgressDisplay.of("copied", " MiB", 1 << 20)) {
       Report report = new Report().list("lineages");
       AtomicLong before = new AtomicLong();

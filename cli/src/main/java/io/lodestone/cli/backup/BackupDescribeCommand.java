@@ -2,7 +2,7 @@ package io.lodestone.cli.backup;
 
 import io.lodestone.cli.hint.Hints;
 import io.lodestone.cli.option.LineageOption;
-import io.lodestone.cli.option.RepositoryOption;
+import io.lodestone.cli.option.RepositoryOrSnapshotOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
@@ -34,7 +34,7 @@ import picocli.CommandLine.Mixin;
     footerHeading = "%nExample:%n",
     footer = "  lodestone backup describe --repository file:/backups/prod")
 public final class BackupDescribeCommand implements Callable<Integer> {
-  @Mixin private final RepositoryOption repository = new RepositoryOption();
+  @Mixin private final RepositoryOrSnapshotOption repository = new RepositoryOrSnapshotOption();
   @Mixin private final LineageOption lineage = new LineageOption();
   @Mixin private final OutputOption output = new OutputOption();
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.KeyText;
+import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.option.KubernetesStorageOptions;
 import io.lodestone.cli.option.ObjectQueryOptions;
 import io.lodestone.cli.option.PointInTime;
@@ -53,6 +54,7 @@ import picocli.CommandLine.Spec;
     footer = {
       "  lodestone backup diff --from 48000 --to 48213 --repository file:/backups/prod",
       "  lodestone backup diff --from 11:00 --to 12:00 --prefix /config/ --repository file:/backups/prod --output json",
+      "  lodestone backup diff --repository monday.zip --to-snapshot tuesday.zip",
       "  lodestone backup diff --from '1 hour ago' --kubernetes --repository file:/backups/prod",
       "  lodestone backup diff deployment/web -n shop --from 'yesterday 14:00' --repository file:/backups/prod"
     })
@@ -63,13 +65,19 @@ public final class BackupDiffCommand implements Callable<Integer> {
 
   @Option(
       names = "--from",
-      required = true,
       paramLabel = "REV|TIME",
-      description = "the first point")
-  private PointInTime from = new PointInTime(0, Optional.empty());
+      description = "the first point; with --to-snapshot, the default is the newest")
+  private Optional<PointInTime> from = Optional.empty();
 
   @Option(names = "--to", paramLabel = "REV|TIME", description = "the second; default: the newest")
   private Optional<PointInTime> to = Optional.empty();
+
+  @Option(
+      names = "--to-snapshot",
+      paramLabel = "FILE",
+      converter = Converters.Repository.class,
+      description = "take this snapshot as the second point: a path, '-' or s3://bucket/name")
+  private Optional<String> toSnapshot = Optional.empty();
 
   @Option(names = "--prefix", paramLabel = "P", description = "only keys that begin with this")
   private ByteString prefix = ByteString.EMPTY;
@@ -109,16 +117,45 @@ public final class BackupDiffCommand implements Callable<Integer> {
       throw new ParameterException(
           command.commandLine(), "--prefix selects keys; select objects by type, -n and -l");
     }
-    return query.ask(from.target(), ofObjects ? this::showObjects : this::show);
+    if (toSnapshot.isPresent() && to.isPresent()) {
+      throw new ParameterException(
+          command.commandLine(), "--to and --to-snapshot both name the second point: give one");
+    }
+    if (toSnapshot.isEmpty() && from.isEmpty()) {
+      throw new ParameterException(
+          command.commandLine(), "a diff needs --from REV|TIME, or --to-snapshot FILE");
+    }
+    Comparison comparison = ofObjects ? this::showObjects : this::showKeys;
+    return query.ask(PointInTime.target(from), first -> compare(first, comparison));
   }
 
-  private int showObjects(RepositoryQueryOptions.Chosen chosen) throws IOException {
-    BackupContents contents = chosen.contents();
+  /** One of the two points. */
+  private record Side(BackupContents contents, BackupState state) {}
+
+  private interface Comparison {
+    int show(Side first, Side second) throws IOException;
+  }
+
+  private int compare(RepositoryQueryOptions.Chosen chosen, Comparison comparison)
+      throws IOException {
+    Side first = new Side(chosen.contents(), chosen.state());
+    if (toSnapshot.isEmpty()) {
+      return comparison.show(first, new Side(chosen.contents(), secondState(chosen)));
+    }
+    return query.askSnapshot(
+        toSnapshot.get(),
+        other -> comparison.show(first, new Side(other.contents(), other.state())));
+  }
+
+  private int showObjects(Side first, Side second) throws IOException {
+    // The later side has the writes that lie between the two.
+    BackupContents contents =
+        (first.state().revision() > second.state().revision() ? first : second).contents();
     KubernetesBackup backup = storage.backup(contents);
     ObjectProblems problems = new ObjectProblems(command.commandLine().getErr());
     PrintWriter out = command.commandLine().getOut();
-    try (ClusterObjects before = backup.at(chosen.state());
-        ClusterObjects after = backup.at(secondState(chosen))) {
+    try (ClusterObjects before = backup.at(first.state());
+        ClusterObjects after = backup.at(second.state())) {
       ClusterDiff diff =
           new ClusterDiff(contents, before, after, objects.query(arguments), showNoise);
       ObjectChangePrinter printer =
@@ -165,15 +202,12 @@ public final class BackupDiffCommand implements Callable<Integer> {
     return chosen.stateAt(PointInTime.target(to));
   }
 
-  private int show(RepositoryQueryOptions.Chosen chosen) throws IOException {
-    long first = chosen.state().revision();
-    long second = secondState(chosen).revision();
-    chosen
-        .contents()
+  private int showKeys(Side first, Side second) throws IOException {
+    second
+        .state()
         .diff(
+            first.state(),
             KeyRange.prefix(prefix),
-            first,
-            second,
             change -> output.printItem(json(change), text(change)));
     return ExitCodes.DONE;
   }

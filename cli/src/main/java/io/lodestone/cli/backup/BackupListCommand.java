@@ -1,6 +1,7 @@
 package io.lodestone.cli.backup;
 
 import io.lodestone.cli.option.RepositoryOption;
+import io.lodestone.cli.option.RepositoryOrSnapshotOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
@@ -30,7 +31,7 @@ public final class BackupListCommand implements Callable<Integer> {
 
   @Mixin private final OutputOption output = new OutputOption();
 
-  @Mixin private final RepositoryOption repository = new RepositoryOption();
+  @Mixin private final RepositoryOrSnapshotOption repository = new RepositoryOrSnapshotOption();
 
   @Override
   public Integer call() throws IOException {

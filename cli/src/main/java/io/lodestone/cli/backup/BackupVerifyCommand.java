@@ -1,6 +1,6 @@
 package io.lodestone.cli.backup;
 
-import io.lodestone.cli.option.RepositoryOption;
+import io.lodestone.cli.option.RepositoryOrSnapshotOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.ProgressDisplay;
 import io.lodestone.cli.output.Report;
@@ -29,7 +29,7 @@ import picocli.CommandLine.Mixin;
 public final class BackupVerifyCommand implements Callable<Integer> {
   @Mixin private final OutputOption output = new OutputOption();
 
-  @Mixin private final RepositoryOption repository = new RepositoryOption();
+  @Mixin private final RepositoryOrSnapshotOption repository = new RepositoryOrSnapshotOption();
 
   @Override
   public Integer call() throws IOException, InterruptedException {

@@ -5,7 +5,8 @@ import io.lodestone.cli.migrate.MigrationSettings;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.option.KeysetOption;
-import io.lodestone.cli.option.RepositoryOption;
+import io.lodestone.cli.option.RepositoryOrSnapshotOption;
+import io.lodestone.cli.option.SnapshotArchiveOptions;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.cli.process.Program;
@@ -81,10 +82,11 @@ public final class ConsoleCommand implements Callable<Integer> {
       names = "--repository",
       paramLabel = "URI",
       converter = Converters.Repository.class,
-      description = RepositoryOption.HELP)
+      description = RepositoryOrSnapshotOption.HELP)
   private Optional<String> repository = Optional.empty();
 
   @Mixin private final KeysetOption keyset = new KeysetOption();
+  @Mixin private final SnapshotArchiveOptions archives = new SnapshotArchiveOptions();
 
   @Option(
       names = "--kubeconfig",
@@ -131,7 +133,12 @@ public final class ConsoleCommand implements Callable<Integer> {
           new RepositorySettings(repository.get(), Optional.empty(), keyset.cipher());
       backup =
           Optional.of(
-              new BackupConfig(settings, keyset.address(), Optional.empty(), Optional.empty()));
+              new BackupConfig(
+                  settings,
+                  keyset.address(),
+                  Optional.empty(),
+                  Optional.empty(),
+                  archives::applyTo));
     }
     return ConsoleConfig.of(
         List.of(ClusterConfig.of("etcd", cluster.toClientOptions(), backup, kubeconfig)),

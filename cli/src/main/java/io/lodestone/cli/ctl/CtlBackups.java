@@ -2,6 +2,7 @@ package io.lodestone.cli.ctl;
 
 import io.lodestone.cli.option.KeysetOption;
 import io.lodestone.cli.option.PointInTime;
+import io.lodestone.cli.option.SnapshotArchiveOptions;
 import io.lodestone.ctl.view.BackupOpener;
 import io.lodestone.repository.BackupContents;
 import io.lodestone.repository.Lineage;
@@ -9,7 +10,7 @@ import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.format.ContentCipher;
-import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.restore.archive.RepositoryOrSnapshot;
 import io.lodestone.settings.Times;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,7 +21,11 @@ public final class CtlBackups implements BackupOpener {
   @Override
   public History open(Location location) throws IOException {
     ContentCipher cipher = new KeysetOption(location.keyset()).cipher();
-    Repository repository = Repository.open(ObjectStores.open(location.repository()), cipher);
+    Repository repository =
+        RepositoryOrSnapshot.at(location.repository())
+            .withKeyset(cipher)
+            .withArchives(new SnapshotArchiveOptions()::applyTo)
+            .openToRead();
     return new Opened(
         repository, repository.resolver(Clock.systemUTC()).naming(location.lineage()));
   }

@@ -2,9 +2,7 @@ package io.lodestone.cli.option;
 
 import io.lodestone.api.KeyText;
 import io.lodestone.repository.Repository;
-import io.lodestone.repository.objects.ObjectStores;
-import io.lodestone.restore.BackupRepository;
-import io.lodestone.restore.RestoreSource;
+import io.lodestone.restore.archive.RepositoryOrSnapshot;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.function.Consumer;
@@ -33,14 +31,13 @@ public final class RepositoryOption {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec command;
 
-  /** Opens the repository. Fails with a hint if there is none. */
+  /** Opens the repository. Fails with a hint if there is none, or a snapshot instead. */
   public Repository open() throws IOException {
-    return Repository.open(ObjectStores.open(uri), keyset.cipher()).warningTo(warningsOf(command));
+    return opener().open().warningTo(warningsOf(command));
   }
 
-  /** Returns the repository as the source of a restore, which opens it. */
-  BackupRepository toSource() throws IOException {
-    return RestoreSource.repository(uri).withKeyset(keyset.cipher());
+  private RepositoryOrSnapshot opener() throws IOException {
+    return RepositoryOrSnapshot.at(uri).withKeyset(keyset.cipher());
   }
 
   /** Prints a repository's warnings on the command's standard error. */
@@ -53,6 +50,6 @@ public final class RepositoryOption {
   }
 
   public Repository openOrCreate() throws IOException {
-    return Repository.openOrCreate(ObjectStores.open(uri), keyset.cipher());
+    return opener().openOrCreate();
   }
 }

@@ -19,7 +19,7 @@ public final class RepositoryPointOptions {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec command;
 
-  @Mixin private final RepositoryOption repository = new RepositoryOption();
+  @Mixin private final RepositoryOrSnapshotOption repository = new RepositoryOrSnapshotOption();
   @Mixin private final RestorePointOptions point = new RestorePointOptions();
   @Mixin private final LineageOption lineage = new LineageOption();
 

@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
 
 /** The options that are common to all commands that read a repository without restoring it. */
 public final class RepositoryQueryOptions {
-  @Mixin private final RepositoryOption repository = new RepositoryOption();
+  @Mixin private final RepositoryOrSnapshotOption repository = new RepositoryOrSnapshotOption();
   @Mixin private final LineageOption lineage = new LineageOption();
   @Mixin private final SecondRepositoryOption second = new SecondRepositoryOption();
 
@@ -69,15 +69,27 @@ public final class RepositoryQueryOptions {
     return ask(resolver -> resolver.toRestore(target), question);
   }
 
+  /** Answers a question about another snapshot than that of {@code --repository}. */
+  public int askSnapshot(String address, Query question) throws IOException {
+    try (Repository opened = repository.openSnapshot(address)) {
+      RepositorySource point = opened.resolver(Clock.systemUTC()).toRead(RecoveryTarget.NEWEST);
+      return question.answer(new Chosen(opened, point, opened.contents(point.lineage(), spool())));
+    }
+  }
+
+  private Path spool() {
+    return spoolDirectory.orElse(Path.of(System.getProperty("java.io.tmpdir")));
+  }
+
   private int ask(Choice choice, Query question) throws IOException {
     try (Repository opened = repository.open()) {
       second.addTo(opened);
       Repository cached = opened.withReadCache();
       LineageResolver resolver = lineage.in(cached);
       RepositorySource point = choice.of(resolver);
-      Path spool = spoolDirectory.orElse(Path.of(System.getProperty("java.io.tmpdir")));
+
       int code =
-          question.answer(new Chosen(cached, point, cached.contents(point.lineage(), spool)));
+          question.answer(new Chosen(cached, point, cached.contents(point.lineage(), spool())));
       if (code == ExitCodes.FAILED) {
         resolver
             .describeOthers(point.lineage())

@@ -3,7 +3,7 @@ package io.lodestone.cli.restore;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.option.KeysetOption;
 import io.lodestone.cli.option.LineageOption;
-import io.lodestone.cli.option.RepositoryOption;
+import io.lodestone.cli.option.RepositoryOrSnapshotOption;
 import io.lodestone.cli.option.RestorePointOptions;
 import io.lodestone.cli.option.SecondRepositoryOption;
 import io.lodestone.cli.option.SnapshotArchiveOptions;
@@ -27,7 +27,7 @@ public final class RestoreSourceOptions {
       names = "--repository",
       paramLabel = "URI",
       converter = Converters.Repository.class,
-      description = RepositoryOption.HELP)
+      description = RepositoryOrSnapshotOption.HELP)
   private Optional<String> repository = Optional.empty();
 
   @Option(
@@ -144,8 +144,10 @@ public final class RestoreSourceOptions {
     BackupRepository backup =
         lineage
             .in(RestoreSource.repository(address).withKeyset(keyset.cipher()))
+            .withArchives(archives::applyTo)
             .readingAhead(parallel);
-    return second.address().map(backup::withSecondRepository).orElse(backup);
+    BackupRepository checked = skipHashCheck ? backup.withoutSnapshotHashCheck() : backup;
+    return second.address().map(checked::withSecondRepository).orElse(checked);
   }
 
   private RestoreSource otherSource() {

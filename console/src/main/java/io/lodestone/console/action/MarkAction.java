@@ -31,7 +31,13 @@ record MarkAction(Cluster cluster, Moment moment, boolean keeps) implements Acti
 
   @Override
   public List<Condition> conditions() {
-    return List.of();
+    return cluster.hasOnlySnapshot()
+        ? List.of(
+            new Condition(
+                false,
+                "The backup is a repository, and not a single snapshot",
+                "make a repository of it with 'lodestone backup import'"))
+        : List.of();
   }
 
   @Override

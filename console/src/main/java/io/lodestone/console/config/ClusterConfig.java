@@ -9,9 +9,11 @@ import io.lodestone.kubernetes.codec.StorageCodec;
 import io.lodestone.kubernetes.resource.KeyLayout;
 import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.repository.RetentionPolicy;
+import io.lodestone.restore.archive.SnapshotArchive;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * One cluster of the console. Immutable; prints without secrets.
@@ -38,12 +40,22 @@ public record ClusterConfig(
    *
    * @param keyset the address of the encryption keys, for the commands that pages show
    * @param prefix present if only the keys below it are backed up
+   * @param archives applies settings if the address names a snapshot, and no repository
    */
   public record BackupConfig(
       RepositorySettings repository,
       Optional<String> keyset,
       Optional<ByteString> prefix,
-      Optional<RetentionPolicy> keep) {}
+      Optional<RetentionPolicy> keep,
+      UnaryOperator<SnapshotArchive> archives) {
+    public BackupConfig(
+        RepositorySettings repository,
+        Optional<String> keyset,
+        Optional<ByteString> prefix,
+        Optional<RetentionPolicy> keep) {
+      this(repository, keyset, prefix, keep, UnaryOperator.identity());
+    }
+  }
 
   /** A migration away from the cluster, and the file that {@code migrate --config} takes for it. */
   public record MigrationConfig(Path file, MigrationOptions options) {}

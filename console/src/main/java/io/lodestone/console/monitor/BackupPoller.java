@@ -2,6 +2,7 @@ package io.lodestone.console.monitor;
 
 import com.google.common.collect.Iterables;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.backup.config.RepositorySettings;
 import io.lodestone.console.config.ClusterConfig.BackupConfig;
 import io.lodestone.console.monitor.ClusterStatus.Sighting;
 import io.lodestone.console.monitor.MetricHistory.Metric;
@@ -16,7 +17,8 @@ import io.lodestone.repository.LineageChoiceException;
 import io.lodestone.repository.LogTail;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryDescription.Range;
-import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.restore.archive.NotARepositoryException;
+import io.lodestone.restore.archive.RepositoryOrSnapshot;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Clock;
@@ -49,6 +51,7 @@ final class BackupPoller {
   private final Clock clock;
   private final AtomicBoolean stale = new AtomicBoolean();
   private volatile Optional<Repository> repository = Optional.empty();
+  private volatile boolean snapshot;
   private volatile BackupHealth health = BackupHealth.UNKNOWN;
   private volatile Optional<Instant> pollingSince = Optional.empty();
   private long polls;
@@ -133,21 +136,37 @@ final class BackupPoller {
 
   private Repository open() throws IOException {
     if (repository.isEmpty()) {
-      ObjectStore store = config.repository().open();
+      RepositoryOrSnapshot opener = opener();
       try {
-        repository = Optional.of(Repository.open(store, config.repository().cipher()));
-      } finally {
-        if (repository.isEmpty()) {
-          store.close();
-        }
+        repository = Optional.of(opener.open());
+      } catch (NotARepositoryException e) {
+        snapshot = true;
+        repository = Optional.of(opener.openSnapshot());
       }
     }
     return repository.get();
   }
 
+  private RepositoryOrSnapshot opener() {
+    RepositorySettings settings = config.repository();
+    RepositoryOrSnapshot opener =
+        RepositoryOrSnapshot.at(settings.address())
+            .withKeyset(settings.cipher())
+            .withArchives(config.archives());
+    return settings.credentials().map(opener::withCredentials).orElse(opener);
+  }
+
+  /** Returns whether the repository is only a temporary copy of a snapshot. */
+  boolean isSnapshot() {
+    return snapshot;
+  }
+
   private BackupHealth read(Repository opened, ClusterStatus members) throws IOException {
     Optional<Long> id =
-        members.lastSeen().map(seen -> Lineage.history(seen.clusterId(), config.prefix()));
+        members
+            .lastSeen()
+            .filter(seen -> !snapshot) // which does not name its cluster
+            .map(seen -> Lineage.history(seen.clusterId(), config.prefix()));
     boolean verdictIsDue = polls % POLLS_PER_VERDICT == 0;
     boolean refresh =
         polls++ % POLLS_PER_REFRESH == 0
@@ -209,7 +228,7 @@ final class BackupPoller {
       return opened.newest(id.get());
     }
     try {
-      return shared || opened.lineages().isEmpty()
+      return (shared && !snapshot) || opened.lineages().isEmpty()
           ? Optional.empty()
           : Optional.of(opened.resolver(clock).current());
     } catch (LineageChoiceException e) {

@@ -164,6 +164,11 @@ public final class Cluster {
     return backup.orElseThrow(this::notBackedUp).repository();
   }
 
+  /** Returns whether the backup is a snapshot file, in which nothing can be recorded. */
+  public boolean hasOnlySnapshot() {
+    return backup.filter(BackupPoller::isSnapshot).isPresent();
+  }
+
   public BackupConfig backupConfig() {
     return config.backup().orElseThrow(this::notBackedUp);
   }
@@ -199,12 +204,13 @@ public final class Cluster {
    * lineage since the console last saw the cluster stop or go back.
    */
   public boolean sharesHistoryWithBackup(Lineage lineage, long revision) {
-    return backupHealth()
-        .filter(known -> known.lineage().equals(Optional.of(lineage)))
-        .filter(known -> known.canRestore(revision))
-        .flatMap(BackupHealth::tail)
-        .filter(tail -> tail.at().isAfter(members.unbrokenSince()))
-        .isPresent();
+    return !hasOnlySnapshot()
+        && backupHealth()
+            .filter(known -> known.lineage().equals(Optional.of(lineage)))
+            .filter(known -> known.canRestore(revision))
+            .flatMap(BackupHealth::tail)
+            .filter(tail -> tail.at().isAfter(members.unbrokenSince()))
+            .isPresent();
   }
 
   private RequestException notBackedUp() {

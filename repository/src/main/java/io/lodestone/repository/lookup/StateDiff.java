@@ -142,11 +142,19 @@ public final class StateDiff {
           differences.only(old.get(), false);
         } else if (order > 0) {
           differences.only(now.get(), true);
+        } else if (!isSameWrite(old.get(), now.get())) {
+          differences.only(old.get(), false);
+          differences.only(now.get(), true);
         }
         old = order <= 0 ? left.next() : old;
         now = order >= 0 ? right.next() : now;
       }
     }
+  }
+
+  /** States of two histories may have different writes under one revision. */
+  private static boolean isSameWrite(RevisionRecord one, RevisionRecord other) {
+    return one.value().equals(other.value()) || one.keyValue().equals(other.keyValue());
   }
 
   private static int order(Optional<RevisionRecord> left, Optional<RevisionRecord> right) {

@@ -102,7 +102,7 @@ final class S3Failures {
   static LodestoneException refused(String action, int status, String code, Exception cause) {
     String message = ("cannot " + action + ": the server answered " + status + " " + code).strip();
     return isTransient(status, code)
-        ? new UnreachableStoreException(message, hintToWait(code), cause)
+        ? new UnreachableStoreException(message, hintToWait(code), cause, status == SERVER_ERROR)
         : new RefusedStoreException(message, hint(code, status), cause);
   }
 

@@ -9,7 +9,19 @@ import io.lodestone.api.LodestoneException;
 public final class UnreachableStoreException extends LodestoneException {
   private static final long serialVersionUID = 1L;
 
+  private final boolean internalError;
+
   public UnreachableStoreException(String message, String hint, Throwable cause) {
+    this(message, hint, cause, false);
+  }
+
+  UnreachableStoreException(String message, String hint, Throwable cause, boolean internalError) {
     super(message, hint, cause);
+    this.internalError = internalError;
+  }
+
+  /** Returns whether the server has answered, with status 500. */
+  public boolean isInternalError() {
+    return internalError;
   }
 }

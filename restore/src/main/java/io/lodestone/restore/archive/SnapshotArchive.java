@@ -108,6 +108,10 @@ public final class SnapshotArchive {
     return unpack(format -> format == ArchiveFormat.BOLT);
   }
 
+  Path unpackDirectory() {
+    return unpackDirectory;
+  }
+
   private UnpackedSnapshot unpack(Predicate<ArchiveFormat> readInPlace) throws IOException {
     SnapshotLocation.Content content = location.open(credentials);
     try (InputStream bytes = content.bytes()) {

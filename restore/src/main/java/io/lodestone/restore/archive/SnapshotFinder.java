@@ -3,6 +3,7 @@ package io.lodestone.restore.archive;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.objects.ObjectAddress;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.repository.objects.StoredObject;
 import io.lodestone.revisions.files.InPlaceDirectory;
@@ -14,6 +15,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
@@ -28,9 +30,12 @@ final class SnapshotFinder {
    * @param unreadable receives each object whose name no store takes
    */
   static List<SnapshotLocation> below(
-      String address, BiConsumer<String, LodestoneException> unreadable) throws IOException {
+      String address,
+      Optional<ObjectStoreCredentials> credentials,
+      BiConsumer<String, LodestoneException> unreadable)
+      throws IOException {
     if (ObjectStores.isRemote(address)) {
-      return inBucket(address, unreadable);
+      return inBucket(address, credentials, unreadable);
     }
     SnapshotLocation location = SnapshotLocation.parse(address);
     if (!(location instanceof SnapshotLocation.LocalFile local)) {
@@ -59,9 +64,12 @@ final class SnapshotFinder {
   }
 
   private static List<SnapshotLocation> inBucket(
-      String address, BiConsumer<String, LodestoneException> unreadable) throws IOException {
+      String address,
+      Optional<ObjectStoreCredentials> credentials,
+      BiConsumer<String, LodestoneException> unreadable)
+      throws IOException {
     List<SnapshotLocation> objects = new ArrayList<>();
-    try (ObjectStore store = ObjectStores.open(address)) {
+    try (ObjectStore store = ObjectStores.open(address, credentials)) {
       Iterator<StoredObject> listed = store.list("", "");
       if (!listed.hasNext() && ObjectAddress.find(address).isPresent()) {
         return List.of(SnapshotLocation.parse(address));

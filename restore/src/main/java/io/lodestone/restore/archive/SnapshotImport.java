@@ -4,6 +4,7 @@ import com.google.common.io.Closer;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.UnreachableStoreException;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.Closeable;
@@ -33,6 +34,7 @@ import java.util.function.UnaryOperator;
 public final class SnapshotImport {
   private final List<String> addresses;
   private UnaryOperator<SnapshotArchive> archives = archive -> archive;
+  private Optional<ObjectStoreCredentials> credentials = Optional.empty();
   private WriterSettings settings = WriterSettings.DEFAULT;
   private Consumer<ImportReport.Snapshot> listener = snapshot -> {};
 
@@ -55,6 +57,11 @@ public final class SnapshotImport {
     return with(copy -> copy.archives = configure);
   }
 
+  /** Reads buckets with these credentials, instead of those in the environment. */
+  public SnapshotImport withCredentials(ObjectStoreCredentials chosen) {
+    return with(copy -> copy.credentials = Optional.of(chosen));
+  }
+
   public SnapshotImport withWriterSettings(WriterSettings chosen) {
     return with(copy -> copy.settings = chosen);
   }
@@ -75,13 +82,14 @@ public final class SnapshotImport {
       locations.addAll(
           SnapshotFinder.below(
               address,
+              credentials,
               (name, failure) ->
                   skipped.add(new ImportReport.Skipped(name, Optional.of(failure)))));
     }
     try (Closer kept = Closer.create()) {
       List<Candidate> candidates = new ArrayList<>();
       for (SnapshotLocation location : locations) {
-        SnapshotArchive archive = archives.apply(SnapshotArchive.at(location));
+        SnapshotArchive archive = archiveAt(location);
         try {
           candidates.add(survey(archive, locations.size() == 1 || !location.isRepeatable(), kept));
         } catch (NoSnapshotException e) {
@@ -94,6 +102,11 @@ public final class SnapshotImport {
       }
       return new ImportReport(write(candidates, repository), skipped);
     }
+  }
+
+  private SnapshotArchive archiveAt(SnapshotLocation location) {
+    SnapshotArchive archive = SnapshotArchive.at(location);
+    return archives.apply(credentials.map(archive::withCredentials).orElse(archive));
   }
 
   /** A readable snapshot, which has stayed unpacked if it cannot or need not be read again. */
@@ -137,6 +150,7 @@ public final class SnapshotImport {
     SnapshotImport copy = new SnapshotImport(addresses);
     copy.archives = archives;
     copy.settings = settings;
+    copy.credentials = credentials;
     copy.listener = listener;
     change.accept(copy);
     return copy;

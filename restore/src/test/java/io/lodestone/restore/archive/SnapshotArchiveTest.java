@@ -225,7 +225,7 @@ final class SnapshotArchiveTest {
     return folder.resolve("scratch");
   }
 
-  private static byte[] fixture(String name) throws IOException {
+  static byte[] fixture(String name) throws IOException {
     try (InputStream in = SnapshotArchiveTest.class.getResourceAsStream(name)) {
       return in.readAllBytes();
     }

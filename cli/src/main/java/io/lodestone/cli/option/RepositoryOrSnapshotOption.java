@@ -1,0 +1,58 @@
+package io.lodestone.cli.option;
+
+import io.lodestone.repository.Repository;
+import io.lodestone.restore.BackupRepository;
+import io.lodestone.restore.RestoreSource;
+import io.lodestone.restore.archive.RepositoryOrSnapshot;
+import java.io.IOException;
+import org.jspecify.annotations.NullMarked;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The option {@code --repository} of commands that only read, and so also take a snapshot. */
+@NullMarked
+public final class RepositoryOrSnapshotOption {
+  public static final String HELP =
+      RepositoryOption.HELP + "; or a snapshot, also inside zip, gzip, zstd, tar or age";
+
+  @Option(
+      names = "--repository",
+      required = true,
+      paramLabel = "URI",
+      converter = Converters.Repository.class,
+      description = HELP)
+  private String address = "";
+
+  @Mixin private final KeysetOption keyset = new KeysetOption();
+  @Mixin private final SnapshotArchiveOptions archives = new SnapshotArchiveOptions();
+
+  @Spec(Spec.Target.MIXEE)
+  @SuppressWarnings("NullAway.Init") // picocli sets it
+  private CommandSpec command;
+
+  /** Opens the repository or the snapshot. Fails with a hint if there is neither. */
+  public Repository open() throws IOException {
+    return opener(address)
+        .withKeyset(keyset.cipher())
+        .openToRead()
+        .warningTo(RepositoryOption.warningsOf(command));
+  }
+
+  /** Opens another snapshot with the same options. */
+  Repository openSnapshot(String other) throws IOException {
+    return opener(other).openSnapshot().warningTo(RepositoryOption.warningsOf(command));
+  }
+
+  private RepositoryOrSnapshot opener(String at) {
+    return RepositoryOrSnapshot.at(at).withArchives(archives::applyTo);
+  }
+
+  /** Returns the source of a restore, which opens it. */
+  BackupRepository toSource() throws IOException {
+    return RestoreSource.repository(address)
+        .withKeyset(keyset.cipher())
+        .withArchives(archives::applyTo);
+  }
+}

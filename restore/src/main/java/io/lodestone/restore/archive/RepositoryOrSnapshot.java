@@ -1,0 +1,139 @@
+package io.lodestone.restore.archive;
+
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.format.ContentCipher;
+import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.objects.ObjectStoreCredentials;
+import io.lodestone.revisions.files.ScratchDirectory;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Opens the address of a repository, which may name a snapshot instead. Readers get a temporary
+ * repository with that snapshot as its only base. Writers are refused. Telling the two apart costs
+ * no request if the address is that of a repository.
+ *
+ * <p>Immutable: each method that takes a setting returns a new object.
+ */
+public final class RepositoryOrSnapshot {
+  private static final Logger LOG = LoggerFactory.getLogger(RepositoryOrSnapshot.class);
+
+  private final String address;
+  private final Optional<ObjectStoreCredentials> credentials;
+  private final ContentCipher cipher;
+  private final UnaryOperator<SnapshotArchive> archives;
+
+  private RepositoryOrSnapshot(
+      String address,
+      Optional<ObjectStoreCredentials> credentials,
+      ContentCipher cipher,
+      UnaryOperator<SnapshotArchive> archives) {
+    this.address = address;
+    this.credentials = credentials;
+    this.cipher = cipher;
+    this.archives = archives;
+  }
+
+  /** Takes an address of {@link ObjectStores} or of {@link SnapshotArchive}, and opens nothing. */
+  public static RepositoryOrSnapshot at(String address) {
+    return new RepositoryOrSnapshot(
+        address, Optional.empty(), ContentCipher.NONE, UnaryOperator.identity());
+  }
+
+  /** Uses these credentials instead of those in the environment. */
+  public RepositoryOrSnapshot withCredentials(ObjectStoreCredentials chosen) {
+    return new RepositoryOrSnapshot(address, Optional.of(chosen), cipher, archives);
+  }
+
+  /** Uses these keys for a repository's contents. */
+  public RepositoryOrSnapshot withKeyset(ContentCipher keyset) {
+    return new RepositoryOrSnapshot(address, credentials, keyset, archives);
+  }
+
+  /** Applies settings, such as an age identity, if the address names a snapshot. */
+  public RepositoryOrSnapshot withArchives(UnaryOperator<SnapshotArchive> configure) {
+    return new RepositoryOrSnapshot(address, credentials, cipher, configure);
+  }
+
+  /** Opens a repository. Fails with a {@link NotARepositoryException} for a snapshot. */
+  public Repository open() throws IOException {
+    return open(openStore(), store -> Repository.open(store, cipher));
+  }
+
+  /** Like {@link #open}, and creates the repository if there is nothing at the address. */
+  public Repository openOrCreate() throws IOException {
+    return open(openStore(), store -> Repository.openOrCreate(store, cipher));
+  }
+
+  /** Opens a repository, or else {@linkplain #openSnapshot the snapshot} at the address. */
+  public Repository openToRead() throws IOException {
+    try {
+      return open();
+    } catch (NotARepositoryException e) {
+      return openSnapshot();
+    }
+  }
+
+  /**
+   * Imports the snapshot at the address into a private temporary repository. Closing the repository
+   * deletes it, with whatever was written to it.
+   */
+  public Repository openSnapshot() throws IOException {
+    SnapshotArchive archive = archive();
+    LOG.atDebug()
+        .addKeyValue("snapshot", archive.name())
+        .log("importing into a temporary repository");
+    try (UnpackedSnapshot snapshot = archive.unpackRecognized()) {
+      SnapshotFacts facts = SnapshotFacts.read(snapshot);
+      ScratchDirectory scratch = ScratchDirectory.create(archive.unpackDirectory(), "snapshot");
+      return open(
+          new TemporaryStore(scratch, archive.name()), store -> fill(store, snapshot, facts));
+    }
+  }
+
+  /** Returns the address as that of a snapshot. */
+  public SnapshotArchive archive() {
+    SnapshotArchive archive = SnapshotArchive.at(address);
+    return archives.apply(credentials.map(archive::withCredentials).orElse(archive));
+  }
+
+  /**
+   * Returns the store, for a caller that wraps it. Opening a {@link Repository} on it fails like
+   * {@link #open}.
+   */
+  public ObjectStore openStore() {
+    return new SnapshotDetectingStore(address, credentials);
+  }
+
+  private static Repository fill(ObjectStore store, UnpackedSnapshot snapshot, SnapshotFacts facts)
+      throws IOException {
+    Repository repository = Repository.openOrCreate(store);
+    try {
+      ImportReport.Snapshot unused =
+          ImportedLineages.read(repository, WriterSettings.DEFAULT).add(snapshot, facts);
+      return repository;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("reading " + snapshot.name());
+    }
+  }
+
+  private interface Opening {
+    Repository on(ObjectStore store) throws IOException;
+  }
+
+  /** The repository closes {@code store}, and so does a failure. */
+  private static Repository open(ObjectStore store, Opening opening) throws IOException {
+    try {
+      return opening.on(store);
+    } catch (IOException | RuntimeException e) {
+      store.close();
+      throw e;
+    }
+  }
+}
