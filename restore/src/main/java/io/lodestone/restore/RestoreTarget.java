@@ -1,6 +1,7 @@
 package io.lodestone.restore;
 
 import io.lodestone.etcdfile.member.ClusterSpec;
+import io.lodestone.restore.distribution.BackupLayout;
 import io.lodestone.restore.remedy.RestoreRemedy;
 import io.lodestone.revisions.RevisionSink;
 import io.lodestone.revisions.StoreImportOptions;
@@ -38,6 +39,14 @@ public abstract class RestoreTarget {
   /** A snapshot file, as etcd's tools take it. */
   public static RestoreTarget snapshotFile(Path file) {
     return new SnapshotFileTarget(file);
+  }
+
+  /**
+   * The files that a distribution's own command restores from. Unlike other targets, {@code folder}
+   * may have other content, as far as the layout allows.
+   */
+  public static RestoreTarget distribution(Path folder, BackupLayout layout) {
+    return new DistributionTarget(folder, layout);
   }
 
   /**

@@ -20,6 +20,7 @@ final class RestoreRemedies {
       case NAME_AGE_IDENTITY -> "name it with --age-identity or LODESTONE_AGE_IDENTITY";
       case CHOOSE_UNPACK_DIRECTORY -> "name the directory with --unpack-dir";
       case IMPORT_SNAPSHOTS -> "'lodestone backup import SNAPSHOT --repository URI' does that";
+      case NAME_ETCD_VERSION -> "name it with --etcd-version";
       case NAME_MEMBERS -> "give --initial-cluster m1=http://10.0.0.1:2380,m2=...";
     };
   }

@@ -52,6 +52,8 @@ import picocli.CommandLine.Spec;
       "  lodestone restore --from-member-dir /mnt/old/etcd --initial-cluster m1=http://10.0.0.1:2380 --data-dir /srv",
       "  # the same where the member had its log on another disk",
       "  lodestone restore --from-member-dir /mnt/old/etcd --from-wal-dir /mnt/log/wal --store-dir /srv/store",
+      "  # what talosctl restores from, as it was ten minutes ago",
+      "  lodestone restore --repository s3://backups/prod --to-time '10 minutes ago' --for talos --output-dir out",
       "  # a snapshot file at revision 12345",
       "  lodestone restore --repository file:/backups/prod --to-revision 12345 --output-file snapshot.db"
     })
@@ -103,6 +105,8 @@ public final class RestoreCommand implements Callable<Integer> {
 
   /** Shows the bytes read of a repository, with the remaining time, and the rows of all else. */
   private final class Display extends RestoreDisplay {
+    private volatile boolean ofRepository;
+
     Display() {
       super(command);
     }
@@ -110,7 +114,8 @@ public final class RestoreCommand implements Callable<Integer> {
     @Override
     public void opened(Optional<BackupPoint> point) {
       point.ifPresent(found -> found.tail().ifPresent(tail -> announce(found, tail)));
-      if (source.isRepository()) {
+      ofRepository = point.isPresent();
+      if (ofRepository) {
         beginBar("restored", " MiB", 1 << 20);
       } else {
         beginBar("restored", " rows", 1);
@@ -129,7 +134,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
     @Override
     public void rowsRead(long rows) {
-      if (!source.isRepository()) {
+      if (!ofRepository) {
         show(rows);
       }
     }

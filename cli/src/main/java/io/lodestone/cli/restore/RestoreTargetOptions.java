@@ -20,13 +20,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
 /**
  * The options for where a restore writes: data directories of a new cluster, the data directory of
- * a store, or a snapshot file.
+ * a store, a snapshot file, or the files that a distribution restores from.
  */
 public final class RestoreTargetOptions {
 
@@ -77,6 +78,9 @@ public final class RestoreTargetOptions {
       description = "write a snapshot file, as etcd's snapshot tools take it")
   private Optional<Path> outputFile = Optional.empty();
 
+  @ArgGroup(validate = false)
+  private final DistributionOptions distribution = new DistributionOptions();
+
   @Option(
       names = "--lease-ttl",
       defaultValue = "full",
@@ -106,8 +110,15 @@ public final class RestoreTargetOptions {
 
   /** What is wrong with the options, if anything. */
   Optional<String> misuse() {
-    if (Stream.of(dataDir, storeDir, outputFile).filter(Optional::isPresent).count() != 1) {
-      return Optional.of("a restore needs one target: --data-dir, --store-dir or --output-file");
+    if (distribution.misuse().isPresent()) {
+      return distribution.misuse();
+    }
+    if (Stream.of(dataDir, storeDir, outputFile, distribution.folder())
+            .filter(Optional::isPresent)
+            .count()
+        != 1) {
+      return Optional.of(
+          "a restore needs one target: --data-dir, --store-dir, --output-file, or --for with --output-dir");
     }
 
     if (walDir.isPresent() && dataDir.isEmpty()) {
@@ -137,6 +148,7 @@ public final class RestoreTargetOptions {
     return outputFile
         .map(RestoreTarget::snapshotFile)
         .or(() -> storeDir.map(RestoreTargetOptions::store))
+        .or(distribution::target)
         .orElseGet(this::members);
   }
 
@@ -157,12 +169,16 @@ public final class RestoreTargetOptions {
   Map<String, Path> written() {
     return outputFile
         .or(() -> storeDir)
+        .or(distribution::written)
         .map(path -> Map.of("-", path))
         .orElseGet(() -> members().dataDirectories());
   }
 
   /** Lines that tell a person how to start a cluster from what was written. */
   List<String> nextSteps() {
+    if (distribution.folder().isPresent()) {
+      return distribution.nextSteps();
+    }
     if (storeDir.isPresent()) {
       return List.of(
           "next:  start the store:", "  lodestone store --data-dir " + quoted(storeDir.get()));
@@ -208,7 +224,7 @@ public final class RestoreTargetOptions {
         .collect(Collectors.joining(","));
   }
 
-  private static String quoted(Path path) {
+  static String quoted(Path path) {
     return ShellWords.quote(path.toAbsolutePath().normalize().toString());
   }
 

@@ -23,5 +23,8 @@ public enum RestoreRemedy implements Remedy {
   IMPORT_SNAPSHOTS,
 
   /** Name the members of the new cluster. */
-  NAME_MEMBERS
+  NAME_MEMBERS,
+
+  /** Name the version of etcd. */
+  NAME_ETCD_VERSION
 }
