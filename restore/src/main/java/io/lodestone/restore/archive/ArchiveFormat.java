@@ -31,9 +31,7 @@ enum ArchiveFormat {
     in.mark(HEAD_BYTES);
     byte[] head = in.readNBytes(HEAD_BYTES);
     in.reset();
-    if (has(head, BOLT_MAGIC_OFFSET, BOLT_MAGIC)) {
-      return BOLT;
-    }
+
     if (has(head, 0, HexFormat.of().parseHex("504b0304"))) {
       return ZIP;
     }
@@ -52,8 +50,12 @@ enum ArchiveFormat {
     if (has(head, TAR_MAGIC_OFFSET, "ustar".getBytes(US_ASCII))) {
       return TAR;
     }
-    // A database opens without its first meta page.
-    return has(head, BOLT_PAGE_BYTES + BOLT_MAGIC_OFFSET, BOLT_MAGIC) ? BOLT : UNKNOWN;
+    // Checked last, since a compressor may copy the magic number to the same offset. One meta page
+    // is enough to open a database.
+    boolean bolt =
+        has(head, BOLT_MAGIC_OFFSET, BOLT_MAGIC)
+            || has(head, BOLT_PAGE_BYTES + BOLT_MAGIC_OFFSET, BOLT_MAGIC);
+    return bolt ? BOLT : UNKNOWN;
   }
 
   /** Parallel compressors begin with such a frame. */

@@ -1,5 +1,6 @@
 package io.lodestone.restore.archive;
 
+import com.exceptionfactory.jagged.PayloadException;
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
@@ -39,6 +40,8 @@ import org.apache.commons.compress.compressors.gzip.GzipCompressorInputStream;
  */
 final class ArchiveWalker {
   private static final int BUFFER_BYTES = 64 << 10;
+  private static final String DAMAGE_HINT =
+      "it is damaged or was cut short; copy it again, or use another one";
 
   /** The decoders keep an entry's name and extended headers in memory. */
   private static final int MAX_ENTRY_HEADER_BYTES = 1 << 20;
@@ -96,6 +99,11 @@ final class ArchiveWalker {
           name + " has a zip entry that cannot be read as a stream: " + e.getFeature(),
           "unpack it with unzip, and name the snapshot itself",
           e);
+    } catch (PayloadException e) {
+      throw new CorruptDataException(
+          name + " cannot be decrypted: a chunk does not match its authentication tag",
+          DAMAGE_HINT,
+          e);
     } catch (EOFException e) {
       throw new TruncatedDataException(
           name + " ends too early", "the copy was cut short; copy it again, or use another one", e);
@@ -103,7 +111,7 @@ final class ArchiveWalker {
       // The decoders report some malformed headers by unchecked exceptions.
       throw new CorruptDataException(
           name + " cannot be unpacked: " + Objects.requireNonNullElse(e.getMessage(), "malformed"),
-          "it is damaged or was cut short; copy it again, or use another one",
+          DAMAGE_HINT,
           e);
     }
   }

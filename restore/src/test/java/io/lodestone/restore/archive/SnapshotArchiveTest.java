@@ -10,6 +10,7 @@ import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.TruncatedDataException;
 import io.lodestone.api.UnsupportedFormatException;
+import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -23,6 +24,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.KeyPair;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -100,6 +102,14 @@ final class SnapshotArchiveTest {
       }
       assertThat(folder.resolve("input")).hasBinaryContent(content);
     }
+  }
+
+  /** The beginning of what zstd has made of a snapshot with random values. */
+  @Test
+  void aDatabasesMagicNumberInCompressedBytesDoesNotCount() throws IOException {
+    byte[] head = HexFormat.of().parseHex("28b52ffd0448b4240d1c331a00000400edda0ced02000000");
+    assertThat(ArchiveFormat.of(new BufferedInputStream(new ByteArrayInputStream(head))))
+        .isEqualTo(ArchiveFormat.ZSTD);
   }
 
   @Test
