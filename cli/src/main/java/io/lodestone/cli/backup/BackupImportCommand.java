@@ -37,8 +37,8 @@ import picocli.CommandLine.Spec;
     },
     footerHeading = "%nExamples:%n",
     footer = {
-      "  lodestone backup import /var/lib/rancher/k3s/server/db/snapshots --repository file:/backups/prod",
-      "  lodestone backup import s3://talos-backups/prod --age-identity key.txt --repository s3://backups/prod"
+      "  lodestone backup import /var/lib/rancher/k3s/server/db/snapshots --repository file:/backups/imported",
+      "  lodestone backup import s3://talos-backups/prod --age-identity key.txt --repository s3://backups/imported"
     })
 @NullMarked
 public final class BackupImportCommand implements Callable<Integer> {
