@@ -22,10 +22,10 @@ import io.lodestone.restore.archive.UnpackedSnapshot;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.sandbox.FreePorts;
-import io.lodestone.sandbox.JavaProgram;
 import io.lodestone.sandbox.ProgramRunner;
 import io.lodestone.sandbox.S3Server;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -189,18 +189,14 @@ final class SnapshotCommandsTest {
   @Test
   void aRestoreFromStandardInputTakesTheVotersAndEtcdStartsOnIt() throws Exception {
     Path members = folder.resolve("members");
-    Path log = folder.resolve("restore.log");
-    Process restore =
-        new ProcessBuilder(
-                JavaProgram.command(
-                    Lodestone.class,
-                    List.of("-Xmx128m"),
-                    Cli.words("restore --from-snapshot-file - --data-dir", members.toString())))
-            .redirectInput(Path.of(tuesday).toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile())
-            .start();
-    assertThat(restore.waitFor()).as(() -> log.toString()).isZero();
+    InputStream original = System.in;
+    String said;
+    try (InputStream piped = Files.newInputStream(Path.of(tuesday))) {
+      System.setIn(piped);
+      said = run("restore --from-snapshot-file - --data-dir", members.toString()).err();
+    } finally {
+      System.setIn(original);
+    }
     String peer =
         etcd.etcdctl("member", "list")
             .lines()
@@ -208,8 +204,7 @@ final class SnapshotCommandsTest {
             .findFirst()
             .orElseThrow()
             .split(", ", -1)[3];
-    assertThat(log)
-        .content()
+    assertThat(said)
         .contains(
             "--initial-cluster m1=" + peer + "\n",
             "etcd --name m1 --data-dir " + members.resolve("m1"))
