@@ -5,6 +5,8 @@ import io.lodestone.api.TruncatedDataException;
 import io.lodestone.api.UnsupportedFormatException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -29,15 +31,18 @@ final class MetaFinder {
               + " bytes; a bbolt database has two meta pages and more",
           "the copy was cut short; copy the file again, or use another one");
     }
-    Optional<BoltMeta> first = readAt(0);
-    Optional<BoltMeta> second = first.isPresent() ? readAt(first.get().pageSize()) : searchSecond();
-    if (first.isEmpty() && second.isEmpty()) {
+    List<BoltMeta> valid = valid();
+    if (valid.isEmpty()) {
       throw noMeta();
     }
-    return Stream.of(first, second)
-        .flatMap(Optional::stream)
-        .max((a, b) -> Long.compareUnsigned(a.txid(), b.txid()))
-        .orElseThrow();
+    return Collections.max(valid, (a, b) -> Long.compareUnsigned(a.txid(), b.txid()));
+  }
+
+  /** Both metas, or those that are valid. */
+  List<BoltMeta> valid() throws IOException {
+    Optional<BoltMeta> first = readAt(0);
+    Optional<BoltMeta> second = first.isPresent() ? readAt(first.get().pageSize()) : searchSecond();
+    return Stream.of(first, second).flatMap(Optional::stream).toList();
   }
 
   /**

@@ -16,7 +16,6 @@ import io.lodestone.revisions.StreamItem.RoleState;
 import io.lodestone.revisions.StreamItem.SideState;
 import io.lodestone.revisions.StreamItem.UserState;
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -31,59 +30,57 @@ final class SideStateReader {
   }
 
   ItemReader<SideState> leases() throws IOException {
-    return entries(
-        EtcdBucket.LEASE,
-        cursor -> {
-          Lease lease = Lease.parseFrom(cursor.value());
-          return new LeaseState(
-              new LeaseId(lease.getID()), lease.getTTL(), lease.getRemainingTTL());
-        });
+    return entries(EtcdBucket.LEASE);
   }
 
   ItemReader<SideState> auth() throws IOException {
     Optional<ByteString> enabled = database.get(EtcdBucket.AUTH, EtcdBucket.AUTH_ENABLED);
     Optional<ByteString> revision = database.get(EtcdBucket.AUTH, EtcdBucket.AUTH_REVISION);
-    if (enabled.isEmpty() && revision.isEmpty()) {
-      return Optional::empty;
-    }
+
     if (revision.isPresent() && revision.get().size() != Long.BYTES) {
       throw database.corrupt(EtcdBucket.AUTH, "has a malformed authRevision");
     }
+    return ItemReader.of(auth(enabled, revision).stream().toList());
+  }
+
+  /** Decodes the two entries of the bucket {@code auth}; empty if it has neither. */
+  static Optional<SideState> auth(Optional<ByteString> enabled, Optional<ByteString> revision) {
+    if (enabled.isEmpty() && revision.isEmpty()) {
+      return Optional.empty();
+    }
     boolean on = enabled.isPresent() && !enabled.get().isEmpty() && enabled.get().byteAt(0) == 1;
     long at = revision.isPresent() ? revision.get().asReadOnlyByteBuffer().getLong() : 0;
-    return ItemReader.of(List.of(new AuthState(on, at)));
+    return Optional.of(new AuthState(on, at));
   }
 
   ItemReader<SideState> users() throws IOException {
-    return entries(EtcdBucket.AUTH_USERS, cursor -> new UserState(User.parseFrom(cursor.value())));
+    return entries(EtcdBucket.AUTH_USERS);
   }
 
   ItemReader<SideState> roles() throws IOException {
-    return entries(EtcdBucket.AUTH_ROLES, cursor -> new RoleState(Role.parseFrom(cursor.value())));
+    return entries(EtcdBucket.AUTH_ROLES);
   }
 
   ItemReader<SideState> alarms() throws IOException {
-    return entries(EtcdBucket.ALARM, cursor -> new AlarmState(AlarmMember.parseFrom(cursor.key())));
+    return entries(EtcdBucket.ALARM);
   }
 
   ItemReader<SideState> members() throws IOException {
-    return entries(
-        EtcdBucket.MEMBERS,
-        cursor -> new MemberState(MemberJson.decode(cursor.key(), cursor.value())));
+    return entries(EtcdBucket.MEMBERS);
   }
 
-  private ItemReader<SideState> entries(EtcdBucket bucket, Decoder decoder) throws IOException {
+  private ItemReader<SideState> entries(EtcdBucket bucket) throws IOException {
     Optional<BoltCursor> found = database.cursor(bucket);
     if (found.isEmpty()) {
       return Optional::empty;
     }
     BoltCursor cursor = found.get();
-    return () -> cursor.next() ? Optional.of(decode(bucket, cursor, decoder)) : Optional.empty();
+    return () -> cursor.next() ? Optional.of(decode(bucket, cursor)) : Optional.empty();
   }
 
-  private SideState decode(EtcdBucket bucket, BoltCursor cursor, Decoder decoder) {
+  private SideState decode(EtcdBucket bucket, BoltCursor cursor) {
     try {
-      return decoder.decode(cursor);
+      return decode(bucket, cursor.key(), cursor.value());
     } catch (InvalidProtocolBufferException e) {
       throw cursor.corrupt(
           "holds an entry of bucket "
@@ -93,9 +90,20 @@ final class SideStateReader {
     }
   }
 
-  /** Makes an item from the current entry. */
-  @FunctionalInterface
-  private interface Decoder {
-    SideState decode(BoltCursor cursor) throws InvalidProtocolBufferException;
+  /** Makes an item of one entry of a bucket that has an entry for each. */
+  static SideState decode(EtcdBucket bucket, ByteString key, ByteString value)
+      throws InvalidProtocolBufferException {
+    return switch (bucket) {
+      case LEASE -> {
+        Lease lease = Lease.parseFrom(value);
+        yield new LeaseState(new LeaseId(lease.getID()), lease.getTTL(), lease.getRemainingTTL());
+      }
+      case AUTH_USERS -> new UserState(User.parseFrom(value));
+      case AUTH_ROLES -> new RoleState(Role.parseFrom(value));
+      case ALARM -> new AlarmState(AlarmMember.parseFrom(key));
+      case MEMBERS -> new MemberState(MemberJson.decode(key, value));
+      case KEY, META, AUTH, MEMBERS_REMOVED, CLUSTER ->
+          throw new IllegalArgumentException("bucket " + bucket + " has no such entries");
+    };
   }
 }

@@ -3,25 +3,33 @@ package io.lodestone.etcdfile.member;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.TruncatedDataException;
+import io.lodestone.etcdfile.db.DatabaseBuilder;
 import io.lodestone.etcdfile.db.EtcdDatabase;
 import io.lodestone.etcdfile.db.ItemReader;
 import io.lodestone.etcdfile.replay.CommittedLogStream;
 import io.lodestone.etcdfile.wal.MemberLog;
 import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.RevisionStream;
+import io.lodestone.revisions.StoreImportOptions;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.BaseStart;
+import io.lodestone.revisions.StreamItem.Compaction;
+import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.revisions.StreamItem.End;
 import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.revisions.StreamOrigin;
+import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads the data directory of a stopped etcd member as a stream of revisions. The member's database
@@ -33,6 +41,8 @@ import java.util.function.Function;
  * reported in the base, in their final state. Thread-safe.
  */
 public final class MemberDirectorySource implements RevisionSource {
+  private static final Logger LOG = LoggerFactory.getLogger(MemberDirectorySource.class);
+
   private final Path snapDirectory;
   private final Path walDirectory;
   private final LogEnd end;
@@ -76,6 +86,9 @@ public final class MemberDirectorySource implements RevisionSource {
   public RevisionStream openAtBase(Reason reason) throws IOException {
     requireLog();
     MemberLog log = readLog();
+    if (Files.notExists(snapDirectory.resolve("db")) && log.beginsWithEmptyStore()) {
+      return openLogAlone(log, reason);
+    }
     Path path = database(log);
     EtcdDatabase database = EtcdDatabase.open(path);
     try {
@@ -87,6 +100,38 @@ public final class MemberDirectorySource implements RevisionSource {
     } catch (IOException | RuntimeException e) {
       database.close();
       throw e;
+    }
+  }
+
+  /** A young cluster's log has every write, so it needs no database. */
+  private RevisionStream openLogAlone(MemberLog log, Reason reason) throws IOException {
+    LOG.atWarn()
+        .addKeyValue("directory", snapDirectory)
+        .log("the member's database is missing; its log has every write, and is read alone");
+    StreamOrigin origin = new StreamOrigin(log.clusterId(), log.memberId(), "");
+    BaseStart start = new BaseStart(origin, Instant.EPOCH, reason);
+    EtcdDatabase database = emptyDatabase(start);
+    try {
+      return new MemberDirectoryStream(
+          database,
+          start,
+          CommittedLogStream.after(0, "", database, log, end.index(log), scratchDirectory));
+    } catch (IOException | RuntimeException e) {
+      database.close();
+      throw e;
+    }
+  }
+
+  /** Its file is deleted at once, and stays readable while it is open. */
+  private EtcdDatabase emptyDatabase(BaseStart start) throws IOException {
+    try (ScratchDirectory scratch = ScratchDirectory.create(scratchDirectory, "empty");
+        DatabaseBuilder builder =
+            new DatabaseBuilder(scratch.path().resolve("db"), StoreImportOptions.EXACT)) {
+      builder.accept(start);
+      builder.accept(Compaction.NEVER);
+      builder.accept(new Complete(1, start.capturedAt()));
+      long unused = builder.finishSnapshot();
+      return EtcdDatabase.open(scratch.path().resolve("db"));
     }
   }
 

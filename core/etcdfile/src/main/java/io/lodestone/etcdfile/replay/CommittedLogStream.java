@@ -50,9 +50,21 @@ public final class CommittedLogStream implements ItemReader<StreamItem>, AutoClo
   public static CommittedLogStream open(
       EtcdDatabase database, MemberLog log, long upTo, Path scratch) throws IOException {
     long after = Math.max(database.consistentIndex(), log.snapshotIndex());
+    return after(after, database.clusterVersion().orElse(""), database, log, upTo, scratch);
+  }
+
+  /** The same for a database that does not record its last entry and the cluster's version. */
+  public static CommittedLogStream after(
+      long after,
+      String clusterVersion,
+      EtcdDatabase database,
+      MemberLog log,
+      long upTo,
+      Path scratch)
+      throws IOException {
     LogScan survey;
     try (LogEntries entries = log.entries(after, upTo)) {
-      survey = LogScan.of(database, entries);
+      survey = LogScan.of(database, clusterVersion, entries);
     }
     ReplayedKeys keys = new ReplayedKeys(survey.touched(), scratch);
     try {

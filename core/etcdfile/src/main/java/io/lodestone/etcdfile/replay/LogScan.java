@@ -45,8 +45,9 @@ final class LogScan implements EntryDispatcher.Visitor {
     this.auth = AuthReplay.store(() -> ApplyRules.of(this.clusterVersion));
   }
 
-  static LogScan of(EtcdDatabase database, LogEntries entries) throws IOException {
-    LogScan survey = new LogScan(database.clusterVersion().orElse(""));
+  static LogScan of(EtcdDatabase database, String clusterVersion, LogEntries entries)
+      throws IOException {
+    LogScan survey = new LogScan(clusterVersion);
     survey.load(database);
     for (Optional<Entry> entry = entries.next(); entry.isPresent(); entry = entries.next()) {
       EntryDispatcher.visit(entry.get(), survey);

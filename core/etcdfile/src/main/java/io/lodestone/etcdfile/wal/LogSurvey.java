@@ -2,6 +2,7 @@ package io.lodestone.etcdfile.wal;
 
 import io.lodestone.api.etcdserverpb.Metadata;
 import io.lodestone.api.raftpb.Entry;
+import io.lodestone.api.raftpb.EntryType;
 import io.lodestone.api.raftpb.HardState;
 import io.lodestone.api.walpb.Snapshot;
 import java.util.ArrayDeque;
@@ -27,6 +28,10 @@ final class LogSurvey {
   private HardState state = HardState.getDefaultInstance();
   private long lastIndex;
   private long unbrokenFrom;
+  private long lastTerm;
+
+  /** The index of the first entry that is no change of members. */
+  private long firstNormalIndex = Long.MAX_VALUE;
 
   /** From record {@code ordinal} on, earlier entries at or above {@code index} are invalid. */
   private record Cut(long ordinal, long index) {}
@@ -58,7 +63,8 @@ final class LogSurvey {
   }
 
   private void entry(WalRecord record) {
-    long index = record.parse(Entry.parser()).getIndex();
+    Entry entry = record.parse(Entry.parser());
+    long index = entry.getIndex();
     if (index <= 0) {
       throw record.corrupt("is an entry with index " + index);
     }
@@ -72,6 +78,23 @@ final class LogSurvey {
       unbrokenFrom = index;
     }
     lastIndex = index;
+    lastTerm = entry.getTerm();
+    if (entry.getType() == EntryType.EntryNormal) {
+      firstNormalIndex = Math.min(firstNormalIndex, index);
+    }
+  }
+
+  long lastTerm() {
+    return lastTerm;
+  }
+
+  /**
+   * Whether the entries lead from an empty store to the present one. The log of a restored cluster
+   * begins at index 1 too, but has a raft snapshot directly after its first members.
+   */
+  boolean beginsWithEmptyStore() {
+    return unbrokenFrom == 1
+        && snapshotIndexes.subSet(0L, false, firstNormalIndex, false).isEmpty();
   }
 
   Optional<Metadata> metadata() {

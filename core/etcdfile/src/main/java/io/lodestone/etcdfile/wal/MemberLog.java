@@ -8,6 +8,7 @@ import io.lodestone.etcdfile.wal.WalEnd.Cause;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -62,6 +63,68 @@ public final class MemberLog {
     }
     log.requireUnbroken(walDirectory);
     return log;
+  }
+
+  /**
+   * Reads what is left of a damaged log: the entries from the start of a file up to the next
+   * damage, then those from the file after it, and so on. Empty if nothing is readable.
+   */
+  public static List<MemberLog> readIntactRuns(Path walDirectory) throws IOException {
+    List<Path> rest = LogFiles.named(walDirectory);
+    List<MemberLog> runs = new ArrayList<>();
+    while (!rest.isEmpty()) {
+      MemberLog run = readUntilDamage(rest);
+      if (run.survey.lastIndex() > 0) {
+        runs.add(run);
+      }
+      // A file that does not continue the one before it may be intact itself.
+      int damaged = rest.indexOf(run.end.segment());
+      rest =
+          rest.subList(damaged > 0 && run.end.offset() == 0 ? damaged : damaged + 1, rest.size());
+    }
+    return runs;
+  }
+
+  private static MemberLog readUntilDamage(List<Path> segments) throws IOException {
+    LogSurvey survey = new LogSurvey();
+    try (WalReader reader = new WalReader(segments)) {
+      for (Optional<WalRecord> record = reader.next(); record.isPresent(); record = reader.next()) {
+        try {
+          survey.accept(record.get());
+        } catch (CorruptDataException e) {
+          WalEnd end =
+              new WalEnd(record.get().segment(), record.get().offset(), Cause.WRONG_CHECKSUM);
+          return new MemberLog(segments, survey, end);
+        }
+      }
+      return new MemberLog(segments, survey, reader.end());
+    }
+  }
+
+  /**
+   * Whether nothing suggests that entries followed the last one: the last file has the size that
+   * etcd gives it in advance, and only zeros after that entry.
+   */
+  public boolean hasItsEnd() throws IOException {
+    return endsInLastFile()
+        && end.cause() == Cause.ZEROS
+        && Files.size(end.segment()) >= SEGMENT_BYTES
+        && WalRemainder.scan(end, survey.lastIndex()).records() == 0;
+  }
+
+  /** Whether the log alone makes the member's state, since it has every entry of its cluster. */
+  public boolean beginsWithEmptyStore() {
+    return survey.beginsWithEmptyStore();
+  }
+
+  /** The index from which the entries have no gap. */
+  public long firstIndex() {
+    return survey.unbrokenFrom();
+  }
+
+  /** The term of the last entry. */
+  public long lastTerm() {
+    return survey.lastTerm();
   }
 
   private void requireTornEnd() throws IOException {
@@ -205,8 +268,7 @@ public final class MemberLog {
 
     /** All WAL files in order; fails if there is none, or if one is missing between two others. */
     static List<Path> segments(Path directory) throws IOException {
-      List<Path> segments =
-          list(directory).stream().filter(path -> name(path).matches()).sorted().toList();
+      List<Path> segments = named(directory);
       if (segments.isEmpty()) {
         throw new LodestoneException(
             directory + " holds no WAL file",
@@ -224,6 +286,11 @@ public final class MemberLog {
         }
       }
       return segments;
+    }
+
+    /** All WAL files in order, with any gaps. */
+    static List<Path> named(Path directory) throws IOException {
+      return list(directory).stream().filter(path -> name(path).matches()).sorted().toList();
     }
 
     private static List<Path> list(Path directory) throws IOException {

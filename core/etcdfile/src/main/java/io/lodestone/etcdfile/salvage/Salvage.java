@@ -1,0 +1,218 @@
+package io.lodestone.etcdfile.salvage;
+
+import io.lodestone.api.CorruptDataException;
+import io.lodestone.api.LeaseId;
+import io.lodestone.etcdfile.wal.MemberLog;
+import io.lodestone.revisions.RevisionSink;
+import io.lodestone.revisions.RevisionStream;
+import io.lodestone.revisions.StreamItem.AlarmState;
+import io.lodestone.revisions.StreamItem.Compaction;
+import io.lodestone.revisions.StreamItem.LeaseState;
+import io.lodestone.revisions.StreamItem.MemberState;
+import io.lodestone.revisions.StreamItem.SideState;
+import io.lodestone.revisions.files.ScratchDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Saves one state from damaged files of one cluster. Add all inputs, then write the result once:
+ *
+ * <pre>{@code
+ * try (Salvage salvage = Salvage.in(temporaryDirectory)) {
+ *   salvage.addMember(Path.of("/var/lib/etcd"));
+ *   salvage.addDatabase(Path.of("last-night.db"), "last-night.db");
+ *   SalvageReport report = salvage.writeTo(sink, doubts::add);
+ * }
+ * }</pre>
+ *
+ * <p>The result has the last row of each key and no history. A log is applied only to a state that
+ * is exact, since a transaction could otherwise take the other branch. Confined to one thread.
+ */
+public final class Salvage implements AutoCloseable {
+  /** Long enough for a client that still runs to renew its lease. */
+  private static final long UNKNOWN_TTL_SECONDS = 3600;
+
+  private final ScratchDirectory scratch;
+  private final Evidence evidence;
+  private final List<Witness> databases = new ArrayList<>();
+  private final List<MemberLog> logs = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
+  private boolean hasMembers;
+
+  /** Receives the keys that are not certain, in their order. */
+  @FunctionalInterface
+  public interface DoubtVisitor {
+    void doubt(KeyDoubt doubt) throws IOException;
+  }
+
+  private Salvage(ScratchDirectory scratch) {
+    this.scratch = scratch;
+    this.evidence = new Evidence(scratch.path());
+  }
+
+  /** Begins a salvage whose temporary files lie below {@code directory}. */
+  public static Salvage in(Path directory) throws IOException {
+    return new Salvage(ScratchDirectory.create(directory, "salvage"));
+  }
+
+  /**
+   * Reads a member's database or a snapshot file.
+   *
+   * @param name what warnings call it
+   */
+  public void addDatabase(Path file, String name) throws IOException {
+    Witness witness = evidence.addDatabase(file);
+    databases.add(witness);
+    if (!Evidence.isWhole(witness) || witness.sideState().isEmpty()) {
+      warnings.add(name + " is damaged");
+    }
+  }
+
+  /** Reads the data directory of a stopped member, or the directory of its log alone. */
+  public void addMember(Path directory) throws IOException {
+    Path member =
+        Files.isDirectory(directory.resolve("member")) ? directory.resolve("member") : directory;
+    List<Path> files = databasesIn(member.resolve("snap"));
+    for (Path file : files) {
+      addDatabase(file, file.toString());
+    }
+    Path wal = Files.isDirectory(member.resolve("wal")) ? member.resolve("wal") : member;
+    List<MemberLog> runs = MemberLog.readIntactRuns(wal);
+    if (files.isEmpty() && runs.isEmpty()) {
+      warnings.add(directory + " has no database and no readable log");
+    } else if (runs.size() != 1 || !runs.get(0).hasItsEnd()) {
+      warnings.add("the log of " + directory + " is damaged, torn or missing");
+    }
+    logs.addAll(runs);
+    hasMembers = true;
+  }
+
+  /** Beside its own database, a member may have one that a leader has sent. */
+  private static List<Path> databasesIn(Path snap) throws IOException {
+    if (!Files.isDirectory(snap)) {
+      return List.of();
+    }
+    try (Stream<Path> files = Files.list(snap)) {
+      return files
+          .filter(file -> file.getFileName().toString().matches("db|[0-9a-f]{16}\\.snap\\.db"))
+          .sorted()
+          .toList();
+    }
+  }
+
+  /** Reads an intact backup of the cluster to its end. The caller closes it. */
+  public void addBackup(RevisionStream stream) throws IOException, InterruptedException {
+    evidence.addBackup(stream);
+  }
+
+  /**
+   * Gives the saved state to {@code sink} as a base, which the caller commits.
+   *
+   * @throws CorruptDataException if the inputs have nothing of an etcd cluster
+   */
+  public SalvageReport writeTo(RevisionSink sink, DoubtVisitor doubts)
+      throws IOException, InterruptedException {
+    Optional<MemberLog> newest =
+        logs.stream()
+            .max(Comparator.comparing(MemberLog::lastTerm).thenComparing(MemberLog::lastIndex));
+    for (MemberLog log : logs) {
+      // Any other log may end with entries that a later leader has replaced.
+      boolean all = log.equals(newest.orElseThrow()) && log.hasItsEnd();
+      replay(log, all ? log.lastIndex() : Math.min(log.commitIndex(), log.lastIndex()));
+    }
+    long revision = evidence.revision();
+    if (revision == 1 && evidence.witnesses().stream().noneMatch(Witness::hasEnd)) {
+      throw new CorruptDataException(
+          "nothing can be salvaged: no input has a readable row",
+          "check that these are files of etcd v3, and add any older snapshot or backup");
+    }
+    try (MergedState state = evidence.merge(revision, doubts::doubt)) {
+      Compaction compaction = revision > 1 ? new Compaction(revision, revision) : Compaction.NEVER;
+      state.writeTo(sink, compaction, sideState(revision, state.leases()), Instant.now());
+      return state.report(isEndKnown(newest, revision), warnings);
+    }
+  }
+
+  /** Begins at the oldest possible base, since the log's checksums then cover the most rows. */
+  private void replay(MemberLog log, long upTo) throws IOException, InterruptedException {
+    List<Witness> bases =
+        Stream.concat(
+                Stream.of(Witness.EMPTY_STORE).filter(empty -> log.beginsWithEmptyStore()),
+                databases.stream().filter(database -> canContinue(database, log)))
+            .filter(base -> index(base) >= log.firstIndex() - 1 && index(base) < upTo)
+            .sorted(Comparator.comparing(Salvage::index))
+            .toList();
+    for (Witness base : bases) {
+      if (evidence.addReplay(base, log, upTo).isPresent()) {
+        return;
+      }
+    }
+  }
+
+  /** A base is written without alarms, though they decide what etcd applies. */
+  private static boolean canContinue(Witness database, MemberLog log) {
+    List<SideState> state = database.sideState().orElse(List.of());
+    return database.applied().isPresent()
+        && state.stream().noneMatch(AlarmState.class::isInstance)
+        && state.stream()
+            .anyMatch(
+                it -> it instanceof MemberState one && one.member().getID() == log.memberId());
+  }
+
+  private static long index(Witness witness) {
+    return witness.applied().map(Witness.Applied::index).orElse(-1L);
+  }
+
+  private boolean isEndKnown(Optional<MemberLog> newest, long revision) throws IOException {
+    if (!hasMembers) {
+      return databases.stream().allMatch(Witness::hasEnd);
+    }
+    List<Witness> witnesses = evidence.witnesses();
+    long applied = witnesses.stream().mapToLong(Salvage::index).max().orElse(-1);
+    return newest.filter(log -> log.lastIndex() == applied).isPresent()
+        && newest.get().hasItsEnd()
+        && witnesses.stream().anyMatch(one -> index(one) == applied && one.revision() == revision);
+  }
+
+  private List<SideState> sideState(long revision, Set<LeaseId> needed) {
+    Optional<Witness> newest =
+        evidence.witnesses().stream()
+            .filter(witness -> witness.sideState().isPresent())
+            .max(Comparator.comparing(Witness::revision).thenComparing(Salvage::index));
+    if (newest.isEmpty()) {
+      warnings.add("users and roles are lost, so authentication is off");
+    } else if (newest.get().revision() < revision) {
+      warnings.add("leases, users and roles are those of revision " + newest.get().revision());
+    }
+    List<SideState> known = newest.flatMap(Witness::sideState).orElse(List.of());
+    Set<LeaseId> unknown = new HashSet<>(needed);
+    for (SideState item : known) {
+      if (item instanceof LeaseState lease) {
+        unknown.remove(lease.id());
+      }
+    }
+    if (!unknown.isEmpty()) {
+      warnings.add(unknown.size() + " leases of keys are lost; they get a TTL of one hour");
+    }
+    return Stream.<SideState>concat(
+            unknown.stream().map(id -> new LeaseState(id, UNKNOWN_TTL_SECONDS, 0)), known.stream())
+        .toList();
+  }
+
+  /** Deletes the temporary files. */
+  @Override
+  public void close() throws IOException {
+    try (scratch) {
+      evidence.close();
+    }
+  }
+}
