@@ -84,6 +84,10 @@ public final class SourceHashRecorder {
       return Optional.empty();
     }
     HashKVResponse answer = connection.hashKv(member, revision);
+    if (answer.getCompactRevision() >= revision) {
+      // As after a restore with a bump. Older members refuse such a request themselves.
+      return Optional.empty();
+    }
     return Optional.of(
         new SourceHash(
             revision,
