@@ -6,11 +6,14 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Remedy;
 import io.lodestone.repository.lineage.LineageFamily;
 import io.lodestone.repository.lineage.LineageOutline;
+import io.lodestone.repository.moments.MomentFinder;
 import io.lodestone.repository.notes.LineageOrigin;
 import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.remedy.RepositoryRemedy;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.time.Clock;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +28,8 @@ import java.util.stream.Stream;
  *   <li>A lineage that is named is taken.
  *   <li>A cluster that was restored or migrated is the successor of its source, and is taken in its
  *       place. Between clusters that are not related, the person has to choose.
- *   <li>A time or a revision selects the lineage that has it.
+ *   <li>A time or a revision selects the lineage that has it. An incident is looked for in the
+ *       current lineage, then in its predecessors.
  *   <li>If the cluster has lost data, its newest state is restored only from a lineage that is
  *       named. Any other use of that lineage gives a warning.
  * </ul>
@@ -124,7 +128,43 @@ public final class LineageResolver {
             "this is lineage " + lineage + "; the others are " + describe(outlines(others)));
   }
 
+  /**
+   * The points that a person is likely to want back: the newest, then those before mass deletions
+   * and losses, and marks, the latest first. Reads the log back to the last mass deletion.
+   */
+  public List<RecoveryMoment> moments() throws IOException, InterruptedException {
+    return new MomentFinder(repository, origins, current()).all();
+  }
+
+  private RecoveryMoment beforeLast(RecoveryTarget.Incident incident) throws IOException {
+    MomentFinder finder = new MomentFinder(repository, origins, current());
+    List<RecoveryMoment> found;
+    try {
+      found = incident == RecoveryTarget.Incident.LOSS ? finder.losses() : finder.massDeletions();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while the log was read");
+    }
+    if (found.isEmpty()) {
+      throw new LodestoneException(
+          "the backup has no " + incident,
+          "name a time or a revision; the history of a missing key tells when it was deleted");
+    }
+    return Iterables.getLast(found);
+  }
+
   private RepositorySource resolve(RecoveryTarget target, boolean restoring) throws IOException {
+    if (target.before().isPresent()) {
+      RecoveryMoment moment = beforeLast(target.before().get());
+      warnings.accept(
+          "taking revision "
+              + moment.revision()
+              + " of "
+              + moment.at().truncatedTo(ChronoUnit.SECONDS)
+              + ", "
+              + moment.description());
+      return repository.source(moment.lineage()).at(moment.revision());
+    }
     target.time().ifPresent(time -> RecoveryTarget.requirePast(time, clock.instant()));
     List<Lineage> all = repository.lineages();
     Optional<Lineage> plain = plainChoice(all);

@@ -8,6 +8,7 @@ import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.copy.RepositoryCopyRun;
 import io.lodestone.repository.detour.LineageReader;
+import io.lodestone.repository.files.FileSets;
 import io.lodestone.repository.format.BaseHeaderFields;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.WriterIdentity;
@@ -28,6 +29,7 @@ import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ReadCachingStore;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
+import io.lodestone.repository.recovery.RecoveryRecords;
 import io.lodestone.repository.remedy.RepositoryRemedy;
 import io.lodestone.repository.retention.CompactionNotice;
 import io.lodestone.repository.retention.Expiry;
@@ -504,6 +506,7 @@ public final class Repository implements AutoCloseable {
         && copy.origins().recorded(lineage).map(origin.get()::updates).orElse(true)) {
       copy.origins().record(lineage, origin.get());
     }
+    fileSets().copyTo(copy.fileSets());
     return RepositoryCopyRun.copy(log(lineage), copy.log(lineage), lineage, settings, damage);
   }
 
@@ -573,6 +576,16 @@ public final class Repository implements AutoCloseable {
   /** The findings in one of {@link #inspections}; empty if the record was deleted meanwhile. */
   public Optional<ByteString> readInspection(Lineage lineage, String name) throws IOException {
     return new InspectionRecords(store, cipher, lineage).read(name);
+  }
+
+  /** The certificates and settings that agents keep of their machines. */
+  public FileSets fileSets() {
+    return new FileSets(store, cipher);
+  }
+
+  /** The plans by which the machines of a cluster agree on one recovery. */
+  public RecoveryRecords recoveries() {
+    return new RecoveryRecords(store);
   }
 
   /** Keeps the source's hash of a captured revision. The hash is durable when this returns. */

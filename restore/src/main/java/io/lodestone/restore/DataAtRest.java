@@ -32,7 +32,7 @@ final class DataAtRest extends RestoreSource {
   @Override
   OpenedSource open(RecoveryTarget point, RestoreListener listener, Optional<Path> downloads)
       throws IOException, InterruptedException {
-    if (point.time().isPresent()) {
+    if (point.time().isPresent() || point.before().isPresent()) {
       throw new InvalidConfigException(
           name + " does not record when its revisions were made", "choose a revision, or no point");
     }

@@ -5,6 +5,7 @@ import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.restore.gardener.GardenerSource;
 import io.lodestone.revisions.StreamItem.Reason;
+import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -41,6 +42,11 @@ final class GardenerBackup extends RestoreSource {
   }
 
   private static GardenerSource cut(GardenerSource chain, RecoveryTarget point) throws IOException {
+    if (point.before().isPresent()) {
+      throw new InvalidConfigException(
+          "only a repository finds the last " + point.before().get(),
+          "choose a revision or a time");
+    }
     if (point.time().isPresent()) {
       RecoveryTarget.requirePast(point.time().get(), Instant.now());
       return chain.at(point.time().get());

@@ -170,7 +170,11 @@ public final class Restore {
     return source.name()
         + (point.revision().isPresent()
             ? " at revision " + point.revision().getAsLong()
-            : point.time().map(time -> " at " + time).orElse(""));
+            : point
+                .time()
+                .map(time -> " at " + time)
+                .or(() -> point.before().map(incident -> " before the last " + incident))
+                .orElse(""));
   }
 
   OpenedSource open(Optional<Path> downloads) throws IOException, InterruptedException {

@@ -26,7 +26,7 @@ public final class RestorePointOptions {
   @Option(
       names = "--at",
       paramLabel = "REV|TIME",
-      description = "a revision or a time, as for 'backup get'")
+      description = "a revision, a time, 'before the last mass deletion' or 'before the last loss'")
   private Optional<PointInTime> at = Optional.empty();
 
   @Option(

@@ -3,11 +3,11 @@ package io.lodestone.repository.format;
 import java.util.Optional;
 
 /**
- * The header of an object in a backup repository: of an entry, a part, a key index or an inspection
- * record.
+ * The header of an object in a backup repository: of an entry, a part, a key index, an inspection
+ * record or a file set.
  */
 public sealed interface ObjectHeader
-    permits PartHeader, EntryHeader, KeyIndexHeader, InspectionHeader {
+    permits PartHeader, EntryHeader, KeyIndexHeader, InspectionHeader, FileSetHeader {
 
   /** Facts about the frames inside the object itself, or about the filters of an index. */
   FrameStatistics content();

@@ -72,6 +72,12 @@ public final class OpenedObject<H extends ObjectHeader> {
     return open(name, in, InspectionHeader.class, cipher);
   }
 
+  /** Reads a file set from its first byte on; the stream is not closed. */
+  public static OpenedObject<FileSetHeader> fileSet(
+      String name, InputStream in, ContentCipher cipher) throws IOException {
+    return open(name, in, FileSetHeader.class, cipher);
+  }
+
   /** Reads no more than the header of a key index. */
   public static KeyIndexHead keyIndexHead(String name, InputStream in) throws IOException {
     Head<KeyIndexHeader> head = head(name, in, KeyIndexHeader.class);
@@ -229,6 +235,9 @@ public final class OpenedObject<H extends ObjectHeader> {
     if (type == InspectionHeader.class) {
       return SealedObject.INSPECTION_MAGIC;
     }
+    if (type == FileSetHeader.class) {
+      return SealedObject.FILE_SET_MAGIC;
+    }
     return type == PartHeader.class ? SealedObject.PART_MAGIC : SealedObject.KEYS_MAGIC;
   }
 
@@ -295,8 +304,8 @@ public final class OpenedObject<H extends ObjectHeader> {
         : new KeyIndexSlice(index.header, index.bytes, index.framesOffset + slice);
   }
 
-  /** The content of an inspection record, decrypted. */
-  public static ByteString findings(OpenedObject<InspectionHeader> record) {
+  /** The content of an object that has no frames, decrypted. */
+  public static ByteString document(OpenedObject<?> record) {
     return record.header.encryption().isPresent()
         ? UnsafeByteOperations.unsafeWrap(record.decrypted())
         : record.stored().substring(record.framesOffset, record.bytes.length - Sha256.LENGTH);

@@ -42,6 +42,7 @@ public record SealedObject(ByteString bytes, Sha256 hash) {
   static final ByteString PART_MAGIC = ByteString.copyFromUtf8("LODEPRT\n");
   static final ByteString KEYS_MAGIC = ByteString.copyFromUtf8("LODEKEY\n");
   static final ByteString INSPECTION_MAGIC = ByteString.copyFromUtf8("LODEINS\n");
+  static final ByteString FILE_SET_MAGIC = ByteString.copyFromUtf8("LODEFIL\n");
 
   public static SealedObject entry(
       ContentCipher cipher, EntryHeader header, CompressedFrames frames) {
@@ -69,6 +70,13 @@ public record SealedObject(ByteString bytes, Sha256 hash) {
     FrameStatistics content = new FrameStatistics(0, findings.size(), 0, 0, 0);
     InspectionHeader header = new InspectionHeader(name, content, Optional.empty());
     return encode(cipher, INSPECTION_MAGIC, FIRST_VERSION, header, findings);
+  }
+
+  /** The kept files that are stored under {@code name}. */
+  public static SealedObject fileSet(ContentCipher cipher, String name, ByteString files) {
+    FrameStatistics content = new FrameStatistics(0, files.size(), 0, 0, 0);
+    FileSetHeader header = new FileSetHeader(name, content, Optional.empty());
+    return encode(cipher, FILE_SET_MAGIC, FIRST_VERSION, header, files);
   }
 
   /** Encrypts the content, if there is any and the cipher has a key. */

@@ -87,7 +87,7 @@ public final class InspectionRecords {
       if (!name.equals(record.header().name())) {
         throw record.badHeader("it says it is " + record.header().name());
       }
-      return Optional.of(OpenedObject.findings(record));
+      return Optional.of(OpenedObject.document(record));
     } catch (MissingObjectException e) {
       return Optional.empty();
     }

@@ -1,0 +1,32 @@
+package io.lodestone.repository.files;
+
+import com.google.protobuf.ByteString;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.Optional;
+
+/**
+ * A file or a directory of a machine. Immutable; prints without its content.
+ *
+ * @param path absolute
+ * @param mode its permissions, as for {@code chmod}
+ * @param contentBase64 empty for a directory
+ */
+public record KeptFile(
+    String path, String owner, String group, int mode, Optional<String> contentBase64) {
+  public KeptFile {
+    if (!path.startsWith("/") || !Path.of(path).normalize().toString().equals(path)) {
+      throw new IllegalArgumentException("not an absolute path in its shortest form: " + path);
+    }
+  }
+
+  /** Returns the content; empty for a directory. */
+  public Optional<ByteString> content() {
+    return contentBase64.map(text -> ByteString.copyFrom(Base64.getDecoder().decode(text)));
+  }
+
+  @Override
+  public String toString() {
+    return path;
+  }
+}

@@ -1,0 +1,92 @@
+package io.lodestone.repository.recovery;
+
+import com.google.common.collect.Streams;
+import com.google.protobuf.ByteString;
+import io.lodestone.repository.chain.IdempotentCreate;
+import io.lodestone.repository.format.HeaderJson;
+import io.lodestone.repository.format.Sha256;
+import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.objects.StoredObject;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Stores the plans of recoveries, numbered from 1, and which machines have joined each. The first
+ * machine proposes a plan, and the others find it. Thread-safe.
+ */
+public final class RecoveryRecords {
+  private static final String ROOT = "recoveries/";
+  private static final Pattern PLAN = Pattern.compile(ROOT + "([0-9]{10})/plan.json");
+  private static final String JOINED = "joined-";
+  private static final String WITHDRAWN = "withdrawn";
+  private static final int MAX_BYTES = 64 << 10;
+
+  private final ObjectStore store;
+
+  public RecoveryRecords(ObjectStore store) {
+    this.store = store;
+  }
+
+  /** The number of the newest plan; 0 if there is none. */
+  public long newest() throws IOException {
+    return names(ROOT).stream()
+        .map(PLAN::matcher)
+        .filter(Matcher::matches)
+        .mapToLong(name -> Long.parseLong(name.group(1)))
+        .max()
+        .orElse(0);
+  }
+
+  /** Reads a plan. Fails with a {@code CorruptDataException} if it is damaged. */
+  public <T> T read(long number, Class<T> type) throws IOException {
+    String name = folder(number) + "plan.json";
+    try (InputStream in = store.read(name, 0, MAX_BYTES)) {
+      return HeaderJson.read(type, name, ByteString.readFrom(in));
+    }
+  }
+
+  /** Stores a plan; false if another one has that number. */
+  public boolean propose(long number, Object plan) throws IOException {
+    return IdempotentCreate.create(store, folder(number) + "plan.json", HeaderJson.write(plan));
+  }
+
+  /** Records that a machine has begun to follow a plan. */
+  public void join(long number, String host) throws IOException {
+    store.overwrite(joined(number, host), ByteString.copyFromUtf8(host));
+  }
+
+  /** Records that a plan was undone. */
+  public void withdraw(long number) throws IOException {
+    store.overwrite(folder(number) + WITHDRAWN, ByteString.copyFromUtf8(WITHDRAWN));
+  }
+
+  /** Whether a plan still waits for machines, and this one has not joined it before. */
+  public boolean isOpen(long number, String host, int machines) throws IOException {
+    List<String> names = names(folder(number));
+    return !names.contains(folder(number) + WITHDRAWN)
+        && !names.contains(joined(number, host))
+        && names.stream().filter(name -> name.startsWith(folder(number) + JOINED)).count()
+            < machines;
+  }
+
+  private List<String> names(String prefix) throws IOException {
+    try {
+      return Streams.stream(store.list(prefix, "")).map(StoredObject::name).toList();
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+  }
+
+  private static String joined(long number, String host) {
+    return folder(number) + JOINED + Sha256.of(ByteString.copyFromUtf8(host)).hex();
+  }
+
+  private static String folder(long number) {
+    return String.format(Locale.ROOT, "%s%010d/", ROOT, number);
+  }
+}
