@@ -3,6 +3,8 @@ package io.lodestone.backup;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LeaseId;
+import io.lodestone.backup.files.FileKeeper;
+import io.lodestone.backup.files.FileSelection;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.ClusterSnapshotSource;
 import io.lodestone.client.EtcdClusterSource;
@@ -28,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -69,6 +72,7 @@ public final class Backup {
   private AgentListener listener = AgentListener.SILENT;
   private Clock clock = Clock.systemUTC();
   private boolean retries = true;
+  private FileSelection files = FileSelection.NONE;
 
   private volatile Optional<BackupAgent> agent = Optional.empty();
   private volatile boolean stopped;
@@ -136,6 +140,16 @@ public final class Backup {
       throw new IllegalArgumentException("an empty prefix means all keys: leave it out");
     }
     this.prefix = Optional.of(prefix);
+    return this;
+  }
+
+  /**
+   * Also keeps files of this machine, such as certificates, with their history. Needs a keyset. The
+   * run fails if they cannot be kept at its start; later failures are logged.
+   */
+  @CanIgnoreReturnValue
+  public Backup keepFiles(FileSelection selection) {
+    files = selection;
     return this;
   }
 
@@ -303,14 +317,30 @@ public final class Backup {
 
   private BackupReport openAndRun() throws IOException, InterruptedException {
     if (access instanceof AlreadyOpen open) {
-      return run(open.cluster(), open.repository());
+      return runKeepingFiles(open.cluster(), open.repository());
     }
     ByAddress addresses = (ByAddress) access;
     ContentCipher cipher =
         keyset.isPresent() ? Keysets.open(keyset.get(), System::getenv) : ContentCipher.NONE;
     try (EtcdConnection cluster = EtcdConnection.open(addresses.cluster());
         ObjectStore store = ObjectStores.open(addresses.repository())) {
-      return run(cluster, Repository.openOrCreate(store, cipher));
+      return runKeepingFiles(cluster, Repository.openOrCreate(store, cipher));
+    }
+  }
+
+  private BackupReport runKeepingFiles(EtcdConnection cluster, Repository repository)
+      throws IOException, InterruptedException {
+    if (files.isEmpty()) {
+      return run(cluster, repository);
+    }
+    FileKeeper keeper = new FileKeeper(Path.of("/"), files, ThisHost.name(), clock);
+    keeper.keep(repository.fileSets());
+    ScheduledExecutorService timer =
+        FileKeeper.repeat(FileKeeper.INTERVAL, () -> keeper.tryToKeep(repository.fileSets()));
+    try {
+      return run(cluster, repository);
+    } finally {
+      timer.shutdownNow();
     }
   }
 

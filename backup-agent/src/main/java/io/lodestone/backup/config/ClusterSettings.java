@@ -2,6 +2,7 @@ package io.lodestone.backup.config;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.backup.FlushPolicy;
+import io.lodestone.backup.files.FileSelection;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.repository.RetentionPolicy;
 import io.lodestone.repository.WriterSettings;
@@ -20,6 +21,7 @@ import java.util.Optional;
  * @param copyTo the second repository; present if {@link ScheduledTask#COPY} is scheduled
  * @param keep what {@link ScheduledTask#EXPIRE} keeps; present if that task is scheduled
  * @param quotaBytes the members' {@code --quota-backend-bytes}, for {@link ScheduledTask#INSPECT}
+ * @param files the files of this machine that are kept beside the data
  */
 public record ClusterSettings(
     String name,
@@ -32,7 +34,8 @@ public record ClusterSettings(
     Optional<RepositorySettings> copyTo,
     Map<ScheduledTask, Schedule> schedules,
     Optional<RetentionPolicy> keep,
-    long quotaBytes) {
+    long quotaBytes,
+    FileSelection files) {
   public ClusterSettings {
     schedules = Map.copyOf(schedules);
   }

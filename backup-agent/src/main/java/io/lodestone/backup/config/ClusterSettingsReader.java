@@ -5,6 +5,7 @@ import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.FlushPolicy;
 import io.lodestone.backup.SourceHashPolicy;
+import io.lodestone.backup.files.FileSelection;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Credentials;
 import io.lodestone.client.Endpoint;
@@ -60,6 +61,15 @@ final class ClusterSettingsReader {
     Optional<RetentionPolicy> keep =
         group.values("keep", RetentionPolicy::parse).stream().reduce(RetentionPolicy::and);
     long quotaBytes = group.value("quota-bytes", SettingValues::size).orElse(QUOTA_BYTES);
+    FileSelection files =
+        group.list("keep-files", FileSelection::parse).stream()
+            .reduce(FileSelection.NONE, FileSelection::and);
+    if (!files.isEmpty() && repository.filter(it -> it.cipher().newest().isEmpty()).isPresent()) {
+      group.mistake(
+          "keep-files",
+          "files are kept only in an encrypted backup, since they have private keys",
+          "give the repository a keyset");
+    }
     checkRetention(group, schedules);
     checkCopy(group, schedules);
     checkPrefix(group, schedules);
@@ -78,7 +88,8 @@ final class ClusterSettingsReader {
                 copyTo,
                 schedules,
                 keep,
-                quotaBytes));
+                quotaBytes,
+                files));
   }
 
   Optional<ClientOptions> source(SettingsGroup group) {

@@ -7,6 +7,7 @@ import io.lodestone.backup.BackupDamagedException;
 import io.lodestone.backup.RepairPauses;
 import io.lodestone.backup.config.ClusterSettings;
 import io.lodestone.backup.config.ScheduledTask;
+import io.lodestone.backup.files.FileKeeper;
 import io.lodestone.backup.metrics.ClusterMetrics;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
@@ -19,14 +20,17 @@ import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryHeldException;
 import io.lodestone.repository.TakeoverTimeout;
+import io.lodestone.repository.files.FileSets;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.ObjectStore;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -118,6 +122,11 @@ final class ClusterWorker {
   }
 
   private void run() {
+    // An agent that waits for its turn keeps its files too, since each machine has its own.
+    Optional<ScheduledExecutorService> keeping =
+        plan.files().isEmpty()
+            ? Optional.empty()
+            : Optional.of(FileKeeper.repeat(Duration.ZERO, this::keepFiles));
     try (tasks;
         inspections) {
       while (!isStopped()) {
@@ -125,6 +134,15 @@ final class ClusterWorker {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    } finally {
+      keeping.ifPresent(ScheduledExecutorService::shutdownNow);
+    }
+  }
+
+  private void keepFiles() {
+    try (ObjectStore store = door.open()) {
+      new FileKeeper(Path.of("/"), plan.files(), holder.host(), clock)
+          .tryToKeep(new FileSets(store, plan.repository().cipher()));
     }
   }
 

@@ -4,7 +4,9 @@ import com.google.protobuf.ByteString;
 import io.lodestone.backup.AgentListener;
 import io.lodestone.backup.Backup;
 import io.lodestone.backup.BackupReport;
+import io.lodestone.backup.files.FileSelection;
 import io.lodestone.cli.option.ClusterOptions;
+import io.lodestone.cli.option.CommaList;
 import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.ProgressDisplay;
@@ -15,6 +17,7 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.Repository;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import picocli.CommandLine.Mixin;
@@ -53,6 +56,16 @@ final class BackupOptions {
   private Optional<ByteString> prefix = Optional.empty();
 
   @Option(
+      names = "--keep-files",
+      split = ",",
+      preprocessor = CommaList.class,
+      paramLabel = "auto|PATH",
+      description =
+          "also keep these files of this machine, encrypted, for 'lodestone recover'; auto: the certificates,"
+              + " tokens and settings of kubeadm, k3s, RKE2, k0s and etcd's unit. Needs --keyset")
+  private List<String> files = List.of();
+
+  @Option(
       names = "--agent-id",
       paramLabel = "ID",
       description = "the name under which other agents see this one; default: the host's name")
@@ -86,6 +99,10 @@ final class BackupOptions {
           };
       Backup backup = ofCommand.apply(Backup.of(connection, opened).listener(listener));
       prefix.ifPresent(backup::prefix);
+      files.stream()
+          .map(FileSelection::parse)
+          .reduce(FileSelection::and)
+          .ifPresent(backup::keepFiles);
       spoolDirectory.ifPresent(backup::spoolDirectory);
       agentId.ifPresent(backup::agentId);
       if (takeOver) {

@@ -1,0 +1,136 @@
+package io.lodestone.backup.files;
+
+import com.google.common.collect.Comparators;
+import io.lodestone.api.CorruptDataException;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.api.TruncatedDataException;
+import io.lodestone.concurrent.Threads;
+import io.lodestone.repository.files.FileSet;
+import io.lodestone.repository.files.FileSets;
+import io.lodestone.repository.files.KeptFile;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores a machine's files whenever they have changed. A file that is gone stays in the set unless
+ * others are left in its directory: losing a directory is the accident that the set is kept for.
+ * Thread-safe.
+ */
+public final class FileKeeper {
+  private static final Logger LOG = LoggerFactory.getLogger(FileKeeper.class);
+
+  /** How often the files are looked at. */
+  public static final Duration INTERVAL = Duration.ofMinutes(1);
+
+  private final Path root;
+  private final FileSelection selection;
+  private final String host;
+  private final Clock clock;
+
+  /**
+   * @param root where the machine's {@code /} is seen
+   */
+  public FileKeeper(Path root, FileSelection selection, String host, Clock clock) {
+    this.root = root;
+    this.selection = selection;
+    this.host = host;
+    this.clock = clock;
+  }
+
+  /** Compares the files with the newest set, and stores them if they differ. */
+  public void keep(FileSets sets) throws IOException {
+    sets.requireKeyset();
+    NavigableMap<String, KeptFile> files = MachineFiles.read(root, selection);
+    Optional<FileSet> newest = newest(sets);
+    List<KeptFile> before = newest.map(FileSet::files).orElse(List.of());
+    Set<String> inUse =
+        files.values().stream()
+            .filter(file -> file.contentBase64().isPresent())
+            .map(FileKeeper::directory)
+            .collect(Collectors.toSet());
+    for (KeptFile file : before) {
+      if (file.contentBase64().isEmpty()
+          || !inUse.contains(directory(file))
+          || selection.paths().contains(Path.of(file.path()))) {
+        files.putIfAbsent(file.path(), file);
+      }
+    }
+    requireFound(files);
+    if (!List.copyOf(files.values()).equals(before)) {
+      // A clock that went back must not hide the new set behind an older one.
+      Instant least = newest.map(set -> set.at().plusMillis(1)).orElse(Instant.EPOCH);
+      sets.add(
+          host, new FileSet(Comparators.max(clock.instant(), least), List.copyOf(files.values())));
+      LOG.atInfo().addKeyValue("host", host).addKeyValue("files", files.size()).log("kept files");
+    }
+  }
+
+  private Optional<FileSet> newest(FileSets sets) throws IOException {
+    try {
+      return sets.at(host, Instant.MAX);
+    } catch (CorruptDataException | TruncatedDataException e) {
+      LOG.atWarn()
+          .addKeyValue("reason", e.getMessage())
+          .log("the kept files are damaged; keeping them again");
+      return Optional.empty();
+    }
+  }
+
+  private static String directory(KeptFile file) {
+    return file.path().substring(0, file.path().lastIndexOf('/'));
+  }
+
+  private void requireFound(Map<String, KeptFile> files) {
+    for (Path path : selection.paths()) {
+      if (!files.containsKey(path.toString())) {
+        throw new LodestoneException(
+            "there is no file to keep at " + path,
+            "check the path, and that this user may read it");
+      }
+    }
+    if (files.isEmpty()) {
+      throw new LodestoneException(
+          "this machine has no files of a known distribution",
+          "run the backup on a member's machine, or name the files");
+    }
+  }
+
+  /**
+   * Runs {@code task} on a thread of its own after {@code delay}, and then every {@link #INTERVAL}.
+   * The caller shuts the result down.
+   */
+  public static ScheduledExecutorService repeat(Duration delay, Runnable task) {
+    ScheduledExecutorService timer =
+        Executors.newSingleThreadScheduledExecutor(Threads.daemons("file-keeper"));
+    var unused =
+        timer.scheduleWithFixedDelay(
+            task, delay.toMillis(), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    return timer;
+  }
+
+  /** Like {@link #keep}, but logs a failure, since the backup of the data must go on. */
+  public void tryToKeep(FileSets sets) {
+    try {
+      keep(sets);
+    } catch (IOException | UncheckedIOException | LodestoneException e) {
+      LOG.atError()
+          .addKeyValue("reason", e.toString())
+          .log("cannot keep the machine's files; trying again in a minute");
+    }
+  }
+}

@@ -1,0 +1,154 @@
+package io.lodestone.backup.files;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.collect.Iterables;
+import com.google.protobuf.ByteString;
+import io.lodestone.api.CorruptDataException;
+import io.lodestone.repository.files.FileSet;
+import io.lodestone.repository.files.FileSets;
+import io.lodestone.repository.files.KeptFile;
+import io.lodestone.repository.format.ContentCipher;
+import io.lodestone.repository.format.HeaderJson;
+import io.lodestone.repository.format.SealedObject;
+import io.lodestone.repository.keys.Keyset;
+import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.revisions.files.DurableFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("once")
+final class FileKeeperTest {
+  private static final Keyset KEYSET = Keyset.generate();
+  private static final String CA = "/etc/kubernetes/pki/ca.key";
+
+  @TempDir Path folder;
+
+  private Instant now = Instant.parse("2026-03-02T06:00:00Z");
+
+  private Path path(String absolute) {
+    return folder.resolve("root" + absolute);
+  }
+
+  private void write(String absolute, String text) throws IOException {
+    Files.createDirectories(path(absolute).getParent());
+    Files.writeString(path(absolute), text);
+  }
+
+  private FileSets sets(String name, ContentCipher cipher) {
+    return new FileSets(ObjectStores.open(folder.resolve(name).toString()), cipher);
+  }
+
+  private void keep(FileSelection selection) throws IOException {
+    now = now.plusSeconds(60);
+    new FileKeeper(path(""), selection, "cp1", Clock.fixed(now, ZoneOffset.UTC))
+        .keep(sets("backup", KEYSET));
+  }
+
+  private Map<String, String> keptAt(Instant time) throws IOException {
+    return sets("backup", KEYSET).at("cp1", time).orElseThrow().files().stream()
+        .filter(file -> file.content().isPresent())
+        .collect(
+            Collectors.toMap(KeptFile::path, file -> file.content().orElseThrow().toStringUtf8()));
+  }
+
+  private List<Path> objects() throws IOException {
+    try (Stream<Path> files = Files.list(folder.resolve("backup/files/cp1"))) {
+      return files.sorted().toList();
+    }
+  }
+
+  @Test
+  void theKnownFilesIncludeThoseThatTheirSettingsName() throws IOException {
+    write(
+        "/etc/kubernetes/manifests/kube-apiserver.yaml",
+        "- --encryption-provider-config=/etc/enc/keys.yaml\n- --log-file=/srv/log\n");
+    write("/etc/systemd/system/etcd.service", "EnvironmentFile=-/opt/etcd.env");
+    write("/opt/etcd.env", "ETCD_KEY_FILE=\"/opt/key.pem\"");
+    List<String> others =
+        List.of(
+            CA,
+            "/etc/enc/keys.yaml",
+            "/opt/key.pem",
+            "/var/lib/rancher/k3s/server/token",
+            "/var/lib/k0s/pki/ca.key");
+    for (String file : Iterables.concat(others, List.of("/srv/log", "/etc/shadow"))) {
+      write(file, "x");
+    }
+    keep(FileSelection.KNOWN);
+    assertThat(keptAt(now).keySet()).containsAll(others).hasSize(others.size() + 3);
+  }
+
+  @Test
+  void eachChangeIsASetAndALostDirectoryStays() throws IOException {
+    write(CA, "first");
+    write("/etc/kubernetes/manifests/etcd.yaml", "etcd");
+    write("/etc/kubernetes/manifests/retired.yaml", "retired");
+    keep(FileSelection.KNOWN);
+    keep(FileSelection.KNOWN);
+    Instant before = now;
+    write(CA, "second");
+    keep(FileSelection.KNOWN);
+    assertThat(objects()).hasSize(2);
+
+    DurableFiles.deleteTree(path("/etc/kubernetes/pki"));
+    Files.delete(path("/etc/kubernetes/manifests/retired.yaml"));
+    keep(FileSelection.KNOWN);
+    assertThat(keptAt(before)).containsEntry(CA, "first").hasSize(3);
+    assertThat(keptAt(now)).containsEntry(CA, "second").hasSize(2);
+  }
+
+  @Test
+  void filesAreNeverStoredOrTakenInTheClear() throws IOException {
+    write(CA, "secret");
+    FileKeeper keeper = new FileKeeper(path(""), FileSelection.KNOWN, "cp1", Clock.systemUTC());
+    assertThatThrownBy(() -> keeper.keep(sets("backup", ContentCipher.NONE)))
+        .hasMessageContaining("only in an encrypted backup");
+    keep(FileSelection.KNOWN);
+    Path object = objects().get(0);
+    assertThat(Files.readString(object, StandardCharsets.ISO_8859_1)).doesNotContain("kubernetes");
+
+    String name = "files/cp1/" + object.getFileName();
+    ByteString planted = HeaderJson.write(new FileSet(now, List.of()));
+    Files.write(
+        object, SealedObject.fileSet(ContentCipher.NONE, name, planted).bytes().toByteArray());
+    assertThatThrownBy(() -> keptAt(now)).isInstanceOf(CorruptDataException.class);
+
+    keep(FileSelection.KNOWN);
+    assertThat(keptAt(now)).containsEntry(CA, "secret");
+  }
+
+  @Test
+  void aCopyHasTheSetsWithoutTheKeyset() throws IOException {
+    write(CA, "x");
+    keep(FileSelection.KNOWN);
+    sets("backup", ContentCipher.NONE).copyTo(sets("copy", ContentCipher.NONE));
+    assertThat(sets("copy", KEYSET).at("cp1", now))
+        .isEqualTo(sets("backup", KEYSET).at("cp1", now));
+  }
+
+  @Test
+  void whatCannotBeKeptIsAFailure() throws IOException {
+    assertThatThrownBy(() -> FileSelection.parse("pki")).hasMessageContaining("absolute path");
+    assertThatThrownBy(() -> keep(FileSelection.KNOWN))
+        .hasMessageContaining("no files of a known distribution");
+    assertThatThrownBy(() -> keep(FileSelection.parse("/etc/typo")))
+        .hasMessageContaining("no file to keep at /etc/typo");
+    write("/srv/large", "x".repeat(FileSets.MAX_BYTES + 1));
+    assertThatThrownBy(() -> keep(FileSelection.parse("/srv")))
+        .hasMessageContaining("more than 8 MiB");
+  }
+}
