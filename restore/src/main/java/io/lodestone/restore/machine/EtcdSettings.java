@@ -1,0 +1,80 @@
+package io.lodestone.restore.machine;
+
+import com.google.common.base.Splitter;
+import io.lodestone.api.LodestoneException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * The settings of an etcd process by the names of its flags. As for etcd, a configuration file
+ * replaces all others, and a flag beats a variable. Immutable.
+ */
+record EtcdSettings(Map<String, String> values) {
+  private static final String PREFIX = "ETCD_";
+
+  static EtcdSettings of(
+      List<String> arguments,
+      Map<String, String> environment,
+      Machine machine,
+      UnaryOperator<String> onMachine) {
+    Map<String, String> values = new HashMap<>();
+    environment.forEach(
+        (name, value) -> {
+          if (name.startsWith(PREFIX) && !value.isEmpty()) {
+            values.put(
+                name.substring(PREFIX.length()).toLowerCase(Locale.ROOT).replace('_', '-'), value);
+          }
+        });
+    values.putAll(flags(arguments).values());
+    String file = values.get("config-file");
+    return file == null ? new EtcdSettings(values) : ofFile(machine, onMachine.apply(file));
+  }
+
+  /** Reads {@code --name=value}, {@code --name value} and {@code --name}, also with one dash. */
+  static EtcdSettings flags(List<String> arguments) {
+    Map<String, String> values = new HashMap<>();
+    for (int i = 0; i < arguments.size(); i++) {
+      if (arguments.get(i).startsWith("-")) {
+        String[] parts = arguments.get(i).replaceFirst("^--?", "").split("=", 2);
+        boolean follows = i + 1 < arguments.size() && !arguments.get(i + 1).startsWith("-");
+        values.put(
+            parts[0], parts.length == 2 ? parts[1] : follows ? arguments.get(i + 1) : "true");
+      }
+    }
+    return new EtcdSettings(values);
+  }
+
+  static EtcdSettings ofFile(Machine machine, String path) {
+    Path file =
+        machine
+            .find(path)
+            .orElseThrow(
+                () ->
+                    new LodestoneException(
+                        "the member's configuration "
+                            + path
+                            + " is missing on "
+                            + machine.hostName(),
+                        "put it back, or recover from a backup that keeps the machine's files"));
+    Map<String, String> values = new HashMap<>();
+    YamlNode document = YamlNode.read(file);
+    values.putAll(document.texts());
+    values.putAll(document.get("client-transport-security").texts());
+    return new EtcdSettings(values);
+  }
+
+  Optional<String> get(String name) {
+    return Optional.ofNullable(values.get(name))
+        .map(String::strip)
+        .filter(value -> !value.isEmpty());
+  }
+
+  List<String> list(String name) {
+    return Splitter.on(',').trimResults().omitEmptyStrings().splitToList(get(name).orElse(""));
+  }
+}

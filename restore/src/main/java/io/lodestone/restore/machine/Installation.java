@@ -1,0 +1,77 @@
+package io.lodestone.restore.machine;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * How one member runs on its machine. Paths are absolute. Immutable.
+ *
+ * @param name the member's name; empty if only the backup knows it
+ * @param peerUrls none if only the backup knows them
+ * @param user who must own the data; empty for root
+ * @param dependents Kubernetes' control plane, in the order in which it starts after the member
+ */
+public record Installation(
+    Kind kind,
+    Optional<String> name,
+    List<String> peerUrls,
+    String dataDirectory,
+    Optional<String> walDirectory,
+    Optional<String> user,
+    ClientAccess access,
+    Service member,
+    List<Service> dependents) {
+  public Installation {
+    peerUrls = List.copyOf(peerUrls);
+    dependents = List.copyOf(dependents);
+  }
+
+  /** Who has set the member up. */
+  public enum Kind {
+    KUBEADM,
+    SYSTEMD,
+    K3S,
+    RKE2,
+    K0S,
+    STORE;
+
+    /** Whether the member's name is in a file {@code name} in its data directory. */
+    public boolean hasNameFile() {
+      return this == K3S || this == RKE2;
+    }
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /**
+   * How a client on the machine reaches the member.
+   *
+   * @param selfSigned whether the member makes its own certificate, which nobody can verify
+   */
+  public record ClientAccess(
+      String endpoint,
+      Optional<String> caFile,
+      Optional<String> certificateFile,
+      Optional<String> keyFile,
+      boolean selfSigned) {}
+
+  /** The member, then its dependents. */
+  public List<Service> services() {
+    return Stream.concat(Stream.of(member), dependents.stream()).toList();
+  }
+
+  /** Where a file must be put back so that it starts nothing yet. */
+  public String placeWhileStopped(String path) {
+    for (Service service : services()) {
+      if (service instanceof StaticPod pod && StaticPod.manifestOf(pod.program()).equals(path)) {
+        return pod.stoppedManifest();
+      }
+    }
+    return path;
+  }
+}

@@ -1,0 +1,272 @@
+package io.lodestone.restore.machine;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.restore.machine.Installation.ClientAccess;
+import io.lodestone.restore.machine.Installation.Kind;
+import io.lodestone.restore.remedy.RecoveryRemedy;
+import io.lodestone.settings.InvalidConfigException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * Finds the member that a machine is set up to run, from its files alone. Confined to one thread.
+ */
+public final class InstallationFinder {
+  private static final String ETCD = "etcd";
+  private static final String LOCAL_TLS = "https://127.0.0.1:2379";
+  private static final List<String> CONTROL_PLANE =
+      List.of("kube-apiserver", "kube-controller-manager", "kube-scheduler");
+
+  private final Machine machine;
+
+  public InstallationFinder(Machine machine) {
+    this.machine = machine;
+  }
+
+  /**
+   * Fails with a hint if there is no member, or several and none is named.
+   *
+   * @param named {@code kubeadm}, or the name of a systemd unit
+   */
+  public Installation find(Optional<String> named) throws IOException, InterruptedException {
+    Map<String, Installation> found = new LinkedHashMap<>();
+    String kubeadm = Kind.KUBEADM.toString();
+    Optional<Path> manifest = machine.find(StaticPod.manifestOf(ETCD));
+    if (manifest.isPresent() && named.orElse(kubeadm).equals(kubeadm)) {
+      found.put(kubeadm, staticPod(YamlNode.read(manifest.get())));
+    }
+    for (String name :
+        named.isPresent() ? Set.of(UnitFile.withSuffix(named.get())) : UnitFile.names(machine)) {
+      Optional<UnitFile> unit = UnitFile.read(machine, name);
+      if (unit.isPresent()) {
+        ofUnit(unit.get()).ifPresent(installation -> found.put(name, installation));
+      }
+    }
+    if (found.size() == 1) {
+      return found.values().iterator().next();
+    }
+    throw found.isEmpty() ? none(named) : several(found.keySet());
+  }
+
+  private LodestoneException none(Optional<String> named) {
+    return new LodestoneException(
+            named.map(name -> name + " runs no etcd on ").orElse("no etcd is set up on ")
+                + machine.hostName(),
+            "known are kubeadm's static pod, and units of systemd that run etcd, k3s, rke2, k0s or a store."
+                + " A bare machine needs its old name, its programs, and a backup that keeps its files")
+        .remediedBy(RecoveryRemedy.RESTORE_BY_HAND);
+  }
+
+  private LodestoneException several(Set<String> names) {
+    return new InvalidConfigException(
+            machine.hostName() + " has several members: " + String.join(", ", names),
+            "name one of them")
+        .remediedBy(RecoveryRemedy.NAME_INSTALLATION);
+  }
+
+  private Installation staticPod(YamlNode pod) throws IOException, InterruptedException {
+    YamlNode container =
+        pod.get("spec").get("containers").items().stream()
+            .filter(one -> one.get("name").text().equals(ETCD))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new LodestoneException(
+                        StaticPod.manifestOf(ETCD) + " has no container etcd",
+                        "write it again: kubeadm init phase etcd local"));
+    List<String> command =
+        Stream.of("command", "args")
+            .flatMap(field -> container.get(field).items().stream())
+            .map(YamlNode::text)
+            .toList();
+    Map<String, String> environment = new HashMap<>();
+    container
+        .get("env")
+        .items()
+        .forEach(one -> environment.put(one.get("name").text(), one.get("value").text()));
+    UnaryOperator<String> onHost = path -> hostPath(pod, container, path);
+    EtcdSettings settings = EtcdSettings.of(command, environment, machine, onHost);
+    List<String> arguments =
+        command.stream().filter(word -> word.startsWith("--data-dir=")).toList();
+    return member(
+        Kind.KUBEADM,
+        settings,
+        onHost,
+        Optional.empty(),
+        StaticPod.found(machine, ETCD, arguments));
+  }
+
+  /** Where the machine has a path of the container. */
+  private static String hostPath(YamlNode pod, YamlNode container, String path) {
+    Path inside = Path.of("/").resolve(path);
+    Map<String, String> volumes = new HashMap<>();
+    for (YamlNode volume : pod.get("spec").get("volumes").items()) {
+      volumes.put(volume.get("name").text(), volume.get("hostPath").get("path").text());
+    }
+    return container.get("volumeMounts").items().stream()
+        .filter(mount -> inside.startsWith(mount.get("mountPath").text()))
+        .max(Comparator.comparing(mount -> mount.get("mountPath").text().length()))
+        .map(
+            mount ->
+                Path.of(volumes.getOrDefault(mount.get("name").text(), ""))
+                    .resolve(Path.of(mount.get("mountPath").text()).relativize(inside)))
+        .filter(Path::isAbsolute)
+        .map(Path::toString)
+        .orElseThrow(
+            () ->
+                new LodestoneException(
+                    path + " in " + StaticPod.manifestOf(ETCD) + " is on no hostPath volume",
+                    "write the manifest again: kubeadm init phase etcd local"));
+  }
+
+  private Optional<Installation> ofUnit(UnitFile unit) throws IOException, InterruptedException {
+    return Optional.ofNullable(
+        switch (unit.program() + (unit.program().equals(ETCD) ? "" : " " + unit.subcommand())) {
+          case ETCD -> plain(Kind.SYSTEMD, unit);
+          case "lodestone store" -> plain(Kind.STORE, unit);
+          case "k3s server" -> rancher(Kind.K3S, unit, Optional.empty());
+          case "rke2 server" -> rancher(Kind.RKE2, unit, Optional.of("rke2-killall.sh"));
+          case "k0s controller" -> k0s(unit);
+          default -> null;
+        });
+  }
+
+  private Installation plain(Kind kind, UnitFile unit) throws IOException, InterruptedException {
+    UnaryOperator<String> absolute =
+        path -> Path.of(unit.workingDirectory()).resolve(path).toString();
+    EtcdSettings settings = EtcdSettings.of(unit.command(), unit.environment(), machine, absolute);
+    return member(
+        kind,
+        settings,
+        absolute,
+        unit.user(),
+        SystemdService.found(machine, unit.name(), Optional.empty()));
+  }
+
+  private Installation member(
+      Kind kind,
+      EtcdSettings settings,
+      UnaryOperator<String> onMachine,
+      Optional<String> user,
+      Service service)
+      throws IOException, InterruptedException {
+    String name = settings.get("name").orElse("default");
+    String data = onMachine.apply(settings.get("data-dir").orElse(name + ".etcd"));
+    List<String> peerUrls = settings.list("initial-advertise-peer-urls");
+    // The member's own certificate usually serves clients too, since etcd's gateway is one.
+    ClientAccess access =
+        new ClientAccess(
+            settings.list("advertise-client-urls").stream()
+                .findFirst()
+                .orElse("http://localhost:2379"),
+            settings.get("trusted-ca-file").map(onMachine),
+            settings.get("cert-file").map(onMachine),
+            settings.get("key-file").map(onMachine),
+            settings.get("auto-tls").filter("true"::equals).isPresent()
+                && settings.get("cert-file").isEmpty());
+    return new Installation(
+        kind,
+        Optional.of(name),
+        peerUrls,
+        data,
+        settings
+            .get("wal-dir")
+            .map(onMachine)
+            .filter(
+                wal -> kind != Kind.STORE && !Path.of(wal).equals(Path.of(data, "member", "wal"))),
+        user,
+        access,
+        service,
+        controlPlane());
+  }
+
+  private List<Service> controlPlane() throws IOException, InterruptedException {
+    List<Service> services = new ArrayList<>();
+    for (String program : CONTROL_PLANE) {
+      String unit = UnitFile.withSuffix(program);
+      if (machine.find(StaticPod.manifestOf(program)).isPresent()) {
+        services.add(StaticPod.found(machine, program, List.of()));
+      } else if (UnitFile.read(machine, unit).isPresent()) {
+        services.add(SystemdService.found(machine, unit, Optional.empty()));
+      }
+    }
+    return services;
+  }
+
+  /**
+   * k3s and RKE2 run the control plane themselves, and write etcd's configuration beside its data.
+   */
+  private Installation rancher(Kind kind, UnitFile unit, Optional<String> afterStop)
+      throws IOException, InterruptedException {
+    String server = dataDirectory(kind, unit) + "/server";
+    String data = server + "/db/etcd";
+    if (machine.find(server + "/db/state.db").isPresent() && machine.find(data).isEmpty()) {
+      throw new LodestoneException(
+          kind + " on " + machine.hostName() + " keeps its data in SQLite, and not in etcd",
+          "recover a server that runs the embedded etcd");
+    }
+    EtcdSettings written =
+        machine.find(data + "/config").isPresent()
+            ? EtcdSettings.ofFile(machine, data + "/config")
+            : new EtcdSettings(Map.of());
+    String tls = server + "/tls/etcd/";
+    return new Installation(
+        kind,
+        machine.text(data + "/name").map(String::strip).or(() -> written.get("name")),
+        written.list("initial-advertise-peer-urls"),
+        data,
+        Optional.empty(),
+        Optional.empty(),
+        withCertificate(tls + "server-ca.crt", tls + "client"),
+        SystemdService.found(machine, unit.name(), afterStop),
+        List.of());
+  }
+
+  private String dataDirectory(Kind kind, UnitFile unit) {
+    EtcdSettings flags = EtcdSettings.flags(unit.command());
+    return flags
+        .get("data-dir")
+        .or(() -> flags.get("d"))
+        .or(() -> Optional.ofNullable(unit.environment().get(kind.name() + "_DATA_DIR")))
+        .or(
+            () ->
+                machine
+                    .find("/etc/rancher/" + kind + "/config.yaml")
+                    .map(file -> YamlNode.read(file).texts().get("data-dir")))
+        .orElse("/var/lib/rancher/" + kind);
+  }
+
+  /** k0s names its member after the machine, and gives it the data directory when it starts. */
+  private Installation k0s(UnitFile unit) throws IOException, InterruptedException {
+    String home = EtcdSettings.flags(unit.command()).get("data-dir").orElse("/var/lib/k0s");
+    return new Installation(
+        Kind.K0S,
+        Optional.of(machine.hostName()),
+        List.of(),
+        home + "/etcd",
+        Optional.empty(),
+        Optional.empty(),
+        withCertificate(home + "/pki/etcd/ca.crt", home + "/pki/apiserver-etcd-client"),
+        SystemdService.found(machine, unit.name(), Optional.empty()),
+        List.of());
+  }
+
+  private static ClientAccess withCertificate(String ca, String client) {
+    return new ClientAccess(
+        LOCAL_TLS,
+        Optional.of(ca),
+        Optional.of(client + ".crt"),
+        Optional.of(client + ".key"),
+        false);
+  }
+}

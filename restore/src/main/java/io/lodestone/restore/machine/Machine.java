@@ -1,0 +1,146 @@
+package io.lodestone.restore.machine;
+
+import com.google.common.base.Splitter;
+import com.google.common.collect.Lists;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.format.ThisHost;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * The files, programs and processes of a machine. Paths are absolute as on that machine. Files that
+ * it lacks may be read from a fallback tree, so that a plan can be made before they are put back.
+ * Immutable.
+ *
+ * @param root where the machine's {@code /} is seen
+ */
+public record Machine(Path root, String hostName, Optional<Path> fallback) {
+  /** The PATH of sudo or ssh often lacks some of these. */
+  private static final List<String> PROGRAM_FOLDERS =
+      List.of(
+          "/usr/local/sbin",
+          "/usr/local/bin",
+          "/usr/sbin",
+          "/usr/bin",
+          "/sbin",
+          "/bin",
+          "/opt/rke2/bin");
+
+  /** What a program has printed, and its exit code. */
+  record Outcome(List<String> command, int exitCode, String output) {
+    void requireSuccess() {
+      if (exitCode != 0) {
+        throw new LodestoneException(
+            String.join(" ", command) + " ended with " + exitCode + ": " + output.strip(),
+            "mend the cause, and repeat the recovery, which continues here");
+      }
+    }
+  }
+
+  /** The machine that this program runs on. */
+  public static Machine local() {
+    return new Machine(Path.of("/"), ThisHost.name(), Optional.empty());
+  }
+
+  public Machine withFallback(Path tree) {
+    return new Machine(root, hostName, Optional.of(tree));
+  }
+
+  /** Where a path of the machine is, whether it exists or not. */
+  public Path resolve(String path) {
+    return below(root, path);
+  }
+
+  static Path below(Path tree, String path) {
+    return tree.resolve(Path.of("/").resolve(path).normalize().toString().substring(1));
+  }
+
+  /** The machine's own file, or else that of the fallback tree. */
+  public Optional<Path> find(String path) {
+    return places(path).filter(Files::exists).findFirst();
+  }
+
+  private Stream<Path> places(String path) {
+    return Stream.concat(Stream.of(root), fallback.stream()).map(tree -> below(tree, path));
+  }
+
+  Optional<String> text(String path) throws IOException {
+    Optional<Path> file = find(path).filter(Files::isRegularFile);
+    // Unlike readString, this takes a comment in Latin-1.
+    return file.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new String(Files.readAllBytes(file.get()), StandardCharsets.UTF_8));
+  }
+
+  /** The names in a directory, in order; none if it does not exist. */
+  NavigableSet<String> list(String directory) throws IOException {
+    NavigableSet<String> names = new TreeSet<>();
+    for (Path place : places(directory).filter(Files::isDirectory).toList()) {
+      try (DirectoryStream<Path> entries = Files.newDirectoryStream(place)) {
+        entries.forEach(entry -> names.add(entry.getFileName().toString()));
+      }
+    }
+    return names;
+  }
+
+  boolean hasProgram(String name) {
+    return program(name).isPresent();
+  }
+
+  private Optional<Path> program(String name) {
+    return PROGRAM_FOLDERS.stream()
+        .map(folder -> resolve(folder + "/" + name))
+        .filter(Files::isExecutable)
+        .findFirst();
+  }
+
+  Outcome run(String name, String... arguments) throws IOException, InterruptedException {
+    Path program =
+        program(name)
+            .orElseThrow(
+                () ->
+                    new LodestoneException(
+                        hostName + " has no program " + name,
+                        "install it into one of " + String.join(", ", PROGRAM_FOLDERS)));
+    List<String> command = Lists.asList(program.toString(), arguments);
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    process.getOutputStream().close();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    return new Outcome(Lists.asList(name, arguments), process.waitFor(), output);
+  }
+
+  /** Whether a process runs {@code program} with all of these arguments. */
+  boolean runs(String program, List<String> arguments) throws IOException {
+    for (String id : list("/proc")) {
+      List<String> words = id.matches("[0-9]+") ? commandLine(id) : List.of();
+      if (!words.isEmpty()
+          && baseName(words.get(0)).equals(program)
+          && words.containsAll(arguments)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private List<String> commandLine(String id) {
+    try {
+      return Splitter.on('\0')
+          .omitEmptyStrings()
+          .splitToList(text("/proc/" + id + "/cmdline").orElse(""));
+    } catch (IOException e) {
+      return List.of(); // the process has ended since it was listed
+    }
+  }
+
+  static String baseName(String path) {
+    return path.substring(path.lastIndexOf('/') + 1);
+  }
+}

@@ -1,0 +1,27 @@
+package io.lodestone.restore.machine;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import java.io.IOException;
+
+/**
+ * A program that the machine keeps running. Stopping or starting it twice is harmless. Immutable.
+ */
+@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
+@JsonSubTypes({
+  @JsonSubTypes.Type(value = StaticPod.class, name = "static-pod"),
+  @JsonSubTypes.Type(value = SystemdService.class, name = "systemd")
+})
+public sealed interface Service permits StaticPod, SystemdService {
+  /** What a plan calls it. */
+  String describe();
+
+  /** Whether the machine meant to run it when it was found. */
+  boolean wanted();
+
+  /** When this returns, the program has ended, and is not started again. */
+  void stop(Machine machine) throws IOException, InterruptedException;
+
+  /** Returns before the program is ready. */
+  void start(Machine machine) throws IOException, InterruptedException;
+}

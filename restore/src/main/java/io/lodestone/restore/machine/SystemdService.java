@@ -1,0 +1,54 @@
+package io.lodestone.restore.machine;
+
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * A unit of systemd. Immutable.
+ *
+ * @param afterStop a program that ends what the unit leaves running
+ */
+public record SystemdService(String unit, Optional<String> afterStop, boolean wanted)
+    implements Service {
+  private static final String SYSTEMCTL = "systemctl";
+
+  /** The exit code for a unit whose file is not put back yet. */
+  private static final int NOT_LOADED = 5;
+
+  static SystemdService found(Machine machine, String unit, Optional<String> afterStop)
+      throws IOException, InterruptedException {
+    boolean wanted =
+        machine.hasProgram(SYSTEMCTL)
+            && machine
+                .run(SYSTEMCTL, "is-active", "--", unit)
+                .output()
+                .strip()
+                .matches("activ.*|reloading");
+    return new SystemdService(unit, afterStop, wanted);
+  }
+
+  @Override
+  public String describe() {
+    return unit + afterStop.map(program -> " and its pods (" + program + ")").orElse("");
+  }
+
+  @Override
+  public void stop(Machine machine) throws IOException, InterruptedException {
+    Machine.Outcome stopped = machine.run(SYSTEMCTL, "stop", "--", unit);
+    if (stopped.exitCode() != NOT_LOADED) {
+      stopped.requireSuccess();
+    }
+    if (afterStop.isPresent()) {
+      machine.run(afterStop.get()).requireSuccess();
+    }
+  }
+
+  /** A member reports that it has started only once it has a quorum, so this must not wait. */
+  @Override
+  public void start(Machine machine) throws IOException, InterruptedException {
+    machine.run(SYSTEMCTL, "daemon-reload").requireSuccess();
+    // This lifts the limit on restarts, and fails harmlessly for a unit that has not failed.
+    Machine.Outcome unused = machine.run(SYSTEMCTL, "reset-failed", "--", unit);
+    machine.run(SYSTEMCTL, "start", "--no-block", "--", unit).requireSuccess();
+  }
+}

@@ -1,0 +1,43 @@
+package io.lodestone.restore.machine;
+
+import io.lodestone.settings.YamlFile;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** A part of a YAML document that another program defines. What is absent is empty. Immutable. */
+record YamlNode(Object value) {
+  private static final YamlNode ABSENT = new YamlNode(Map.of());
+
+  static YamlNode read(Path file) {
+    return new YamlNode(new YamlFile(file).values());
+  }
+
+  YamlNode get(String name) {
+    Object found = value instanceof Map<?, ?> map ? map.get(name) : null;
+    return found == null ? ABSENT : new YamlNode(found);
+  }
+
+  List<YamlNode> items() {
+    return value instanceof List<?> list ? list.stream().map(YamlNode::new).toList() : List.of();
+  }
+
+  String text() {
+    return value instanceof String text ? text : "";
+  }
+
+  /** The fields that are single values. */
+  Map<String, String> texts() {
+    Map<String, String> texts = new HashMap<>();
+    if (value instanceof Map<?, ?> map) {
+      map.forEach(
+          (name, field) -> {
+            if (field instanceof String text) {
+              texts.put(String.valueOf(name), text);
+            }
+          });
+    }
+    return texts;
+  }
+}

@@ -1,0 +1,108 @@
+package io.lodestone.restore.recover;
+
+import io.lodestone.restore.machine.MissingFiles;
+import io.lodestone.revisions.files.DurableFiles;
+import io.lodestone.revisions.files.InPlaceDirectory;
+import io.lodestone.revisions.files.PrivateFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Exchanges the content of a data or log directory by renames. All happens inside that directory,
+ * which may be a mount point. Every move may be repeated, and none replaces anything. Immutable.
+ *
+ * @param isData selects the entries of the directory that belong to the member's data
+ */
+record DataSwap(Path directory, String aside, Predicate<String> isData) {
+  static final String PREFIX = "lodestone-recover-";
+
+  /** Where the restored data wait. */
+  Path staged() {
+    return directory.resolve(aside).resolve("new");
+  }
+
+  private Path old() {
+    return directory.resolve(aside).resolve("old");
+  }
+
+  /** Creates the directory if it is lost, and removes what an interrupted restore has written. */
+  void prepare(Optional<String> user) throws IOException {
+    createOpenDirectories(DurableFiles.parent(directory));
+    if (Files.notExists(directory)) {
+      Path partial = directory.resolveSibling("." + directory.getFileName() + ".lodestone");
+      PrivateFiles.createDirectories(partial);
+      if (user.isPresent()) {
+        MissingFiles.setOwner(partial, user.get(), Optional.empty());
+      }
+      DurableFiles.publish(partial, directory);
+    }
+    discardStaged();
+    PrivateFiles.createDirectories(directory.resolve(aside));
+  }
+
+  /** The member's user must get through them, whatever this program's umask is. */
+  private static void createOpenDirectories(Path path) throws IOException {
+    if (Files.notExists(path)) {
+      createOpenDirectories(DurableFiles.parent(path));
+      Files.setPosixFilePermissions(
+          Files.createDirectory(path), PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+  }
+
+  /** Only before anything was set aside. */
+  void discardStaged() throws IOException {
+    DurableFiles.deleteTree(directory.resolve(aside));
+  }
+
+  void setOldAside() throws IOException {
+    moveAll(directory, old(), false);
+  }
+
+  void installStaged() throws IOException {
+    moveAll(staged(), directory, true);
+  }
+
+  void setNewAside() throws IOException {
+    moveAll(directory, directory.resolve(aside).resolve("undone"), false);
+  }
+
+  void bringOldBack() throws IOException {
+    moveAll(old(), directory, true);
+  }
+
+  /**
+   * A name is taken only if the member was started on an empty directory in between, as after a
+   * reboot. What it made then is moved out of the way.
+   */
+  private void moveAll(Path from, Path to, boolean intoUse) throws IOException {
+    if (!Files.isDirectory(from)) {
+      return;
+    }
+    PrivateFiles.createDirectories(to);
+    for (Path entry : InPlaceDirectory.content(from)) {
+      String name = entry.getFileName().toString();
+      if (name.startsWith(PREFIX) || !isData.test(name)) {
+        continue;
+      }
+      Path target = to.resolve(name);
+      if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
+        Path displaced =
+            Files.createTempDirectory(directory.resolve(aside), "displaced-").resolve(name);
+        Files.move(intoUse ? target : entry, displaced, StandardCopyOption.ATOMIC_MOVE);
+      }
+      if (Files.exists(entry, LinkOption.NOFOLLOW_LINKS)) {
+        Files.move(entry, target, StandardCopyOption.ATOMIC_MOVE);
+      }
+    }
+    for (Path changed : List.of(to, directory.resolve(aside), from)) {
+      DurableFiles.syncDirectory(changed);
+    }
+  }
+}

@@ -1,0 +1,371 @@
+package io.lodestone.restore.recover;
+
+import com.google.common.collect.Lists;
+import io.grpc.Status;
+import io.lodestone.etcdfile.member.LogEnd;
+import io.lodestone.restore.DataDirectories;
+import io.lodestone.restore.Restore;
+import io.lodestone.restore.RestoreSource;
+import io.lodestone.restore.RestoreTarget;
+import io.lodestone.restore.RevisionBump;
+import io.lodestone.restore.machine.Installation;
+import io.lodestone.restore.machine.InstallationFinder;
+import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.MissingFiles;
+import io.lodestone.restore.machine.Service;
+import io.lodestone.restore.recover.Journal.Stage;
+import io.lodestone.revisions.files.DurableFiles;
+import io.lodestone.revisions.files.InPlaceDirectory;
+import io.lodestone.revisions.files.PrivateFiles;
+import io.lodestone.revisions.files.ScratchDirectory;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Does the steps of a recovery on the machine that this program runs on. Confined to one thread.
+ */
+final class LocalHost implements RecoveryHost {
+  static final int CHUNK_BYTES = 2 << 20;
+
+  /** k3s and RKE2 wipe a member that has a tombstone. */
+  private static final Set<String> ETCD_DATA = Set.of("member", "proxy", "tombstone");
+
+  private static final DateTimeFormatter ASIDE =
+      DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+  private final Machine machine;
+  private final Optional<RestoreTarget.StoreFormat> storeFormat;
+  private final Clock clock;
+  private final StateDirectory state;
+  private final ScratchDirectory scratch;
+  private Optional<Journal> journal;
+  private Optional<Surveyed> surveyed = Optional.empty();
+  private Optional<Restore> source = Optional.empty();
+
+  private record Surveyed(Installation installation, MissingFiles files, MemberProbe probe) {}
+
+  private LocalHost(
+      Machine machine,
+      Optional<RestoreTarget.StoreFormat> storeFormat,
+      Clock clock,
+      StateDirectory state)
+      throws IOException {
+    this.machine = machine;
+    this.storeFormat = storeFormat;
+    this.clock = clock;
+    this.state = state;
+    this.journal = state.journal();
+    this.scratch = ScratchDirectory.create(state.path(), "scratch");
+  }
+
+  static LocalHost open(
+      Machine machine, Optional<RestoreTarget.StoreFormat> storeFormat, Clock clock)
+      throws IOException, InterruptedException {
+    StateDirectory state = StateDirectory.open(machine);
+    try {
+      return new LocalHost(machine, storeFormat, clock, state);
+    } catch (IOException | RuntimeException e) {
+      state.close();
+      throw e;
+    }
+  }
+
+  /** Reads this source directly, instead of a snapshot that was received. */
+  void use(Restore restore) {
+    source = Optional.of(restore);
+  }
+
+  private Restore source() {
+    return source.orElseGet(() -> Restore.from(RestoreSource.snapshotFile(state.received())));
+  }
+
+  @Override
+  public Status status() {
+    return new Status(machine.hostName(), journal);
+  }
+
+  @Override
+  public Survey survey(Setup setup) throws IOException, InterruptedException {
+    MissingFiles files = new MissingFiles(machine, setup.files());
+    Machine complete = files.previewIn(scratch.path());
+    Installation installation =
+        journal.filter(Journal::underWay).isPresent()
+            ? journal.get().installation()
+            : new InstallationFinder(complete).find(setup.installation());
+    MemberProbe probe = new MemberProbe(complete, installation.access(), setup.login());
+    surveyed = Optional.of(new Surveyed(installation, files, probe));
+    return new Survey(installation, files.paths());
+  }
+
+  @Override
+  public List<Quorum> findQuorums(List<String> others) {
+    return surveyed.orElseThrow().probe().findQuorums(others);
+  }
+
+  private SurvivingMember survivor() {
+    return new SurvivingMember(machine, surveyed.orElseThrow().installation());
+  }
+
+  @Override
+  public Optional<LogEnd> logEnd() throws IOException {
+    return survivor().logEnd();
+  }
+
+  @Override
+  public Export export() throws IOException, InterruptedException {
+    return survivor().export(state.exported(), scratch.path());
+  }
+
+  /** The snapshot that {@link #export} has written, in this run or an earlier one. */
+  Path exported() {
+    return state.exported();
+  }
+
+  @Override
+  public byte[] readExport(long offset) throws IOException {
+    try (InputStream in = Files.newInputStream(state.exported())) {
+      in.skipNBytes(offset);
+      return in.readNBytes(CHUNK_BYTES);
+    }
+  }
+
+  @Override
+  public void receive(long offset, byte[] bytes) throws IOException {
+    if (offset == 0) {
+      Files.deleteIfExists(state.received());
+      PrivateFiles.createFile(state.received());
+    }
+    Files.write(state.received(), bytes, StandardOpenOption.APPEND);
+  }
+
+  @Override
+  public void begin(RecoveryPlan plan, String member) throws IOException {
+    if (journal
+        .filter(last -> last.plan().equals(plan) && last.stage() != Stage.UNDONE)
+        .isEmpty()) {
+      if (journal.isPresent() && !reached(Stage.STOPPING)) {
+        discardStaged();
+      }
+      Instant now = clock.instant();
+      write(
+          new Journal(
+              Journal.VERSION,
+              plan,
+              surveyed.orElseThrow().installation(),
+              member,
+              DataSwap.PREFIX + ASIDE.format(now),
+              Stage.BEGUN,
+              Optional.empty(),
+              now));
+    }
+  }
+
+  @Override
+  public void stage() throws IOException, InterruptedException {
+    if (reached(Stage.STAGED)) {
+      return;
+    }
+    for (DataSwap swap : swaps()) {
+      swap.prepare(installation().user());
+    }
+    source().into(target()).withBump(RevisionBump.of(journal().plan().bump())).run();
+    if (Files.exists(state.received())) {
+      // The proof reads it again, perhaps after a reboot.
+      try (FileChannel file = FileChannel.open(state.received(), StandardOpenOption.WRITE)) {
+        file.force(true);
+      }
+    }
+    for (DataSwap swap : swaps()) {
+      InPlaceDirectory.giveToOwner(swap.directory(), swap.directory().resolve(swap.aside()));
+    }
+    advance(Stage.STAGED);
+  }
+
+  private void discardStaged() throws IOException {
+    for (DataSwap swap : swaps()) {
+      swap.discardStaged();
+    }
+  }
+
+  private RestoreTarget target() {
+    List<DataSwap> swaps = swaps();
+    if (installation().kind() == Installation.Kind.STORE) {
+      return RestoreTarget.storeDirectory(
+          swaps.get(0).staged(),
+          storeFormat.orElseThrow(
+              () -> new IllegalStateException("a store needs Recovery.withStoreFormat")));
+    }
+    DataDirectories member =
+        RestoreTarget.dataDirectory(
+            swaps.get(0).staged(), journal().member(), journal().plan().cluster());
+    return swaps.size() == 1 ? member : member.withWalDirectory(swaps.get(1).staged());
+  }
+
+  /** That of the data directory, then that of the log's if it has its own. */
+  private List<DataSwap> swaps() {
+    Installation installation = installation();
+    boolean store = installation.kind() == Installation.Kind.STORE;
+    String aside = journal().aside();
+    DataSwap data =
+        new DataSwap(
+            machine.resolve(installation.dataDirectory()),
+            aside,
+            name -> store || ETCD_DATA.contains(name));
+    return installation.walDirectory().isEmpty()
+        ? List.of(data)
+        : List.of(
+            data,
+            new DataSwap(machine.resolve(installation.walDirectory().get()), aside, name -> true));
+  }
+
+  @Override
+  public void stop() throws IOException, InterruptedException {
+    if (!reached(Stage.STOPPING)) {
+      advance(Stage.STOPPING);
+    }
+    if (!reached(Stage.REPLACED)) {
+      stopServices();
+    }
+  }
+
+  private void stopServices() throws IOException, InterruptedException {
+    for (Service service : Lists.reverse(installation().services())) {
+      service.stop(machine);
+    }
+  }
+
+  @Override
+  public void replace() throws IOException {
+    if (reached(Stage.REPLACED)) {
+      return;
+    }
+    surveyed.orElseThrow().files().putBack(installation());
+    if (!reached(Stage.OLD_SET_ASIDE)) {
+      for (DataSwap swap : swaps()) {
+        swap.setOldAside();
+      }
+      advance(Stage.OLD_SET_ASIDE);
+    }
+    for (DataSwap swap : swaps()) {
+      swap.installStaged();
+    }
+    Path name = swaps().get(0).directory().resolve("name");
+    if (installation().kind().hasNameFile() && Files.notExists(name)) {
+      DurableFiles.replace(name, journal().member());
+    }
+    advance(Stage.REPLACED);
+  }
+
+  @Override
+  public void startMember() throws IOException, InterruptedException {
+    if (!reached(Stage.DONE)) {
+      installation().member().start(machine);
+    }
+  }
+
+  @Override
+  public Optional<String> probe() {
+    return reached(Stage.DONE) ? Optional.empty() : surveyed.orElseThrow().probe().probe();
+  }
+
+  @Override
+  public HashProof prove() throws IOException, InterruptedException {
+    if (!reached(Stage.PROVED)) {
+      HashProof proof =
+          surveyed.orElseThrow().probe().prove(journal().plan(), source(), scratch.path());
+      write(journal().proved(proof, clock.instant()));
+    }
+    return journal().proof().orElseThrow();
+  }
+
+  @Override
+  public Journal finish() throws IOException, InterruptedException {
+    if (!reached(Stage.DONE)) {
+      for (Service dependent : installation().dependents()) {
+        dependent.start(machine);
+      }
+      Files.deleteIfExists(state.received());
+      advance(Stage.DONE);
+    }
+    return journal();
+  }
+
+  @Override
+  public void bringBack() throws IOException, InterruptedException {
+    if (!reached(Stage.STOPPING)) {
+      discardStaged();
+      advance(Stage.OLD_BACK);
+    } else if (!reached(Stage.UNDOING)) {
+      // Until the old data are all aside, what is in place is old too.
+      advance(reached(Stage.OLD_SET_ASIDE) ? Stage.UNDOING : Stage.NEW_SET_ASIDE);
+    }
+    if (reached(Stage.OLD_BACK)) {
+      return;
+    }
+    stopServices();
+    if (!reached(Stage.NEW_SET_ASIDE)) {
+      for (DataSwap swap : swaps()) {
+        swap.setNewAside();
+      }
+      advance(Stage.NEW_SET_ASIDE);
+    }
+    for (DataSwap swap : swaps()) {
+      swap.bringOldBack();
+    }
+    advance(Stage.OLD_BACK);
+  }
+
+  @Override
+  public Journal finishUndo() throws IOException, InterruptedException {
+    if (!reached(Stage.UNDONE)) {
+      for (Service service : installation().services()) {
+        if (service.wanted()) {
+          service.start(machine);
+        }
+      }
+      Files.deleteIfExists(state.received());
+      advance(Stage.UNDONE);
+    }
+    return journal();
+  }
+
+  private Journal journal() {
+    return journal.orElseThrow();
+  }
+
+  private Installation installation() {
+    return journal().installation();
+  }
+
+  private boolean reached(Stage stage) {
+    return !journal().stage().isBefore(stage);
+  }
+
+  private void advance(Stage stage) throws IOException {
+    write(journal().at(stage, clock.instant()));
+  }
+
+  private void write(Journal next) throws IOException {
+    state.write(next);
+    journal = Optional.of(next);
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (state) {
+      scratch.close();
+    }
+  }
+}

@@ -1,0 +1,275 @@
+package io.lodestone.restore.recover;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.etcdfile.member.MemberSpec;
+import io.lodestone.repository.RecoveryMoment;
+import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.restore.RestoreTarget;
+import io.lodestone.restore.machine.Machine;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.io.Writer;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Brings a lost cluster back on its own machines: finds how etcd runs there, restores, stops,
+ * exchanges the data, starts, and proves the result. Runs as root.
+ *
+ * <pre>{@code
+ * RecoverySource backup = RecoverySource.repository("s3://backups/prod", keyset, Optional.empty());
+ * try (Recovery recovery = Recovery.from(backup).at(RecoveryTarget.of(noon), "noon")) {
+ *   RecoveryOverview overview = recovery.plan(); // stops and moves nothing
+ *   recovery.run();
+ * }
+ * }</pre>
+ *
+ * <p>After a failure or a kill, the same calls continue. Old data are never deleted, and {@link
+ * #undo} brings them back. Set the options first. Confined to one thread.
+ */
+public final class Recovery implements AutoCloseable {
+  private final RecoverySource source;
+  private final Clock clock = Clock.systemUTC();
+  private RecoveryTarget target = RecoveryTarget.NEWEST;
+  private String askedAs = "";
+  private Machine machine = Machine.local();
+  private Map<String, List<String>> remoteCommands = Map.of();
+  private Optional<String> installation = Optional.empty();
+  private Optional<List<MemberSpec>> members = Optional.empty();
+  private MemberLogin login = MemberLogin.NONE;
+  private Optional<RestoreTarget.StoreFormat> storeFormat = Optional.empty();
+  private Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
+  private Duration quorumTimeout = Duration.ofMinutes(30);
+  private boolean replacesRunning;
+  private RecoveryListener listener = new RecoveryListener() {};
+
+  private Optional<RecoveryHosts> connected = Optional.empty();
+  private Optional<RecoveryPlanner> planner = Optional.empty();
+  private Optional<RecoveryOverview> overview = Optional.empty();
+
+  private Recovery(RecoverySource source) {
+    this.source = source;
+  }
+
+  /** Begins to describe a recovery of this machine's member to the newest state. Opens nothing. */
+  public static Recovery from(RecoverySource source) {
+    return new Recovery(source);
+  }
+
+  /**
+   * Sets the point.
+   *
+   * @param askedAs the point in the person's words. A later run with the same words, here or on
+   *     another machine of the cluster, takes the same revision, also for "10 minutes ago"
+   */
+  @CanIgnoreReturnValue
+  public Recovery at(RecoveryTarget chosen, String askedAs) {
+    this.target = chosen;
+    this.askedAs = askedAs;
+    return this;
+  }
+
+  /** Sets the point to one of the {@link #moments}. */
+  @CanIgnoreReturnValue
+  public Recovery at(RecoveryMoment moment) {
+    if (source instanceof RepositoryRecoverySource repository) {
+      repository.choose(moment.lineage());
+    }
+    target = RecoveryTarget.of(moment.revision());
+    return this;
+  }
+
+  /**
+   * Recovers other machines instead of this one. They become the whole cluster.
+   *
+   * @param commands for each machine's name, a command such as ssh that runs {@link #serve} there
+   */
+  @CanIgnoreReturnValue
+  public Recovery onHosts(Map<String, List<String>> commands) {
+    remoteCommands = new LinkedHashMap<>(commands);
+    return this;
+  }
+
+  /** Takes another view of this machine, such as one whose root is mounted elsewhere. */
+  @CanIgnoreReturnValue
+  public Recovery on(Machine chosen) {
+    machine = chosen;
+    return this;
+  }
+
+  /** Chooses among several members of a machine: {@code kubeadm}, or the name of a systemd unit. */
+  @CanIgnoreReturnValue
+  public Recovery ofInstallation(String name) {
+    installation = Optional.of(name);
+    return this;
+  }
+
+  /** Sets the members of the new cluster, instead of those that machines and source know. */
+  @CanIgnoreReturnValue
+  public Recovery withMembers(List<MemberSpec> chosen) {
+    members = Optional.of(chosen.stream().sorted(Comparator.comparing(MemberSpec::name)).toList());
+    return this;
+  }
+
+  /** Sets the login for the proof. By default it shows the member's own certificate. */
+  @CanIgnoreReturnValue
+  public Recovery withLogin(MemberLogin chosen) {
+    login = chosen;
+    return this;
+  }
+
+  /** Makes stores recoverable; see {@link RestoreTarget#storeDirectory}. */
+  @CanIgnoreReturnValue
+  public Recovery withStoreFormat(RestoreTarget.StoreFormat format) {
+    storeFormat = Optional.of(format);
+    return this;
+  }
+
+  /** Sets where the snapshot for other machines is made. The default is the temporary directory. */
+  @CanIgnoreReturnValue
+  public Recovery spoolingIn(Path directory) {
+    temporary = directory;
+    return this;
+  }
+
+  /** Sets how long started members may be without a quorum. The default is 30 minutes. */
+  @CanIgnoreReturnValue
+  public Recovery awaitingQuorum(Duration timeout) {
+    quorumTimeout = timeout;
+    return this;
+  }
+
+  /** Goes on even if the cluster still has a quorum. Its later writes are then lost. */
+  @CanIgnoreReturnValue
+  public Recovery replacingRunningCluster() {
+    replacesRunning = true;
+    return this;
+  }
+
+  /** Sends progress and warnings to this listener. Without one, warnings are logged. */
+  @CanIgnoreReturnValue
+  public Recovery reportingTo(RecoveryListener chosen) {
+    listener = chosen;
+    return this;
+  }
+
+  /** Returns the points to choose from; none if a recovery is to be continued or joined. */
+  public List<RecoveryMoment> moments() throws IOException, InterruptedException {
+    return planner().existing(askedAs).isPresent() ? List.of() : source.moments();
+  }
+
+  /** Returns what {@link #run} will do. Fails if the cluster still has a quorum. */
+  public RecoveryOverview plan() throws IOException, InterruptedException {
+    if (overview.isEmpty()) {
+      RecoveryOverview made = planner().overview(target, askedAs, members);
+      if (!replacesRunning) {
+        new RecoveryRun(hosts(), listener).requireLost(made.plan(), clientUrls(made));
+      }
+      overview = Optional.of(made);
+    }
+    return overview.get();
+  }
+
+  /** Members usually serve clients on the same port, each at the host of its peer URL. */
+  private static List<String> clientUrls(RecoveryOverview made) {
+    URI own = URI.create(made.hosts().get(0).installation().access().endpoint());
+    return made.plan().members().stream()
+        .filter(member -> made.elsewhere().contains(member.name()))
+        .map(
+            member ->
+                member
+                    .peerUrls()
+                    .get(0)
+                    .replaceFirst(
+                        "^\\w+://(.*):[0-9]+/?$", own.getScheme() + "://$1:" + own.getPort()))
+        .toList();
+  }
+
+  /** Carries out the {@link #plan}. When this returns, the members have a quorum and are proved. */
+  @CanIgnoreReturnValue
+  public List<RecoveredMember> run() throws IOException, InterruptedException {
+    RecoveryOverview confirmed = plan();
+    planner().publish(confirmed);
+    return new RecoveryRun(hosts(), listener).recover(confirmed, source, quorumTimeout);
+  }
+
+  /** Returns the recovery that {@link #undo} will take back: the last one of these machines. */
+  public RecoveryPlan planToUndo() throws IOException, InterruptedException {
+    return hosts().all().stream()
+        .flatMap(host -> host.journal().stream())
+        .map(Journal::plan)
+        .max(Comparator.comparing(RecoveryPlan::madeAt))
+        .orElseThrow(
+            () ->
+                new LodestoneException(
+                    "there is no recovery to undo here", "run this where the recovery ran"));
+  }
+
+  /**
+   * Puts the recovered data aside and the old data back, and starts what ran before. Files that
+   * were put back stay.
+   */
+  @CanIgnoreReturnValue
+  public List<RecoveredMember> undo() throws IOException, InterruptedException {
+    RecoveryPlan plan = planToUndo();
+    try {
+      planner().withdraw(plan);
+    } catch (IOException | UncheckedIOException | LodestoneException e) {
+      listener.warning("cannot withdraw the plan from the repository: " + e.getMessage());
+    }
+    return new RecoveryRun(hosts(), listener)
+        .undo(
+            hosts().all().stream()
+                .filter(host -> host.journal().filter(it -> it.plan().equals(plan)).isPresent())
+                .toList());
+  }
+
+  /** Does the steps that another machine's recovery asks for, until the input ends. */
+  public static void serve(
+      Machine machine, RestoreTarget.StoreFormat storeFormat, BufferedReader in, Writer out)
+      throws IOException, InterruptedException {
+    try (LocalHost host = LocalHost.open(machine, Optional.of(storeFormat), Clock.systemUTC())) {
+      HostProtocol.serve(host, in, out);
+    }
+  }
+
+  private RecoveryHosts hosts() throws IOException, InterruptedException {
+    if (connected.isEmpty()) {
+      RecoveryHosts hosts = new RecoveryHosts(installation, login, temporary);
+      connected = Optional.of(hosts);
+      if (remoteCommands.isEmpty()) {
+        hosts.add(LocalHost.open(machine, storeFormat, clock));
+      }
+      for (Map.Entry<String, List<String>> remote : remoteCommands.entrySet()) {
+        hosts.add(HostProtocol.connect(remote.getKey(), remote.getValue()));
+      }
+      source.attach(hosts, listener);
+    }
+    return connected.get();
+  }
+
+  private RecoveryPlanner planner() throws IOException, InterruptedException {
+    if (planner.isEmpty()) {
+      planner = Optional.of(new RecoveryPlanner(source, hosts(), listener, clock));
+    }
+    return planner.get();
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (source) {
+      if (connected.isPresent()) {
+        connected.get().close();
+      }
+    }
+  }
+}

@@ -1,0 +1,82 @@
+package io.lodestone.restore.recover;
+
+import io.lodestone.etcdfile.member.MemberSpec;
+import io.lodestone.repository.files.KeptFile;
+import io.lodestone.restore.machine.Installation;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A member's machine, as a recovery drives it. Every step does nothing if it is done already.
+ * Arguments and results travel as JSON to other machines. Confined to one thread.
+ */
+interface RecoveryHost extends AutoCloseable {
+  /** A machine's name, and its last recovery. */
+  record Status(String hostName, Optional<Journal> journal) {}
+
+  /** What a recovery will work with; {@code installation} names one of several. */
+  record Setup(Optional<String> installation, List<KeptFile> files, MemberLogin login) {}
+
+  /** What a machine runs, and the kept files that it lacks. */
+  record Survey(Installation installation, List<String> missingFiles) {}
+
+  /** A member that knows a leader. */
+  record Quorum(String endpoint, long revision) {}
+
+  /** The last entry of a member's Raft log. */
+  record LogEnd(long term, long index) {}
+
+  /** A snapshot of the member's own data. */
+  record Export(long revision, Instant stateAt, List<MemberSpec> members) {}
+
+  /** Waits until no other recovery works on the machine. This is the first call. */
+  Status status() throws IOException, InterruptedException;
+
+  /** Finds the member. Changes nothing. Must come before the calls below, except for the undo. */
+  Survey survey(Setup setup) throws IOException, InterruptedException;
+
+  /** Asks the machine's member, and these others, for a leader. */
+  List<Quorum> findQuorums(List<String> others) throws InterruptedException;
+
+  /** Empty if the member has no data. */
+  Optional<LogEnd> logEnd() throws IOException;
+
+  Export export() throws IOException, InterruptedException;
+
+  /** Reads the next bytes of the exported snapshot; none at its end. */
+  byte[] readExport(long offset) throws IOException;
+
+  /** Appends to the snapshot that is restored; offset 0 begins it again. */
+  void receive(long offset, byte[] bytes) throws IOException;
+
+  void begin(RecoveryPlan plan, String member) throws IOException;
+
+  /** Restores beside the present data, which stay in use. */
+  void stage() throws IOException, InterruptedException;
+
+  void stop() throws IOException, InterruptedException;
+
+  /** Puts missing files back, the old data aside, and the new data in their place. */
+  void replace() throws IOException;
+
+  void startMember() throws IOException, InterruptedException;
+
+  /** Tries one linearizable read; empty once it succeeds, else the reason. */
+  Optional<String> probe() throws IOException, InterruptedException;
+
+  HashProof prove() throws IOException, InterruptedException;
+
+  /** Starts what depends on the member, and returns the finished journal. */
+  Journal finish() throws IOException, InterruptedException;
+
+  /** Stops the member, and puts the new data aside and the old data back. */
+  void bringBack() throws IOException, InterruptedException;
+
+  /** Starts what ran before the recovery, and returns the finished journal. */
+  Journal finishUndo() throws IOException, InterruptedException;
+
+  @Override
+  void close() throws IOException;
+}

@@ -1,0 +1,42 @@
+package io.lodestone.restore.recover;
+
+import io.lodestone.restore.machine.Installation;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a recovery will do, for a person to confirm. Immutable.
+ *
+ * @param elsewhere the members that need a recovery of their own, on their machines
+ * @param fileForOthers the snapshot that those machines must be given, if they have no source
+ */
+public record RecoveryOverview(
+    RecoveryPlan plan,
+    Origin origin,
+    List<Host> hosts,
+    List<String> elsewhere,
+    Optional<String> fileForOthers) {
+  public RecoveryOverview {
+    hosts = List.copyOf(hosts);
+    elsewhere = List.copyOf(elsewhere);
+  }
+
+  /** Where the plan comes from. */
+  public enum Origin {
+    NEW,
+    /** Another machine of the cluster has begun it. */
+    JOINED,
+    /** An interrupted run has begun it here. */
+    CONTINUED,
+    /** It was finished a moment ago, and nothing is left to do. */
+    FINISHED
+  }
+
+  /**
+   * One machine.
+   *
+   * @param missingFiles the kept files that are put back
+   */
+  public record Host(
+      String name, String member, Installation installation, List<String> missingFiles) {}
+}

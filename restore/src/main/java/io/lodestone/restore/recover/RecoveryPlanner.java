@@ -1,0 +1,242 @@
+package io.lodestone.restore.recover;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.etcdfile.member.MemberSpec;
+import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.recovery.RecoveryRecords;
+import io.lodestone.restore.recover.RecoveryOverview.Origin;
+import io.lodestone.restore.remedy.RecoveryRemedy;
+import io.lodestone.settings.InvalidConfigException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Decides on the plan of a recovery: the one that is under way on its machines, else the one that
+ * another machine has begun, else a new one. Changes nothing until {@link #publish}. Confined to
+ * one thread.
+ */
+final class RecoveryPlanner {
+  /** The cluster continues at a multiple of this, and skips at least as many revisions. */
+  private static final long STRIDE = 1_000_000_000;
+
+  private static final Duration JOINABLE = Duration.ofDays(1);
+
+  /** A command that comes this soon after the end repeats one whose end nobody saw. */
+  private static final Duration JUST_FINISHED = Duration.ofMinutes(10);
+
+  private final RecoverySource source;
+  private final RecoveryHosts hosts;
+  private final RecoveryListener listener;
+  private final Clock clock;
+
+  /** The number of the plan in the repository, or the one to propose it under. */
+  private long number;
+
+  record Chosen(RecoveryPlan plan, Origin origin) {}
+
+  RecoveryPlanner(
+      RecoverySource source, RecoveryHosts hosts, RecoveryListener listener, Clock clock) {
+    this.source = source;
+    this.hosts = hosts;
+    this.listener = listener;
+    this.clock = clock;
+  }
+
+  /** The plan that a command with this point continues or joins. */
+  Optional<Chosen> existing(String askedAs) throws IOException, InterruptedException {
+    List<Journal> journals = journals();
+    Optional<Journal> underWay = journals.stream().filter(Journal::underWay).findFirst();
+    if (underWay.isPresent()) {
+      RecoveryPlan plan = underWay.get().plan();
+      if (isMeant(plan, askedAs)
+          && journals.stream().noneMatch(journal -> contradicts(journal, plan))) {
+        return Optional.of(new Chosen(plan, Origin.CONTINUED));
+      }
+      // One that has stopped nothing yet, perhaps since its source was damaged, is given up.
+      if (journals.stream()
+          .anyMatch(it -> it.underWay() && !it.stage().isBefore(Journal.Stage.STOPPING))) {
+        throw new LodestoneException(
+                "another recovery is under way, to revision "
+                    + plan.point().revision()
+                    + " of "
+                    + plan.point().source(),
+                "repeat the command that began it, or undo it")
+            .remediedBy(RecoveryRemedy.UNDO);
+      }
+    }
+    if (journals.size() == hosts.all().size()
+        && journals.stream().allMatch(it -> hasJustFinished(it, journals.get(0).plan(), askedAs))) {
+      return Optional.of(new Chosen(journals.get(0).plan(), Origin.FINISHED));
+    }
+    return joinable(askedAs).map(plan -> new Chosen(plan, Origin.JOINED));
+  }
+
+  private boolean isMeant(RecoveryPlan plan, String askedAs) {
+    return (askedAs.isEmpty() || askedAs.equals(plan.askedAs())) && source.isSourceOf(plan.point());
+  }
+
+  private List<Journal> journals() {
+    return hosts.all().stream().flatMap(host -> host.journal().stream()).toList();
+  }
+
+  private static boolean contradicts(Journal journal, RecoveryPlan plan) {
+    return journal.underWay()
+        && (!journal.plan().equals(plan) || Journal.Stage.DONE.isBefore(journal.stage()));
+  }
+
+  private boolean hasJustFinished(Journal journal, RecoveryPlan plan, String askedAs) {
+    return journal.stage() == Journal.Stage.DONE
+        && journal.plan().equals(plan)
+        && plan.askedAs().equals(askedAs)
+        && source.isSourceOf(plan.point())
+        && journal.changedAt().plus(JUST_FINISHED).isAfter(clock.instant());
+  }
+
+  private Optional<RecoveryPlan> joinable(String askedAs) throws IOException {
+    Optional<RecoveryRecords> records =
+        hosts.local().isPresent() ? source.records() : Optional.empty();
+    number = records.isPresent() ? records.get().newest() : 0;
+    if (number == 0) {
+      return Optional.empty();
+    }
+    RecoveryPlan plan = records.orElseThrow().read(number, RecoveryPlan.class);
+    boolean open =
+        isMeant(plan, askedAs)
+            && plan.madeAt().plus(JOINABLE).isAfter(clock.instant())
+            && journals().stream().noneMatch(journal -> journal.plan().equals(plan))
+            && records.get().isOpen(number, hosts.all().get(0).name(), plan.members().size());
+    return open ? Optional.of(plan) : Optional.empty();
+  }
+
+  RecoveryOverview overview(RecoveryTarget target, String askedAs, Optional<List<MemberSpec>> named)
+      throws IOException, InterruptedException {
+    Optional<Chosen> existing = existing(askedAs);
+    Optional<RecoverySource.Offer> offer =
+        existing.isEmpty() ? Optional.of(source.offer(target)) : Optional.empty();
+    RecoveryPlan.Point point =
+        existing.map(it -> it.plan().point()).orElseGet(() -> offer.orElseThrow().point());
+
+    Map<RecoveryHosts.Host, RecoveryHost.Survey> surveys = new LinkedHashMap<>();
+    for (RecoveryHosts.Host host : hosts.all()) {
+      surveys.put(host, hosts.survey(host, source.files(host.name(), point)));
+    }
+    RecoveryPlan plan =
+        existing.isPresent()
+            ? existing.get().plan()
+            : new RecoveryPlan(
+                clock.instant(),
+                askedAs,
+                point,
+                newRevision(offer.orElseThrow().highestRevision()),
+                named.isPresent() ? named.get() : members(surveys, source.members(point)));
+    return overview(plan, existing.map(Chosen::origin).orElse(Origin.NEW), surveys);
+  }
+
+  private RecoveryOverview overview(
+      RecoveryPlan plan, Origin origin, Map<RecoveryHosts.Host, RecoveryHost.Survey> surveys) {
+    List<RecoveryOverview.Host> shown = new ArrayList<>();
+    List<String> elsewhere =
+        new ArrayList<>(plan.cluster().members().stream().map(MemberSpec::name).toList());
+    surveys.forEach(
+        (host, survey) -> {
+          String member =
+              MemberMatch.require(host.name(), survey.installation(), plan.members()).name();
+          if (!elsewhere.remove(member)) {
+            throw new InvalidConfigException(
+                "two machines have the member " + member, "name each machine once");
+          }
+          shown.add(
+              new RecoveryOverview.Host(
+                  host.name(), member, survey.installation(), survey.missingFiles()));
+        });
+    return new RecoveryOverview(
+        plan, origin, shown, elsewhere, source.fileForOthers().filter(any -> !elsewhere.isEmpty()));
+  }
+
+  /** A round number, so that machines that cannot ask each other find the same one. */
+  private long newRevision(long highestKnown) {
+    long highest =
+        journals().stream()
+            .filter(journal -> journal.stage() == Journal.Stage.DONE)
+            .map(journal -> journal.plan().newRevision())
+            .reduce(highestKnown, Math::max);
+    return (highest / STRIDE + 2) * STRIDE;
+  }
+
+  /** One machine takes the others from the source. Several machines are the whole cluster. */
+  private List<MemberSpec> members(
+      Map<RecoveryHosts.Host, RecoveryHost.Survey> surveys, List<MemberSpec> known) {
+    List<MemberSpec> members = new ArrayList<>();
+    List<MemberSpec> others = new ArrayList<>(known);
+    surveys.forEach(
+        (host, survey) -> {
+          Optional<MemberSpec> before = MemberMatch.find(host.name(), survey.installation(), known);
+          before.ifPresent(others::remove);
+          if (before.isEmpty() && hosts.local().isPresent()) {
+            throw MemberMatch.unknown(host.name(), survey.installation(), known);
+          }
+          members.add(MemberMatch.asInstalled(host.name(), survey.installation(), before, known));
+        });
+    if (hosts.local().isPresent()) {
+      members.addAll(others);
+    } else if (!others.isEmpty()) {
+      listener.warning(
+          "these members of the source are not in the new cluster, and must stay stopped: "
+              + others.stream().map(MemberSpec::name).collect(Collectors.joining(", ")));
+    }
+    members.sort(Comparator.comparing(MemberSpec::name));
+    return members;
+  }
+
+  /** Lets the other machines find the plan. Fails if one of them has proposed another meanwhile. */
+  void publish(RecoveryOverview overview) throws IOException {
+    Optional<RecoveryRecords> records =
+        hosts.local().isPresent() && !overview.elsewhere().isEmpty()
+            ? source.records()
+            : Optional.empty();
+    if (records.isEmpty()
+        || (overview.origin() != Origin.NEW && overview.origin() != Origin.JOINED)) {
+      return;
+    }
+    boolean ours = true;
+    try {
+      ours = overview.origin() == Origin.JOINED || records.get().propose(++number, overview.plan());
+      if (ours) {
+        hosts.all().get(0).steps().begin(overview.plan(), overview.hosts().get(0).member());
+        records.get().join(number, hosts.all().get(0).name());
+      }
+    } catch (IOException | UncheckedIOException | LodestoneException e) {
+      RecoveryPlan.Point point = overview.plan().point();
+      listener.warning(
+          "cannot record the plan in the repository ("
+              + e.getMessage()
+              + "); on the other machines, name lineage "
+              + point.lineage().orElseThrow()
+              + " and revision "
+              + point.revision());
+    }
+    if (!ours) {
+      throw new LodestoneException(
+          "another machine has just begun a recovery; nothing was changed here",
+          "repeat the command to join it");
+    }
+  }
+
+  /** Keeps further machines from joining a plan that is undone. */
+  void withdraw(RecoveryPlan plan) throws IOException {
+    Optional<RecoveryRecords> records = source.records();
+    long newest = records.isPresent() ? records.get().newest() : 0;
+    if (newest > 0 && records.orElseThrow().read(newest, RecoveryPlan.class).equals(plan)) {
+      records.get().withdraw(newest);
+    }
+  }
+}

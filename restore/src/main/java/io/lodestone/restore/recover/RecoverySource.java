@@ -1,0 +1,94 @@
+package io.lodestone.restore.recover;
+
+import io.lodestone.etcdfile.member.MemberSpec;
+import io.lodestone.repository.RecoveryMoment;
+import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.files.KeptFile;
+import io.lodestone.repository.format.ContentCipher;
+import io.lodestone.repository.recovery.RecoveryRecords;
+import io.lodestone.restore.Restore;
+import io.lodestone.restore.archive.SnapshotArchive;
+import io.lodestone.settings.InvalidConfigException;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Says where a {@link Recovery} gets its data. Opens them when they are first needed, and is closed
+ * with the recovery. Confined to one thread.
+ */
+public abstract class RecoverySource implements AutoCloseable {
+  /**
+   * What a source offers for a target.
+   *
+   * @param highestRevision the highest revision that clients are known to have seen
+   */
+  record Offer(RecoveryPlan.Point point, long highestRevision) {}
+
+  RecoverySource() {}
+
+  /**
+   * A repository, with the credentials of the environment.
+   *
+   * @param lineage the history to take; empty for the one that has the point
+   */
+  public static RecoverySource repository(
+      String address, ContentCipher keyset, Optional<String> lineage) {
+    return new RepositoryRecoverySource(address, keyset, lineage);
+  }
+
+  /** A snapshot, bare or in an archive. */
+  public static RecoverySource snapshot(SnapshotArchive archive) {
+    return new SnapshotRecoverySource(archive);
+  }
+
+  /** The member with the newest Raft log among the machines of the recovery. */
+  public static RecoverySource survivor() {
+    return new SurvivorRecoverySource();
+  }
+
+  /** Called first. */
+  void attach(RecoveryHosts hosts, RecoveryListener listener) {}
+
+  abstract Offer offer(RecoveryTarget target) throws IOException, InterruptedException;
+
+  /** Whether a point that was planned earlier is read from this source. */
+  abstract boolean isSourceOf(RecoveryPlan.Point point);
+
+  /** The voters that the source knows. */
+  abstract List<MemberSpec> members(RecoveryPlan.Point point)
+      throws IOException, InterruptedException;
+
+  abstract Restore restore(RecoveryPlan.Point point) throws IOException, InterruptedException;
+
+  /** The moments that a person may choose from; none if there is no choice. */
+  List<RecoveryMoment> moments() throws IOException, InterruptedException {
+    return List.of();
+  }
+
+  /** The files that were kept of a machine at the point. */
+  List<KeptFile> files(String host, RecoveryPlan.Point point) throws IOException {
+    return List.of();
+  }
+
+  /** Where machines that are recovered one by one find each other's plan. */
+  Optional<RecoveryRecords> records() throws IOException {
+    return Optional.empty();
+  }
+
+  /** What the other machines must be given, if the same command does not do. */
+  Optional<String> fileForOthers() {
+    return Optional.empty();
+  }
+
+  static void requireNoTime(RecoveryTarget target, String source) {
+    if (target.time().isPresent() || target.before().isPresent()) {
+      throw new InvalidConfigException(
+          source + " does not record when its revisions were made",
+          "choose a revision, or no point");
+    }
+  }
+
+  @Override
+  public void close() throws IOException {}
+}

@@ -1,0 +1,186 @@
+package io.lodestone.restore.recover;
+
+import com.google.common.collect.Comparators;
+import io.lodestone.api.CorruptDataException;
+import io.lodestone.api.RedactedAddresses;
+import io.lodestone.api.TruncatedDataException;
+import io.lodestone.etcdfile.member.MemberSpec;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LineageResolver;
+import io.lodestone.repository.LogTail;
+import io.lodestone.repository.RecoveryMoment;
+import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.files.FileSet;
+import io.lodestone.repository.files.FileSets;
+import io.lodestone.repository.files.KeptFile;
+import io.lodestone.repository.format.ContentCipher;
+import io.lodestone.repository.objects.MissingObjectException;
+import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.recovery.RecoveryRecords;
+import io.lodestone.restore.BackupRepository;
+import io.lodestone.restore.Restore;
+import io.lodestone.restore.RestoreSource;
+import io.lodestone.revisions.RevisionStream;
+import io.lodestone.revisions.StreamItem;
+import io.lodestone.revisions.StreamItem.BaseStart;
+import io.lodestone.revisions.StreamItem.Complete;
+import io.lodestone.revisions.StreamItem.End;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** A repository, as the source of a recovery. Confined to one thread. */
+final class RepositoryRecoverySource extends RecoverySource {
+  private final String address;
+  private final ContentCipher keyset;
+  private Optional<String> lineage;
+  private Optional<Repository> opened = Optional.empty();
+  private RecoveryListener listener = new RecoveryListener() {};
+
+  RepositoryRecoverySource(String address, ContentCipher keyset, Optional<String> lineage) {
+    this.address = address;
+    this.keyset = keyset;
+    this.lineage = lineage;
+  }
+
+  /** Takes the lineage of a moment that a person has chosen. */
+  void choose(Lineage chosen) {
+    lineage = Optional.of(chosen.toString());
+  }
+
+  @Override
+  void attach(RecoveryHosts hosts, RecoveryListener told) {
+    listener = told;
+  }
+
+  private Repository repository() throws IOException {
+    if (opened.isEmpty()) {
+      ObjectStore store = ObjectStores.open(address);
+      try {
+        opened = Optional.of(Repository.open(store, keyset).warningTo(listener::warning));
+      } finally {
+        if (opened.isEmpty()) {
+          store.close();
+        }
+      }
+    }
+    return opened.get();
+  }
+
+  private LineageResolver resolver() throws IOException {
+    return repository().resolver(Clock.systemUTC()).naming(lineage);
+  }
+
+  @Override
+  Offer offer(RecoveryTarget target) throws IOException, InterruptedException {
+    RepositorySource chosen = resolver().toRestore(target);
+    long revision = chosen.revision();
+    Optional<LogTail> tail = repository().tail(chosen.lineage());
+    Instant end = tail.map(LogTail::at).orElseGet(Instant::now);
+    long lost = Math.max(0, tail.map(LogTail::revision).orElse(0L) - revision);
+    Instant stateAt =
+        target.time().isPresent() || lost == 0
+            ? Comparators.min(target.time().orElse(end), end)
+            : nextChange(chosen.lineage(), revision).orElse(end);
+    long highest = revision;
+    for (Lineage any : repository().lineages()) {
+      highest = Math.max(highest, repository().tail(any).map(LogTail::revision).orElse(0L));
+    }
+    return new Offer(
+        new RecoveryPlan.Point(
+            RedactedAddresses.address(address),
+            Optional.of(chosen.lineage().toString()),
+            revision,
+            stateAt,
+            lost,
+            end),
+        highest);
+  }
+
+  /** When the revision after this one was captured; empty if that part of the log is damaged. */
+  private Optional<Instant> nextChange(Lineage of, long revision)
+      throws IOException, InterruptedException {
+    try (RevisionStream changes = repository().source(of).openAfter(revision)) {
+      for (StreamItem item = changes.next(); !(item instanceof End); item = changes.next()) {
+        if (item instanceof Complete mark && mark.revision() > revision) {
+          return Optional.of(mark.at());
+        } else if (item instanceof BaseStart) {
+          return timeOfBase(of, revision);
+        }
+      }
+    } catch (CorruptDataException | TruncatedDataException | MissingObjectException e) {
+      listener.warning("the log after revision " + revision + " is damaged: " + e.getMessage());
+    }
+    return timeOfBase(of, revision);
+  }
+
+  /** A revision that no log continues has the time of the first base that has it. */
+  private Optional<Instant> timeOfBase(Lineage of, long revision) throws IOException {
+    return repository().restorable(of).stream()
+        .filter(range -> range.lastRevision() >= revision)
+        .map(range -> range.lastRevision() == revision ? range.to() : range.from())
+        .findFirst();
+  }
+
+  /** Machines may reach one repository by different addresses. */
+  @Override
+  boolean isSourceOf(RecoveryPlan.Point point) {
+    return point.lineage().isPresent() && (lineage.isEmpty() || lineage.equals(point.lineage()));
+  }
+
+  private BackupRepository backup(RecoveryPlan.Point point) {
+    return RestoreSource.repository(address)
+        .withKeyset(keyset)
+        .withLineage(point.lineage().orElseThrow());
+  }
+
+  @Override
+  List<MemberSpec> members(RecoveryPlan.Point point) throws IOException, InterruptedException {
+    return restore(point).members();
+  }
+
+  @Override
+  Restore restore(RecoveryPlan.Point point) {
+    return Restore.from(backup(point)).at(point.revision());
+  }
+
+  @Override
+  List<RecoveryMoment> moments() throws IOException, InterruptedException {
+    return resolver().moments();
+  }
+
+  @Override
+  List<KeptFile> files(String host, RecoveryPlan.Point point) throws IOException {
+    FileSets sets = repository().fileSets();
+    try {
+      Optional<FileSet> kept = sets.at(host, point.stateAt());
+      if (kept.isEmpty() && !sets.hosts().isEmpty()) {
+        listener.warning(
+            "the backup keeps no files of "
+                + host
+                + ", only of "
+                + String.join(", ", sets.hosts()));
+      }
+      return kept.map(FileSet::files).orElse(List.of());
+    } catch (CorruptDataException | TruncatedDataException e) {
+      listener.warning(
+          "the kept files of " + host + " are damaged, so none is put back: " + e.getMessage());
+      return List.of();
+    }
+  }
+
+  @Override
+  Optional<RecoveryRecords> records() throws IOException {
+    return Optional.of(repository().recoveries());
+  }
+
+  @Override
+  public void close() {
+    opened.ifPresent(Repository::close);
+  }
+}

@@ -1,0 +1,73 @@
+package io.lodestone.restore.recover;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.etcdfile.db.EtcdDatabase;
+import io.lodestone.etcdfile.member.MemberSpec;
+import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.restore.Restore;
+import io.lodestone.restore.RestoreSource;
+import io.lodestone.restore.archive.SnapshotArchive;
+import io.lodestone.restore.archive.UnpackedSnapshot;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** A snapshot, as the source of a recovery. It is unpacked once. Confined to one thread. */
+final class SnapshotRecoverySource extends RecoverySource {
+  private final SnapshotArchive archive;
+  private Optional<UnpackedSnapshot> unpacked = Optional.empty();
+
+  SnapshotRecoverySource(SnapshotArchive archive) {
+    this.archive = archive;
+  }
+
+  private UnpackedSnapshot unpacked() throws IOException {
+    if (unpacked.isEmpty()) {
+      unpacked = Optional.of(archive.unpack());
+    }
+    return unpacked.get();
+  }
+
+  @Override
+  Offer offer(RecoveryTarget target) throws IOException {
+    requireNoTime(target, archive.name());
+    try (EtcdDatabase database = EtcdDatabase.open(unpacked().file())) {
+      long newest = database.revision();
+      long revision = target.revision().orElse(newest);
+      long oldest = Math.max(1, database.compaction().scheduled());
+      if (revision < oldest || revision > newest) {
+        throw new LodestoneException(
+            archive.name() + " does not have revision " + revision,
+            "choose one from " + oldest + " to " + newest);
+      }
+      Instant at = unpacked().time().at();
+      return new Offer(
+          new RecoveryPlan.Point(
+              archive.name(), Optional.empty(), revision, at, newest - revision, at),
+          newest);
+    }
+  }
+
+  @Override
+  boolean isSourceOf(RecoveryPlan.Point point) {
+    return point.source().equals(archive.name());
+  }
+
+  @Override
+  List<MemberSpec> members(RecoveryPlan.Point point) throws IOException, InterruptedException {
+    return restore(point).members();
+  }
+
+  @Override
+  Restore restore(RecoveryPlan.Point point) throws IOException {
+    return Restore.from(RestoreSource.snapshotFile(unpacked().file())).at(point.revision());
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (unpacked.isPresent()) {
+      unpacked.get().close();
+    }
+  }
+}

@@ -1,0 +1,71 @@
+package io.lodestone.restore.recover;
+
+import io.lodestone.api.CorruptDataException;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.api.TruncatedDataException;
+import io.lodestone.etcdfile.wal.MemberLog;
+import io.lodestone.restore.Restore;
+import io.lodestone.restore.RestoreResult;
+import io.lodestone.restore.RestoreSource;
+import io.lodestone.restore.RestoreTarget;
+import io.lodestone.restore.StoppedMember;
+import io.lodestone.restore.machine.Installation;
+import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.remedy.RecoveryRemedy;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Reads the data of a member that has outlived its cluster. It need not be stopped for that:
+ * without a quorum, it applies nothing. Immutable.
+ */
+record SurvivingMember(Machine machine, Installation installation) {
+  private Path data() {
+    return machine.resolve(installation.dataDirectory());
+  }
+
+  private Path wal() {
+    return installation
+        .walDirectory()
+        .map(machine::resolve)
+        .orElseGet(() -> data().resolve("member/wal"));
+  }
+
+  Optional<RecoveryHost.LogEnd> logEnd() throws IOException {
+    if (installation.kind() == Installation.Kind.STORE) {
+      throw new LodestoneException(
+          "a store is not recovered from its own data",
+          "name a backup, or start the surviving store with --force-new-cluster and add members");
+    }
+    List<MemberLog> runs = Files.isDirectory(wal()) ? MemberLog.readIntactRuns(wal()) : List.of();
+    return runs.stream()
+        .reduce((earlier, later) -> later)
+        .map(log -> new RecoveryHost.LogEnd(log.lastTerm(), log.lastIndex()));
+  }
+
+  /** Takes the log to its last entry, since acknowledged writes may be among those. */
+  RecoveryHost.Export export(Path file, Path scratch) throws IOException, InterruptedException {
+    Files.deleteIfExists(file);
+    StoppedMember member =
+        RestoreSource.memberDirectory(data())
+            .withWalDirectory(wal())
+            .includingUncommitted()
+            .spillingTo(scratch);
+    try {
+      RestoreResult result = Restore.from(member).into(RestoreTarget.snapshotFile(file)).run();
+      return new RecoveryHost.Export(
+          result.revision(),
+          result.transfer().completeAt(),
+          Restore.from(RestoreSource.snapshotFile(file)).members());
+    } catch (CorruptDataException | TruncatedDataException e) {
+      throw new CorruptDataException(
+              String.valueOf(e.getMessage()),
+              "recover from a backup, or save what is left first",
+              e)
+          .remediedBy(RecoveryRemedy.SALVAGE);
+    }
+  }
+}

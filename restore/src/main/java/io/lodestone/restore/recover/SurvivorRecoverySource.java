@@ -1,0 +1,103 @@
+package io.lodestone.restore.recover;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.etcdfile.member.MemberSpec;
+import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.restore.Restore;
+import io.lodestone.restore.RestoreSource;
+import io.lodestone.restore.remedy.RecoveryRemedy;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The member with the newest Raft log, as the source of a recovery. Confined to one thread. */
+final class SurvivorRecoverySource extends RecoverySource {
+  private static final String NAME = "the surviving member on ";
+
+  private Optional<RecoveryHosts> attached = Optional.empty();
+  private List<MemberSpec> members = List.of();
+
+  @Override
+  void attach(RecoveryHosts hosts, RecoveryListener listener) {
+    attached = Optional.of(hosts);
+  }
+
+  @Override
+  Offer offer(RecoveryTarget target) throws IOException, InterruptedException {
+    requireNoTime(target, "a member");
+    RecoveryHosts.Host newest = newest(attached.orElseThrow());
+    RecoveryHost.Export export = newest.steps().export();
+    members = export.members();
+    long revision = Math.min(export.revision(), target.revision().orElse(Long.MAX_VALUE));
+    return new Offer(
+        new RecoveryPlan.Point(
+            NAME + newest.name(),
+            Optional.empty(),
+            revision,
+            export.stateAt(),
+            export.revision() - revision,
+            export.stateAt()),
+        export.revision());
+  }
+
+  /** As in an election, the last term counts before the length of the log. */
+  private static RecoveryHosts.Host newest(RecoveryHosts hosts)
+      throws IOException, InterruptedException {
+    NavigableMap<RecoveryHost.LogEnd, RecoveryHosts.Host> byLog =
+        new TreeMap<>(
+            Comparator.comparing(RecoveryHost.LogEnd::term)
+                .thenComparing(RecoveryHost.LogEnd::index));
+    for (RecoveryHosts.Host host : hosts.all()) {
+      RecoveryHost.Survey unused = hosts.survey(host, List.of());
+      if (!host.steps().findQuorums(List.of()).isEmpty()) {
+        throw new LodestoneException(
+            "the member on "
+                + host.name()
+                + " has a quorum, so there is nothing to recover from its data",
+            "name a backup to go back to");
+      }
+      host.steps().logEnd().ifPresent(end -> byLog.putIfAbsent(end, host));
+    }
+    if (byLog.isEmpty()) {
+      throw new LodestoneException(
+              "no member's data have survived here", "name a backup, or a machine that has data")
+          .remediedBy(RecoveryRemedy.NAME_HOSTS);
+    }
+    return byLog.lastEntry().getValue();
+  }
+
+  @Override
+  boolean isSourceOf(RecoveryPlan.Point point) {
+    return point.source().startsWith(NAME);
+  }
+
+  @Override
+  List<MemberSpec> members(RecoveryPlan.Point point) {
+    return members;
+  }
+
+  /** The export stays on its machine, also for a run that continues this one. */
+  @Override
+  Restore restore(RecoveryPlan.Point point) throws IOException {
+    RecoveryHosts hosts = attached.orElseThrow();
+    RecoveryHosts.Host owner =
+        hosts.all().stream()
+            .filter(host -> point.source().equals(NAME + host.name()))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new LodestoneException(
+                            "the recovery that is under way reads " + point.source(),
+                            "name that machine too, or undo it")
+                        .remediedBy(RecoveryRemedy.UNDO));
+    return Restore.from(RestoreSource.snapshotFile(hosts.fetchExport(owner))).at(point.revision());
+  }
+
+  @Override
+  Optional<String> fileForOthers() {
+    return Optional.of(StateDirectory.PATH + "/" + StateDirectory.EXPORTED);
+  }
+}

@@ -1,0 +1,12 @@
+/**
+ * Recovers a lost cluster on its own machines. Start at {@link
+ * io.lodestone.restore.recover.Recovery}.
+ *
+ * <p>A recovery leads each {@code RecoveryHost} through the same steps. Each host has a {@code
+ * Journal}, and every step may be repeated, so the same command continues after a kill. Nothing is
+ * stopped before every host has its new data on disk, and old data are only renamed.
+ */
+@NullMarked
+package io.lodestone.restore.recover;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,19 @@
+package io.lodestone.restore.remedy;
+
+import io.lodestone.api.Remedy;
+
+/** What the hints of a recovery advise. */
+public enum RecoveryRemedy implements Remedy {
+  /** Write data directories, and start the members oneself. */
+  RESTORE_BY_HAND,
+  NAME_INSTALLATION,
+  NAME_MEMBERS,
+  /** Go on although the cluster has a quorum. */
+  REPLACE_RUNNING,
+  UNDO,
+  /** Recover all machines from one place. */
+  NAME_HOSTS,
+  NAME_REMOTE_COMMAND,
+  /** Save what is left of damaged files. */
+  SALVAGE
+}

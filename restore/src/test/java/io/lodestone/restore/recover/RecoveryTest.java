@@ -1,0 +1,354 @@
+package io.lodestone.restore.recover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.common.collect.Lists;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.api.CorruptDataException;
+import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.files.FileSet;
+import io.lodestone.repository.files.KeptFile;
+import io.lodestone.repository.keys.Keyset;
+import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.restore.archive.SnapshotArchive;
+import io.lodestone.restore.archive.SnapshotImport;
+import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.recover.RecoveryListener.Step;
+import io.lodestone.revisions.files.DurableFiles;
+import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.sandbox.FreePorts;
+import io.lodestone.sandbox.ProgramRunner;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * One member of stock etcd on a machine in a folder. So that this needs no root, a script takes the
+ * place of systemctl; {@code RecoverCommandTest} has the real one.
+ */
+@Tag("slow")
+@Tag("once")
+final class RecoveryTest {
+  private static final Keyset KEYSET = Keyset.generate();
+  private static final String SETTINGS = "/etc/etcd/etcd.env";
+
+  @TempDir Path folder;
+
+  private final List<Integer> ports = FreePorts.take(2);
+  private final String client = "http://127.0.0.1:" + ports.get(0);
+  private final String peer = "http://127.0.0.1:" + ports.get(1);
+  private Machine machine;
+
+  @BeforeEach
+  void backUpAndWriteMore() throws Exception {
+    machine = new Machine(folder.resolve("root"), "host", Optional.empty());
+    write(
+        "/etc/systemd/system/etcd.service",
+        "[Service]\nEnvironmentFile=" + SETTINGS + "\nExecStart=/usr/bin/etcd\n");
+    write(
+        SETTINGS,
+        "ETCD_NAME=m1\nETCD_DATA_DIR=/var/lib/etcd\nETCD_WAL_DIR=/wal\nETCD_INITIAL_ADVERTISE_PEER_URLS=%s\nETCD_ADVERTISE_CLIENT_URLS=%s\n"
+            .formatted(peer, client));
+    write(
+        "/usr/bin/systemctl",
+        """
+        #!/bin/sh
+        cd %s
+        # etcd holds the lock while it runs.
+        runs() { ! flock -n lock true; }
+        case $1 in
+          is-active) runs && echo active ;;
+          stop) ! runs || kill -9 "$(cat pid)"; flock lock true ;;
+          start) runs || { exec 9>lock; flock 9; %s --name m1 --data-dir var/lib/etcd --wal-dir wal --election-timeout 100 --heartbeat-interval 10 \\
+            --listen-client-urls %s --advertise-client-urls %3$s --listen-peer-urls %s --initial-advertise-peer-urls %4$s \\
+            --initial-cluster m1=%4$s >>log 2>&1 & echo $! >pid; } ;;
+        esac
+        """
+            .formatted(machine.root(), EtcdRelease.of("3.5").etcd(), client, peer));
+    assertThat(machine.resolve("/usr/bin/systemctl").toFile().setExecutable(true)).isTrue();
+    systemctl("start");
+    awaitKeys();
+    etcdctl("put", "early", "1");
+    etcdctl("snapshot", "save", folder.resolve("snapshot.db").toString());
+    try (Repository repository = openBackup()) {
+      SnapshotImport.of(List.of(folder.resolve("snapshot.db").toString())).into(repository);
+    }
+    etcdctl("put", "late", "2");
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    systemctl("stop");
+  }
+
+  private void write(String path, String text) throws IOException {
+    Files.createDirectories(machine.resolve(path).getParent());
+    Files.writeString(machine.resolve(path), text);
+  }
+
+  private void systemctl(String verb) throws IOException, InterruptedException {
+    ProgramRunner.run(List.of(machine.resolve("/usr/bin/systemctl").toString(), verb));
+  }
+
+  @CanIgnoreReturnValue
+  private String etcdctl(String... arguments) throws IOException, InterruptedException {
+    return ProgramRunner.run(
+        Lists.asList(
+            EtcdRelease.of("3.5").etcdctl().toString(), "--endpoints=" + client, arguments));
+  }
+
+  private void awaitKeys(String... keys) {
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .ignoreException(IOException.class)
+        .untilAsserted(
+            () ->
+                assertThat(
+                        etcdctl("get", "", "--prefix", "--keys-only")
+                            .lines()
+                            .filter(line -> !line.isEmpty()))
+                    .containsExactly(keys));
+  }
+
+  private Repository openBackup() throws IOException {
+    return Repository.openOrCreate(ObjectStores.open(folder.resolve("backup").toString()), KEYSET);
+  }
+
+  private Recovery fromBackup() {
+    return Recovery.from(
+            RecoverySource.repository(
+                folder.resolve("backup").toString(), KEYSET, Optional.empty()))
+        .on(machine);
+  }
+
+  private static List<RecoveredMember> run(Recovery recovery) throws Exception {
+    try (recovery) {
+      return recovery.run();
+    }
+  }
+
+  private void undo() throws Exception {
+    try (Recovery recovery = fromBackup()) {
+      recovery.undo();
+    }
+  }
+
+  private interface Event {
+    void happen() throws IOException, InterruptedException;
+  }
+
+  private static RecoveryListener before(Step chosen, Event event) {
+    return new RecoveryListener() {
+      @Override
+      public void step(Step step, String host) {
+        try {
+          if (step == chosen) {
+            event.happen();
+          }
+        } catch (IOException | InterruptedException e) {
+          throw new IllegalStateException("broken off", e);
+        }
+      }
+    };
+  }
+
+  private void breakOffBefore(Step step) {
+    Event failure =
+        () -> {
+          throw new IOException();
+        };
+    assertThatThrownBy(
+            () -> run(fromBackup().replacingRunningCluster().reportingTo(before(step, failure))))
+        .hasMessage("broken off");
+  }
+
+  @Test
+  void aClusterWithAQuorumIsRefusedAndGoesOn() {
+    assertThatThrownBy(() -> run(fromBackup())).hasMessageContaining("still has a quorum");
+    assertThatThrownBy(() -> run(Recovery.from(RecoverySource.survivor()).on(machine)))
+        .hasMessageContaining("has a quorum");
+    awaitKeys("early", "late");
+  }
+
+  @Test
+  void brokenOffBeforeAnyStepItIsUndoneOrContinued() throws Exception {
+    List<Step> steps =
+        List.of(Step.RESTORE, Step.STOP, Step.REPLACE, Step.START, Step.PROVE, Step.FINISH);
+    for (Step step : steps) {
+      breakOffBefore(step);
+      undo();
+      awaitKeys("early", "late");
+    }
+    steps.forEach(this::breakOffBefore);
+    assertThatThrownBy(() -> run(fromBackup().at(RecoveryTarget.of(2), "2")))
+        .hasMessageContaining("another recovery is under way");
+
+    assertThat(run(fromBackup()).get(0).proof().flatMap(HashProof::hash)).isPresent();
+    awaitKeys("early");
+
+    etcdctl("put", "new", "3");
+    run(fromBackup().replacingRunningCluster());
+    awaitKeys("early", "new");
+    undo();
+    awaitKeys("early", "late");
+  }
+
+  @Test
+  void aMemberThatWasStartedEmptyBetweenTwoMovesHidesNoData() throws Exception {
+    breakOffBefore(Step.REPLACE);
+    try (Stream<Path> entries = Files.list(machine.resolve("/var/lib/etcd"))) {
+      String aside =
+          entries
+              .map(path -> path.getFileName().toString())
+              .filter(name -> name.startsWith(DataSwap.PREFIX))
+              .findFirst()
+              .orElseThrow();
+      new DataSwap(machine.resolve("/var/lib/etcd"), aside, name -> true).setOldAside();
+      new DataSwap(machine.resolve("/wal"), aside, name -> true).setOldAside();
+    }
+    systemctl("start");
+    awaitKeys();
+
+    run(fromBackup());
+    awaitKeys("early");
+    undo();
+    awaitKeys("early", "late");
+  }
+
+  @Test
+  void theProofHoldsWhileClientsWrite() throws Exception {
+    Event writes =
+        () -> {
+          etcdctl("put", "early", "changed");
+          etcdctl("put", "new", "3");
+        };
+    Recovery recovery =
+        Recovery.from(RecoverySource.snapshot(SnapshotArchive.at(folder.resolve("snapshot.db"))))
+            .on(machine);
+    List<RecoveredMember> members =
+        run(recovery.replacingRunningCluster().reportingTo(before(Step.PROVE, writes)));
+    assertThat(members.get(0).proof().flatMap(HashProof::hash)).isPresent();
+  }
+
+  @Test
+  void aMemberThatRunsOnOtherDataFailsTheProof() throws Exception {
+    write(
+        SETTINGS,
+        Files.readString(machine.resolve(SETTINGS)).replace("_DIR=/", "_DIR=/elsewhere/"));
+    assertThatThrownBy(() -> run(fromBackup().replacingRunningCluster()))
+        .hasMessageContaining("does not serve what was restored");
+  }
+
+  @Test
+  void aDamagedSourceStopsNothing() throws Exception {
+    byte[] bytes = Files.readAllBytes(folder.resolve("snapshot.db"));
+    bytes[bytes.length - 1]++;
+    Recovery recovery =
+        Recovery.from(
+            RecoverySource.snapshot(
+                SnapshotArchive.at(Files.write(folder.resolve("bad.db"), bytes))));
+    assertThatThrownBy(() -> run(recovery.on(machine).replacingRunningCluster()))
+        .isInstanceOf(CorruptDataException.class);
+    awaitKeys("early", "late");
+
+    run(fromBackup().replacingRunningCluster());
+    awaitKeys("early");
+  }
+
+  @Test
+  void theSurvivorIsItsOwnSource() throws Exception {
+    systemctl("stop");
+    run(Recovery.from(RecoverySource.survivor()).on(machine));
+    awaitKeys("early", "late");
+  }
+
+  @Test
+  void withAuthenticationTheProofNeedsALogin() throws Exception {
+    etcdctl("user", "add", "root:secret");
+    etcdctl("user", "grant-role", "root", "root");
+    etcdctl("auth", "enable");
+    systemctl("stop");
+    assertThat(
+            run(Recovery.from(RecoverySource.survivor()).on(machine))
+                .get(0)
+                .proof()
+                .orElseThrow()
+                .remark())
+        .contains("login");
+
+    undo();
+    MemberLogin root =
+        new MemberLogin(Optional.of("root"), "secret", Optional.empty(), Optional.empty());
+    assertThat(
+            run(Recovery.from(RecoverySource.survivor()).on(machine).withLogin(root))
+                .get(0)
+                .proof()
+                .flatMap(HashProof::hash))
+        .isPresent();
+  }
+
+  @Test
+  void aBareMachineGetsTheFilesOfThatMoment() throws Exception {
+    String settings = Files.readString(machine.resolve(SETTINGS));
+    try (Repository repository = openBackup()) {
+      repository
+          .fileSets()
+          .add(
+              "host",
+              new FileSet(
+                  Instant.now().minusSeconds(3600),
+                  List.of(
+                      kept(SETTINGS, settings),
+                      kept("/etc/token", "then"),
+                      kept("/etc/own", "old"))));
+      repository
+          .fileSets()
+          .add(
+              "host",
+              new FileSet(Instant.now().plusSeconds(3600), List.of(kept("/etc/token", "later"))));
+    }
+    systemctl("stop");
+    for (String lost : List.of("/etc/etcd", "/var", "/wal")) {
+      DurableFiles.deleteTree(machine.resolve(lost));
+    }
+    write("/etc/own", "new");
+
+    try (Recovery recovery = fromBackup()) {
+      assertThat(recovery.plan().hosts().get(0).missingFiles())
+          .containsExactly(SETTINGS, "/etc/token");
+      assertThat(machine.resolve(SETTINGS)).doesNotExist();
+      recovery.run();
+    }
+    awaitKeys("early");
+    assertThat(machine.resolve("/etc/token")).hasContent("then");
+    assertThat(machine.resolve("/etc/own")).hasContent("new");
+    assertThat(
+            PosixFilePermissions.toString(
+                Files.getPosixFilePermissions(machine.resolve("/etc/token"))))
+        .isEqualTo("rw-r-----");
+  }
+
+  private KeptFile kept(String path, String content) throws IOException {
+    PosixFileAttributes own = Files.readAttributes(folder, PosixFileAttributes.class);
+    String encoded = Base64.getEncoder().encodeToString(content.getBytes(StandardCharsets.UTF_8));
+    return new KeptFile(
+        path, own.owner().getName(), own.group().getName(), 0640, Optional.of(encoded));
+  }
+}
