@@ -47,6 +47,7 @@ import io.lodestone.cli.proxy.ProxyHoldCommand;
 import io.lodestone.cli.proxy.ProxyReleaseCommand;
 import io.lodestone.cli.proxy.ProxyStatusCommand;
 import io.lodestone.cli.proxy.ProxySwitchCommand;
+import io.lodestone.cli.recover.RecoverCommand;
 import io.lodestone.cli.replica.ReplicaCommand;
 import io.lodestone.cli.replica.ReplicaLeaveCommand;
 import io.lodestone.cli.replica.ReplicaPromoteCommand;
@@ -57,6 +58,7 @@ import io.lodestone.cli.restore.RestoreDrillCommand;
 import io.lodestone.cli.restore.RestoreKeysCommand;
 import io.lodestone.cli.restore.RestoreObjectsCommand;
 import io.lodestone.cli.restore.RestorePlanCommand;
+import io.lodestone.cli.restore.RestoreSalvageCommand;
 import io.lodestone.cli.store.StoreCommand;
 import java.util.List;
 import java.util.Map;
@@ -82,6 +84,7 @@ final class Commands {
               DemoCommand.class,
               StoreCommand.class,
               BackupCommand.class,
+              RecoverCommand.class,
               RestoreCommand.class,
               ReplicaCommand.class,
               MigrateCommand.class,
@@ -131,7 +134,8 @@ final class Commands {
               RestoreKeysCommand.class,
               RestoreObjectsCommand.class,
               RestorePlanCommand.class,
-              RestoreDrillCommand.class),
+              RestoreDrillCommand.class,
+              RestoreSalvageCommand.class),
           ReplicaCommand.class,
           List.of(
               ReplicaStatusCommand.class,

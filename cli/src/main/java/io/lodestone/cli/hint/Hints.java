@@ -13,6 +13,7 @@ import io.lodestone.replica.remedy.ReplicaRemedy;
 import io.lodestone.repository.remedy.IntactRevisionRemedy;
 import io.lodestone.repository.remedy.LineageRemedy;
 import io.lodestone.repository.remedy.RepositoryRemedy;
+import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.restore.remedy.RestoreRemedy;
 import io.lodestone.revisions.StreamRemedy;
 import java.util.List;
@@ -44,6 +45,7 @@ public final class Hints {
           new Table<>(InspectionRemedy.class, InspectRemedies::text),
           new Table<>(ComparisonRemedy.class, ComparisonRemedies::text),
           new Table<>(ObjectRemedy.class, ObjectRemedies::text),
+          new Table<>(RecoveryRemedy.class, RecoveryRemedies::text),
           new Table<>(StreamRemedy.class, RestoreRemedies::text),
           new Table<>(MemberRemedy.class, RestoreRemedies::text),
           new Table<>(DatabaseAloneRemedy.class, RestoreRemedies::text),

@@ -1,6 +1,9 @@
 package io.lodestone.cli.restore;
 
+import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.KeyText;
+import io.lodestone.api.Remedy;
+import io.lodestone.api.TruncatedDataException;
 import io.lodestone.cli.option.KeysetOption;
 import io.lodestone.cli.option.LineageOption;
 import io.lodestone.cli.output.OutputOption;
@@ -13,10 +16,12 @@ import io.lodestone.restore.PreparedRestore;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreResult;
 import io.lodestone.restore.TransferReport;
+import io.lodestone.restore.remedy.RecoveryRemedy;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -85,6 +90,12 @@ public final class RestoreCommand implements Callable<Integer> {
       Restore restore = source.toRestore(lineage, keyset).reportingTo(display);
       result =
           target.lacksMembers() ? runForRecordedMembers(restore) : target.applyTo(restore).run();
+    } catch (CorruptDataException | TruncatedDataException e) {
+      throw source.canBeSalvaged()
+          ? e.remediedBy(
+              Stream.concat(e.remedies().stream(), Stream.of(RecoveryRemedy.SALVAGE))
+                  .toArray(Remedy[]::new))
+          : e;
     }
     output.print(describe(result));
     showNextSteps(result);

@@ -128,6 +128,10 @@ public final class RestoreSourceOptions {
     return point.misuse();
   }
 
+  boolean canBeSalvaged() {
+    return snapshotFile.isPresent() || memberDirectory.isPresent();
+  }
+
   boolean isRepository() {
     return repository.isPresent();
   }

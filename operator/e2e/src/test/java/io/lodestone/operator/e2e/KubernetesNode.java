@@ -168,6 +168,20 @@ final class KubernetesNode implements AutoCloseable {
     }
   }
 
+  /** The command that runs {@code command} as a process of the node. */
+  List<String> within(List<String> command) {
+    long first =
+        process
+            .orElseThrow()
+            .children()
+            .flatMap(ProcessHandle::children)
+            .findFirst()
+            .orElseThrow()
+            .pid();
+    return Stream.concat(Stream.of("nsenter", "--target=" + first, "--all"), command.stream())
+        .toList();
+  }
+
   /** Whether a process of the node has this text in its command line. */
   boolean runs(String text) {
     return process

@@ -1,0 +1,126 @@
+package io.lodestone.cli.recover;
+
+import com.google.common.base.Splitter;
+import io.lodestone.cli.option.CommaList;
+import io.lodestone.restore.InitialCluster;
+import io.lodestone.restore.recover.MemberLogin;
+import io.lodestone.restore.recover.Recovery;
+import io.lodestone.settings.InvalidConfigException;
+import io.lodestone.tls.ReloadingSecret;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** The options for which machines and members {@code recover} works on, and how it reaches them. */
+final class MachineOptions {
+  private static final String PASSWORD_VARIABLE = "LODESTONE_PASSWORD";
+
+  @Option(
+      names = "--hosts",
+      split = ",",
+      preprocessor = CommaList.class,
+      paramLabel = "[USER@]HOST",
+      description =
+          "recover these machines by ssh, instead of this one. They become the whole cluster, and need no credentials")
+  private List<String> hosts = List.of();
+
+  @Option(
+      names = "--ssh",
+      paramLabel = "COMMAND",
+      description = "ssh and its options, separated by blanks; default: ssh")
+  private String ssh = "ssh";
+
+  @Option(
+      names = "--remote-command",
+      paramLabel = "COMMAND",
+      description =
+          "runs this program as root on those machines, as in 'sudo -n lodestone'; default: lodestone")
+  private String remoteCommand = "lodestone";
+
+  @Option(
+      names = "--installation",
+      paramLabel = "kubeadm|UNIT",
+      description = "which member, if a machine has several")
+  private Optional<String> installation = Optional.empty();
+
+  @Option(
+      names = "--initial-cluster",
+      split = ",",
+      preprocessor = CommaList.class,
+      paramLabel = "NAME=URL",
+      description =
+          "the members of the recovered cluster; default: those of the machines and the backup")
+  private List<String> members = List.of();
+
+  @Option(
+      names = "--quorum-timeout",
+      paramLabel = "TIME",
+      description = "how long to wait for the other members; default: 30m")
+  private Optional<Duration> quorumTimeout = Optional.empty();
+
+  @Option(
+      names = "--user",
+      paramLabel = "NAME",
+      description =
+          "a user with the role root, for the proof; its password is in --password-file or "
+              + PASSWORD_VARIABLE)
+  private Optional<String> user = Optional.empty();
+
+  @Option(
+      names = "--password-file",
+      paramLabel = "FILE",
+      description = "the file with that password")
+  private Optional<Path> passwordFile = Optional.empty();
+
+  @Option(
+      names = "--cert",
+      paramLabel = "FILE",
+      description =
+          "a client certificate on the member's machine, if the member's own serves no clients")
+  private Optional<Path> certificate = Optional.empty();
+
+  @Option(names = "--key", paramLabel = "FILE", description = "its private key")
+  private Optional<Path> key = Optional.empty();
+
+  Recovery applyTo(Recovery recovery) {
+    Map<String, List<String>> commands = new LinkedHashMap<>();
+    for (String host : hosts) {
+      List<String> command = new ArrayList<>(Splitter.on(' ').omitEmptyStrings().splitToList(ssh));
+      command.addAll(List.of("--", host.strip(), remoteCommand + " recover --serve"));
+      commands.put(host.strip(), command);
+    }
+    installation.ifPresent(recovery::ofInstallation);
+    quorumTimeout.ifPresent(recovery::awaitingQuorum);
+    if (!members.isEmpty()) {
+      recovery.withMembers(InitialCluster.parse(String.join(",", members)).members());
+    }
+    return recovery.onHosts(commands).withLogin(login());
+  }
+
+  private MemberLogin login() {
+    if (certificate.isPresent() != key.isPresent()) {
+      throw new InvalidConfigException("--cert and --key go together", "give both, or neither");
+    }
+    return new MemberLogin(
+        user,
+        user.isEmpty() ? "" : password(),
+        certificate.map(file -> file.toAbsolutePath().toString()),
+        key.map(file -> file.toAbsolutePath().toString()));
+  }
+
+  private String password() {
+    return passwordFile
+        .map(file -> ReloadingSecret.inFile(file).value())
+        .or(() -> Optional.ofNullable(System.getenv(PASSWORD_VARIABLE)))
+        .orElseThrow(
+            () ->
+                new InvalidConfigException(
+                    "--user needs a password",
+                    "give --password-file, or set " + PASSWORD_VARIABLE));
+  }
+}

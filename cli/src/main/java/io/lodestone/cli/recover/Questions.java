@@ -1,0 +1,63 @@
+package io.lodestone.cli.recover;
+
+import io.lodestone.api.KeyText;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.RecoveryMoment;
+import io.lodestone.settings.Numbers;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * Asks the person at the terminal. No answer is never taken for a yes.
+ *
+ * @param canAsk whether somebody is there
+ */
+record Questions(BufferedReader in, PrintWriter err, boolean canAsk) {
+  /** Empty if there is nothing to choose. */
+  Optional<RecoveryMoment> choose(List<RecoveryMoment> moments) throws IOException {
+    if (moments.size() < 2) {
+      return Optional.empty();
+    }
+    for (int i = 0; i < moments.size(); i++) {
+      RecoveryMoment moment = moments.get(i);
+      err.printf(
+          Locale.ROOT,
+          "%3d  %s  revision %d  %s%n",
+          i + 1,
+          RecoveryDisplay.time(moment.at()),
+          moment.revision(),
+          KeyText.visible(moment.description()));
+    }
+    while (true) {
+      Optional<Long> number =
+          Numbers.parse(ask("Which point? [1-" + moments.size() + "] "))
+              .filter(one -> one >= 1 && one <= moments.size());
+      if (number.isPresent()) {
+        return Optional.of(moments.get(number.get().intValue() - 1));
+      }
+    }
+  }
+
+  /** Returns only if the person agrees. */
+  void confirm() throws IOException {
+    if (!canAsk || !ask("Go on? [y/N] ").matches("(?i)y(es)?")) {
+      throw notConfirmed();
+    }
+  }
+
+  private String ask(String question) throws IOException {
+    err.print(question);
+    err.flush();
+    return Optional.ofNullable(in.readLine()).orElseThrow(Questions::notConfirmed).strip();
+  }
+
+  private static LodestoneException notConfirmed() {
+    return new LodestoneException(
+        "nothing was stopped or moved, since nobody has confirmed the plan",
+        "answer yes, or give --yes");
+  }
+}

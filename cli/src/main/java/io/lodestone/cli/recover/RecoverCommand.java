@@ -1,0 +1,223 @@
+package io.lodestone.cli.recover;
+
+import io.lodestone.cli.option.Converters;
+import io.lodestone.cli.option.KeysetOption;
+import io.lodestone.cli.option.PointInTime;
+import io.lodestone.cli.option.RepositoryOption;
+import io.lodestone.cli.option.SnapshotArchiveOptions;
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.output.ProgressDisplay;
+import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.recover.HashProof;
+import io.lodestone.restore.recover.RecoveredMember;
+import io.lodestone.restore.recover.Recovery;
+import io.lodestone.restore.recover.RecoveryOverview;
+import io.lodestone.restore.recover.RecoveryPlan;
+import io.lodestone.restore.recover.RecoverySource;
+import io.lodestone.server.DataDirectorySink;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code recover}, which brings a lost cluster back on its own machines. */
+@Command(
+    name = "recover",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Brings a lost cluster back in one step: restores, stops what must stop, exchanges the data, starts, and proves.",
+      "Finds out how etcd runs (kubeadm, systemd, k3s, RKE2, k0s, a store), shows its plan, and asks. Run it as root.",
+      "Never deletes data. After an interruption, the same command continues."
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  # on each member's machine; all get the same point",
+      "  lodestone recover --repository s3://backups/prod --at 'before the last mass deletion'",
+      "  # all machines from here, by ssh",
+      "  lodestone recover --repository s3://backups/prod --at '10 minutes ago' --hosts root@cp1,root@cp2,root@cp3",
+      "  # from a snapshot, or from the member that is left",
+      "  lodestone recover --from-snapshot-file last-night.zip",
+      "  lodestone recover --hosts root@cp1,root@cp2,root@cp3",
+      "  lodestone recover --undo"
+    })
+public final class RecoverCommand implements Callable<Integer> {
+  @SuppressWarnings("NullAway.Init") // picocli sets it
+  @Spec
+  private CommandSpec command;
+
+  @Option(
+      names = "--repository",
+      paramLabel = "URI",
+      converter = Converters.Repository.class,
+      description = RepositoryOption.HELP)
+  private Optional<String> repository = Optional.empty();
+
+  @Option(
+      names = "--from-snapshot-file",
+      paramLabel = "FILE",
+      description =
+          "a snapshot, bare or packed, also in a bucket. With neither source, the surviving member is taken")
+  private Optional<String> snapshot = Optional.empty();
+
+  @Option(
+      names = {"--at", "--to-time", "--to-revision"},
+      paramLabel = "POINT",
+      description =
+          "a revision, a time, 'before the last mass deletion' or 'before the last loss'; default: asks on a terminal, else the newest")
+  private Optional<PointInTime> at = Optional.empty();
+
+  @Option(
+      names = "--lineage",
+      paramLabel = "ID",
+      description = "which history, as 'backup list' names it; default: the one that has the point")
+  private Optional<String> lineage = Optional.empty();
+
+  @Option(
+      names = {"-y", "--yes"},
+      description = "do not ask")
+  private boolean yes;
+
+  @Option(names = "--dry-run", description = "show the plan, and stop")
+  private boolean dryRun;
+
+  @Option(
+      names = "--replace-running",
+      description = "go on although the cluster still has a quorum")
+  private boolean replaceRunning;
+
+  @Option(
+      names = "--undo",
+      description = "bring back the data that the last recovery has put aside")
+  private boolean undo;
+
+  @Option(names = "--serve", hidden = true, description = "do the steps that --hosts sends")
+  private boolean serve;
+
+  @Mixin private final MachineOptions machines = new MachineOptions();
+  @Mixin private final KeysetOption keyset = new KeysetOption();
+  @Mixin private final SnapshotArchiveOptions archives = new SnapshotArchiveOptions();
+  @Mixin private final OutputOption output = new OutputOption();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    BufferedReader in =
+        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+    if (serve) {
+      Recovery.serve(Machine.local(), DataDirectorySink::new, in, command.commandLine().getOut());
+      return ExitCodes.DONE;
+    }
+    PrintWriter err = command.commandLine().getErr();
+    Questions questions =
+        new Questions(
+            in, err, !yes && ProgressDisplay.isShown() && !snapshot.equals(Optional.of("-")));
+    try (RecoveryDisplay display = new RecoveryDisplay(command);
+        Recovery recovery = machines.applyTo(Recovery.from(source()))) {
+      recovery
+          .withStoreFormat(DataDirectorySink::new)
+          .spoolingIn(archives.unpackDirectory())
+          .reportingTo(display);
+      return undo ? undo(recovery, display, questions) : recover(recovery, display, questions);
+    }
+  }
+
+  private RecoverySource source() throws IOException {
+    if (repository.isPresent() && snapshot.isPresent()) {
+      throw new ParameterException(
+          command.commandLine(), "--repository and --from-snapshot-file exclude each other");
+    }
+    if (repository.isPresent()) {
+      return ObjectStores.folder(repository.get()).filter(Files::isRegularFile).isPresent()
+          ? RecoverySource.snapshot(archives.at(repository.get()))
+          : RecoverySource.repository(repository.get(), keyset.cipher(), lineage);
+    }
+    return snapshot
+        .map(archives::at)
+        .map(RecoverySource::snapshot)
+        .orElseGet(RecoverySource::survivor);
+  }
+
+  private int recover(Recovery recovery, RecoveryDisplay display, Questions questions)
+      throws IOException, InterruptedException {
+    if (replaceRunning) {
+      recovery.replacingRunningCluster();
+    }
+    if (at.isPresent()) {
+      recovery.at(
+          at.get().target(),
+          String.join(" ", command.findOption("--at").originalStringValues()).strip());
+    } else if (questions.canAsk()) {
+      questions.choose(recovery.moments()).ifPresent(recovery::at);
+    }
+    RecoveryOverview overview = recovery.plan();
+    display.plan(overview);
+    if (dryRun) {
+      output.print(describe(overview.plan()));
+      return ExitCodes.DONE;
+    }
+    if (!yes && overview.origin() != RecoveryOverview.Origin.FINISHED) {
+      questions.confirm();
+    }
+    List<RecoveredMember> members = recovery.run();
+    output.print(withMembers(describe(overview.plan()), members));
+    display.nextSteps(overview, members);
+    return ExitCodes.DONE;
+  }
+
+  private int undo(Recovery recovery, RecoveryDisplay display, Questions questions)
+      throws IOException, InterruptedException {
+    RecoveryPlan plan = recovery.planToUndo();
+    display.undoPlan(plan);
+    if (dryRun) {
+      output.print(describe(plan));
+      return ExitCodes.DONE;
+    }
+    if (!yes) {
+      questions.confirm();
+    }
+    output.print(withMembers(describe(plan).fact("undone", true), recovery.undo()));
+    return ExitCodes.DONE;
+  }
+
+  private static Report describe(RecoveryPlan plan) {
+    Report report = new Report();
+    plan.point().lineage().ifPresent(name -> report.fact("lineage", name));
+    return report
+        .fact("restoredRevision", plan.point().revision())
+        .fact("stateOf", plan.point().stateAt())
+        .fact("leftOutRevisions", plan.point().lostRevisions())
+        .fact("revision", plan.newRevision());
+  }
+
+  private static Report withMembers(Report report, List<RecoveredMember> members) {
+    for (RecoveredMember one : members) {
+      Optional<Long> hash = one.proof().flatMap(HashProof::hash);
+      report.row(
+          "members",
+          "host",
+          one.host(),
+          "member",
+          one.member(),
+          "proved",
+          hash.isPresent(),
+          "hashKv",
+          hash.map(String::valueOf).orElse(""),
+          "aside",
+          one.aside());
+    }
+    return report;
+  }
+}

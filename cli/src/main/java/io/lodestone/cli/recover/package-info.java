@@ -1,0 +1,5 @@
+/** The command {@code recover}: its options, its plan, and its questions. */
+@NullMarked
+package io.lodestone.cli.recover;
+
+import org.jspecify.annotations.NullMarked;

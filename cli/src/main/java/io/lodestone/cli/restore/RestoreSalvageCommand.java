@@ -1,0 +1,148 @@
+package io.lodestone.cli.restore;
+
+import io.lodestone.api.KeyText;
+import io.lodestone.api.ShellWords;
+import io.lodestone.cli.option.Converters;
+import io.lodestone.cli.option.KeysetOption;
+import io.lodestone.cli.option.LineageOption;
+import io.lodestone.cli.option.RepositoryOption;
+import io.lodestone.cli.option.SnapshotArchiveOptions;
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.etcdfile.salvage.SalvageReport;
+import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.restore.Restore;
+import io.lodestone.restore.RestoreSource;
+import io.lodestone.restore.salvage.SnapshotSalvage;
+import io.lodestone.settings.FilePaths;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code restore salvage}, which saves what is left in files that etcd cannot open. */
+@NullMarked
+@Command(
+    name = "salvage",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Saves the keys of damaged databases, logs and snapshots of one cluster, as a snapshot file.",
+      "Says which revisions are missing and which keys may be stale, and then ends with 3. Never writes to its inputs."
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  lodestone restore salvage /var/lib/etcd --output-file /mnt/saved.db",
+      "  # two members and last night's snapshot fill each other's holes",
+      "  lodestone restore salvage /mnt/m1 /mnt/m2 last-night.zip --output-file saved.db",
+      "  lodestone restore salvage /var/lib/etcd --repository s3://backups/prod --output-file saved.db"
+    })
+public final class RestoreSalvageCommand implements Callable<Integer> {
+  @SuppressWarnings("NullAway.Init") // picocli sets it
+  @Spec
+  private CommandSpec command;
+
+  @Parameters(
+      arity = "1..*",
+      paramLabel = "INPUT",
+      description =
+          "data directories of stopped members, directories of their logs, databases, snapshots")
+  private List<String> inputs = List.of();
+
+  @Option(
+      names = "--output-file",
+      required = true,
+      paramLabel = "FILE",
+      description = "the snapshot to write; doubtful keys are listed in FILE.doubts")
+  private Path outputFile = Path.of("");
+
+  @Option(
+      names = "--repository",
+      paramLabel = "URI",
+      converter = Converters.Repository.class,
+      description = "an older backup of the cluster, which fills holes")
+  private Optional<String> repository = Optional.empty();
+
+  @Mixin private final LineageOption lineage = new LineageOption();
+  @Mixin private final KeysetOption keyset = new KeysetOption();
+  @Mixin private final SnapshotArchiveOptions archives = new SnapshotArchiveOptions();
+  @Mixin private final OutputOption output = new OutputOption();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    SnapshotSalvage salvage = SnapshotSalvage.spillingTo(archives.unpackDirectory());
+    for (String input : inputs) {
+      if (!ObjectStores.isRemote(input) && Files.isDirectory(FilePaths.parse(input))) {
+        salvage.member(FilePaths.parse(input));
+      } else {
+        salvage.snapshot(archives.at(input));
+      }
+    }
+    if (repository.isPresent()) {
+      salvage.backup(
+          Restore.from(
+              lineage.in(RestoreSource.repository(repository.get()).withKeyset(keyset.cipher()))));
+    }
+    Path doubts = Path.of(outputFile + ".doubts");
+    SalvageReport report = salvage.writeTo(outputFile, doubts);
+    output.print(describe(report));
+    explain(report, doubts);
+    return report.isComplete() ? ExitCodes.DONE : ExitCodes.DAMAGE;
+  }
+
+  private Report describe(SalvageReport report) {
+    Report shown =
+        new Report()
+            .fact("complete", report.isComplete())
+            .fact("revision", report.revision())
+            .fact("endKnown", report.endKnown())
+            .fact("keys", report.keys())
+            .fact("doubtfulKeys", report.doubts())
+            .fact("written", outputFile)
+            .list("missingRevisions");
+    report
+        .missing()
+        .forEach(
+            range ->
+                shown.row(
+                    "missingRevisions",
+                    "firstMissing",
+                    range.first(),
+                    "lastMissing",
+                    range.last()));
+    return shown;
+  }
+
+  private void explain(SalvageReport report, Path doubts) {
+    Consumer<String> warnings = RepositoryOption.warningsOf(command);
+    report.warnings().forEach(warnings);
+    if (!report.missing().isEmpty()) {
+      warnings.accept("keys that were last written in the missing revisions are lost");
+    }
+    if (report.doubts() > 0) {
+      warnings.accept(report.doubts() + " keys may be stale, or are left out: see " + doubts);
+    }
+    if (!report.endKnown()) {
+      warnings.accept(
+          "writes after revision "
+              + report.revision()
+              + " may be missing, so any key may be stale");
+    }
+    command
+        .commandLine()
+        .getErr()
+        .println(
+            "next:  lodestone recover --from-snapshot-file "
+                + KeyText.visible(ShellWords.quote(outputFile.toString())));
+  }
+}

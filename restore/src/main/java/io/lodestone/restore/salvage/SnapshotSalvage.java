@@ -1,0 +1,136 @@
+package io.lodestone.restore.salvage;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.api.KeyText;
+import io.lodestone.etcdfile.db.SnapshotFileSink;
+import io.lodestone.etcdfile.salvage.KeyDoubt;
+import io.lodestone.etcdfile.salvage.Salvage;
+import io.lodestone.etcdfile.salvage.SalvageReport;
+import io.lodestone.restore.Restore;
+import io.lodestone.restore.archive.SnapshotArchive;
+import io.lodestone.restore.archive.UnpackedSnapshot;
+import io.lodestone.revisions.RevisionStream;
+import io.lodestone.revisions.StoreImportOptions;
+import io.lodestone.revisions.files.DurableFiles;
+import io.lodestone.revisions.files.PrivateFiles;
+import io.lodestone.revisions.files.ScratchDirectory;
+import io.lodestone.settings.InvalidConfigException;
+import java.io.BufferedWriter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * Saves the keys of one cluster from files that etcd cannot open, as a snapshot file. Never writes
+ * to its inputs. Set the inputs, then call {@link #writeTo}. Confined to one thread.
+ *
+ * <pre>{@code
+ * SalvageReport report =
+ *     SnapshotSalvage.spillingTo(temporary)
+ *         .member(Path.of("/var/lib/etcd"))
+ *         .backup(Restore.from(RestoreSource.repository("s3://backups/prod")))
+ *         .writeTo(Path.of("saved.db"), Path.of("saved.db.doubts"));
+ * }</pre>
+ */
+public final class SnapshotSalvage {
+  private final Path temporary;
+  private final List<Input> inputs = new ArrayList<>();
+  private final List<Path> directories = new ArrayList<>();
+
+  private interface Input {
+    void addTo(Salvage salvage) throws IOException, InterruptedException;
+  }
+
+  private SnapshotSalvage(Path temporary) {
+    this.temporary = temporary;
+  }
+
+  /** Begins a salvage. The directory needs room for about three times the inputs' databases. */
+  public static SnapshotSalvage spillingTo(Path temporary) {
+    return new SnapshotSalvage(temporary);
+  }
+
+  /** Adds the data directory of a stopped member, or the directory of its log. */
+  @CanIgnoreReturnValue
+  public SnapshotSalvage member(Path directory) {
+    directories.add(directory);
+    inputs.add(salvage -> salvage.addMember(directory));
+    return this;
+  }
+
+  /**
+   * Adds a member's database or a snapshot, damaged or not. An archive around it must be intact.
+   */
+  @CanIgnoreReturnValue
+  public SnapshotSalvage snapshot(SnapshotArchive archive) {
+    inputs.add(
+        salvage -> {
+          try (UnpackedSnapshot snapshot = archive.unpack()) {
+            salvage.addDatabase(snapshot.file(), snapshot.name());
+          }
+        });
+    return this;
+  }
+
+  /** Adds an intact backup. */
+  @CanIgnoreReturnValue
+  public SnapshotSalvage backup(Restore backup) {
+    inputs.add(
+        salvage -> {
+          try (RevisionStream stream = backup.openForNewCluster()) {
+            salvage.addBackup(stream);
+          }
+        });
+    return this;
+  }
+
+  /**
+   * Writes the snapshot. If there are doubts about keys, writes them to {@code doubtsFile} first, a
+   * line each: the kind of doubt, the revision and the key, separated by tabs. Neither file may
+   * exist.
+   */
+  public SalvageReport writeTo(Path file, Path doubtsFile)
+      throws IOException, InterruptedException {
+    for (Path output : List.of(file, doubtsFile)) {
+      DurableFiles.requireAbsent(output);
+      requireOutsideInputs(output);
+    }
+    PrivateFiles.createDirectories(DurableFiles.parent(file));
+    try (Salvage salvage = Salvage.in(temporary);
+        ScratchDirectory beside =
+            ScratchDirectory.create(DurableFiles.parent(doubtsFile), "doubts");
+        SnapshotFileSink sink = new SnapshotFileSink(file, StoreImportOptions.EXACT)) {
+      for (Input input : inputs) {
+        input.addTo(salvage);
+      }
+      Path lines = PrivateFiles.createFile(beside.path().resolve("doubts"));
+      SalvageReport report;
+      try (BufferedWriter out = Files.newBufferedWriter(lines)) {
+        report = salvage.writeTo(sink, doubt -> out.write(line(doubt)));
+      }
+      if (report.doubts() > 0) {
+        DurableFiles.publish(lines, doubtsFile);
+      }
+      long unused = sink.commit();
+      return report;
+    }
+  }
+
+  private void requireOutsideInputs(Path output) {
+    for (Path directory : directories) {
+      if (output.toAbsolutePath().normalize().startsWith(directory.toAbsolutePath().normalize())) {
+        throw new InvalidConfigException(
+            output + " is inside " + directory + ", which is to be saved",
+            "write to another disk: this one may be failing");
+      }
+    }
+  }
+
+  private static String line(KeyDoubt doubt) {
+    String kind = doubt.kind().name().toLowerCase(Locale.ROOT).replace('_', '-');
+    return kind + "\t" + doubt.revision() + "\t" + KeyText.of(doubt.key()) + "\n";
+  }
+}
