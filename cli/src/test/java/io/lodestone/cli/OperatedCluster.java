@@ -1,7 +1,13 @@
 package io.lodestone.cli;
 
+import static org.awaitility.Awaitility.await;
+
 import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
+import io.lodestone.api.KeyRange;
+import io.lodestone.api.etcdserverpb.KVGrpc;
+import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
@@ -18,6 +24,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A cluster of three with all that operators keep around it, as processes: two agents, a replica,
@@ -70,6 +77,10 @@ final class OperatedCluster implements AutoCloseable {
               name,
               javaOptions(76),
               List.of("backup", "agent", "--config", settings(name).toString())));
+    }
+    // A replica that has no copy yet ends if its source does not answer.
+    for (int member = 0; member < MEMBERS; member++) {
+      awaitAnswer(member);
     }
     String url = "127.0.0.1:" + FreePorts.take();
     replicaChannel = channel(url);
@@ -246,6 +257,19 @@ final class OperatedCluster implements AutoCloseable {
     for (int member = 0; member < MEMBERS; member++) {
       members.start(member);
     }
+  }
+
+  void awaitAnswer(int member) {
+    RangeRequest read = RangeRequest.newBuilder().setKey(KeyRange.all().start()).build();
+    await("member " + member + " answers")
+        .atMost(OperatorsPromises.TIMEOUT)
+        .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
+        .until(
+            () ->
+                KVGrpc.newBlockingStub(channels.get(member))
+                    .withDeadlineAfter(2, TimeUnit.SECONDS)
+                    .range(read)
+                    .hasHeader());
   }
 
   /** What the agents keep beside it. */

@@ -142,7 +142,7 @@ final class OperatorsDay {
             cluster.members(),
             () -> {
               cluster.members().start(member);
-              promises.awaitAnswer(member);
+              cluster.awaitAnswer(member);
             });
       }
       case MEMBERS_CUT_OFF -> spoil(FlakyTcpProxy::cut);

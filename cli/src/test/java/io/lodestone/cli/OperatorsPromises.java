@@ -9,13 +9,10 @@ import com.google.common.collect.RangeSet;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import io.lodestone.api.CorruptDataException;
-import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.HashKVRequest;
 import io.lodestone.api.etcdserverpb.HashKVResponse;
-import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
-import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.etcdfile.db.EtcdDatabase;
 import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.etcdfile.member.MemberDirectorySink;
@@ -290,23 +287,10 @@ final class OperatorsPromises {
     }
   }
 
-  void awaitAnswer(int member) {
-    RangeRequest read = RangeRequest.newBuilder().setKey(KeyRange.all().start()).build();
-    await("member " + member + " answers")
-        .atMost(TIMEOUT)
-        .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
-        .until(
-            () ->
-                KVGrpc.newBlockingStub(cluster.channels().get(member))
-                    .withDeadlineAfter(2, TimeUnit.SECONDS)
-                    .range(read)
-                    .hasHeader());
-  }
-
   /** Fails where a promise is broken. */
   void check() throws Exception {
     for (int member = 0; member < OperatedCluster.MEMBERS; member++) {
-      awaitAnswer(member);
+      cluster.awaitAnswer(member);
     }
     for (OperatedProcess process : cluster.processes()) {
       assertThat(process.isAlive()).as("%s: %s", process.name(), process.output()).isTrue();
