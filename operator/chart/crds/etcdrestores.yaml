@@ -155,8 +155,8 @@ spec:
                 type: string
               volumes:
                 description: Write the volumes of the cluster's StatefulSet, with
-                  users and roles, and then start it. It must be scaled to 0, and
-                  its claims be deleted or empty.
+                  users and roles, and then start it. Without volumes.replace, it
+                  must be scaled to 0, and its claims be deleted or empty.
                 properties:
                   bumpRevision:
                     default: false
@@ -188,6 +188,15 @@ spec:
                     maximum: 7.0
                     minimum: 1.0
                     type: integer
+                  replace:
+                    description: Stop the members, and replace their data, which are
+                      kept in a folder of each volume. With ifLost, the restore fails
+                      if the cluster has a quorum and the revision of the point. With
+                      always, it goes on.
+                    enum:
+                    - always
+                    - ifLost
+                    type: string
                   runAsUser:
                     description: 'The user that the files belong to. Default: the
                       members'' runAsUser. Needed if only their image names their
@@ -324,13 +333,17 @@ spec:
                 description: The generation of the spec that the operator has last
                   acted on.
                 type: integer
+              oldData:
+                description: Where the replaced data are, relative to each data directory.
+                type: string
               percent:
                 description: How much is done.
                 type: integer
               phase:
                 description: Pending until the point is found and the target may be
                   written, then Restoring; Starting while members start on restored
-                  volumes; Completed. Failed if the point lacks the selected keys.
+                  volumes; Completed. Failed if the point lacks the selected keys,
+                  or a cluster is not lost.
                 enum:
                 - Completed
                 - Failed
@@ -355,6 +368,10 @@ spec:
               reachedRevision:
                 description: The revision that the target has reached.
                 type: integer
+              stopsMembers:
+                description: Whether the restore keeps the members stopped, until
+                  their volumes are written.
+                type: boolean
             type: object
         type: object
         x-kubernetes-validations:

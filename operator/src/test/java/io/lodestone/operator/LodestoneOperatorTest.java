@@ -222,6 +222,24 @@ final class LodestoneOperatorTest {
     assertThat(userOf("given")).isEqualTo("1001 true");
   }
 
+  @Test
+  void aReplacingRestoreStopsTheMembersOnlyIfItCanStartThemAgain() throws Exception {
+    declareMembers("five", 5, "Parallel", "");
+    declareMembers("replaced", 1, "Parallel", "");
+    declare("EtcdRestore", "five", "cluster: five, backup: own, volumes: {replace: always}");
+    declare(
+        "EtcdRestore",
+        "replaced",
+        "cluster: replaced, backup: own, volumes: {members: 1, replace: always}");
+
+    assertThat(awaitReason("etcdrestore/five", "MemberCountDiffers"))
+        .contains("volumes.members: 5");
+    assertThat(field("statefulset/five", ".spec.replicas")).isEqualTo("5");
+    assertThat(userOf("replaced")).as("root wrote the old data").isEqualTo("0 false");
+    assertThat(field("statefulset/replaced", ".spec.replicas")).isEqualTo("0");
+    assertThat(field("etcdrestore/replaced", ".status.oldData")).endsWith("Z-replaced/old");
+  }
+
   /** No pod runs here, so the test reports in the worker's place. */
   @Test
   void aJobThatRefusesItsVolumeLetsGoOfItAndAnotherWritesTheNextClaim() throws Exception {

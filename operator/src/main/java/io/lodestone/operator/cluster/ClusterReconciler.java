@@ -11,6 +11,7 @@ import io.lodestone.operator.crd.ClusterResource;
 import io.lodestone.operator.crd.EtcdClusterSpec;
 import io.lodestone.operator.crd.EtcdClusterStatus;
 import io.lodestone.operator.crd.EtcdClusterStatus.LastInspection;
+import io.lodestone.operator.crd.RestoreResource;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -40,7 +41,7 @@ public final class ClusterReconciler extends ResourceReconciler<ClusterResource>
             .getSpec()
             .statefulSet()
             .flatMap(EtcdClusterSpec.StatefulSetMembers::members)
-            .map(members -> scale(resource, references, members));
+            .map(members -> scale(resource, references, isBeingReplaced(resource) ? 0 : members));
     Optional<Assessment> scaling = scaled.filter(one -> !one.holds());
     Optional<ScheduledInspection> inspection =
         ScheduledInspection.of(resource.getSpec().inspections());
@@ -82,11 +83,24 @@ public final class ClusterReconciler extends ResourceReconciler<ClusterResource>
     status.members = List.of();
   }
 
+  /** Whether a restore keeps the members stopped while it writes their volumes. */
+  private boolean isBeingReplaced(ClusterResource resource) {
+    return operator
+        .client()
+        .resources(RestoreResource.class)
+        .inNamespace(resource.namespace())
+        .list()
+        .getItems()
+        .stream()
+        .filter(restore -> restore.getSpec().cluster().equals(resource.name()))
+        .anyMatch(restore -> restore.getStatus().stopsMembers.orElse(false));
+  }
+
   private Assessment scale(ClusterResource resource, References references, int members) {
     var reply =
         membership.latest(
             resource,
-            resource.getSpec(),
+            List.of(resource.getSpec(), members),
             ClusterReconciler::membershipPause,
             () -> new StoreMembership(operator.client(), references, resource, members).step());
     return reply

@@ -106,8 +106,8 @@ final class StoreMembership {
             empty
                 + " of "
                 + pods.replicas()
-                + " members have lost their volumes; set members to 0, delete the claims, and"
-                + " restore into volumes")
+                + " members have lost their volumes; create an EtcdRestore with"
+                + " volumes.replace: ifLost")
         : Assessment.failure("Starting", cause);
   }
 

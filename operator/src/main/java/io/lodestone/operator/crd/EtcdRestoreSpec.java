@@ -61,7 +61,8 @@ public record EtcdRestoreSpec(
         Optional<String> toTime,
     @JsonPropertyDescription(
             "Write the volumes of the cluster's StatefulSet, with users and roles, and then start"
-                + " it. It must be scaled to 0, and its claims be deleted or empty.")
+                + " it. Without volumes.replace, it must be scaled to 0, and its claims be deleted"
+                + " or empty.")
         Optional<IntoVolumes> volumes,
     @JsonPropertyDescription("Put selected keys back into the cluster while it is in use.")
         Optional<IntoKeys> keys) {
@@ -74,6 +75,14 @@ public record EtcdRestoreSpec(
     ETCD,
     @JsonProperty("store")
     STORE
+  }
+
+  /** When a restore stops the members itself, and puts their data aside. */
+  public enum ReplacePolicy {
+    @JsonProperty("ifLost")
+    IF_LOST,
+    @JsonProperty("always")
+    ALWAYS
   }
 
   /** Where the members keep their data. The chart's store needs none of this. */
@@ -107,7 +116,12 @@ public record EtcdRestoreSpec(
               "The user that the files belong to. Default: the members' runAsUser. Needed if only"
                   + " their image names their user, unless that is root with its capabilities.")
           @Min(0)
-          Optional<Long> runAsUser) {}
+          Optional<Long> runAsUser,
+      @JsonPropertyDescription(
+              "Stop the members, and replace their data, which are kept in a folder of each volume."
+                  + " With ifLost, the restore fails if the cluster has a quorum and the revision of"
+                  + " the point. With always, it goes on.")
+          Optional<ReplacePolicy> replace) {}
 
   /** The options of {@code restore keys}. */
   @ValidationRule(

@@ -12,12 +12,19 @@ public final class EtcdRestoreStatus extends ResourceStatus {
   @JsonPropertyDescription(
       "Pending until the point is found and the target may be written, then Restoring; Starting"
           + " while members start on restored volumes; Completed. Failed if the point lacks the"
-          + " selected keys.")
+          + " selected keys, or a cluster is not lost.")
   public RestorePhase phase = RestorePhase.PENDING;
 
   @JsonPropertyDescription(
       "The point that is restored. It is chosen once, before anything is written.")
   public Optional<RestorePoint> point = Optional.empty();
+
+  @JsonPropertyDescription(
+      "Whether the restore keeps the members stopped, until their volumes are written.")
+  public Optional<Boolean> stopsMembers = Optional.empty();
+
+  @JsonPropertyDescription("Where the replaced data are, relative to each data directory.")
+  public Optional<String> oldData = Optional.empty();
 
   @JsonPropertyDescription("How much is done.")
   public int percent;

@@ -25,6 +25,7 @@ import io.lodestone.restore.keys.KeyNotFoundException;
 import io.lodestone.restore.keys.KeyRestoreReport;
 import io.lodestone.restore.keys.KeyRestoreRules;
 import io.lodestone.restore.keys.KeySelection;
+import io.lodestone.restore.recover.DataReplacement;
 import io.lodestone.revisions.digest.HashKv;
 import io.lodestone.server.DataDirectorySink;
 import java.io.IOException;
@@ -106,10 +107,13 @@ final class RestoreAttempt {
                 .revision());
   }
 
-  /** Goes through a file, so that the hash for the members is never taken from their own volume. */
   private void intoVolume(RestoreTask.MemberVolume volume)
       throws IOException, InterruptedException {
-    RestoreTarget target = target(volume);
+    if (volume.replacement().isPresent()) {
+      replace(volume, volume.replacement().get());
+      return;
+    }
+    RestoreTarget target = target(volume, Path.of(volume.dataDir()));
     boolean free = target.isFree();
     if (!free && progress.claimed.isEmpty()) {
       throw new ConditionException(
@@ -118,38 +122,70 @@ final class RestoreAttempt {
           "if they may go, delete the claims, and the restore goes on; else delete this restore");
     }
     claim(volume.member());
-    Path file = work.resolve("state.db");
-    RestoreResult read =
-        restore
-            .reportingTo(new Reading())
-            .into(RestoreTarget.snapshotFile(file))
-            .withBump(RevisionBump.of(volume.bumpRevisions()))
-            .run();
-    progress.hash = Optional.of(hash(file));
+    long rows = read(volume);
     // A directory becomes complete in one step, so one with data is the work of an earlier attempt.
     if (free) {
-      double total = (double) Math.max(1, read.transfer().records());
-      RestoreListener writing =
-          new RestoreListener() {
-            @Override
-            public void rowsRead(long rows) {
-              show(rows / total);
-            }
-          };
-      Restore.from(RestoreSource.snapshotFileWithoutHashCheck(file))
-          .reportingTo(writing)
-          .into(target)
-          .withPrivateParents()
-          .run();
+      write(target, rows);
     }
     progress.revision = progress.hash.map(EtcdRestoreStatus.ExpectedHash::revision);
   }
 
-  private static RestoreTarget target(RestoreTask.MemberVolume volume) {
+  private void replace(RestoreTask.MemberVolume volume, RestoreTask.Replacement replacement)
+      throws IOException, InterruptedException {
     Path dataDir = Path.of(volume.dataDir());
+    DataReplacement data =
+        switch (volume.format()) {
+          case ETCD -> DataReplacement.ofEtcd(dataDir, replacement.name());
+          case STORE -> DataReplacement.ofStore(dataDir, replacement.name());
+        };
+    claim(volume.member());
+    if (replacement.leavesEmpty()) {
+      data.run(staged -> {});
+      return;
+    }
+    long rows = read(volume);
+    data.run(staged -> write(target(volume, staged), rows));
+    progress.revision = progress.hash.map(EtcdRestoreStatus.ExpectedHash::revision);
+  }
+
+  /**
+   * Restores into a file, so that the hash for the members is never taken from their own volume.
+   * Returns the number of rows.
+   */
+  private long read(RestoreTask.MemberVolume volume) throws IOException, InterruptedException {
+    RestoreResult read =
+        restore
+            .reportingTo(new Reading())
+            .into(RestoreTarget.snapshotFile(stateFile()))
+            .withBump(RevisionBump.of(volume.bumpRevisions()))
+            .run();
+    progress.hash = Optional.of(hash(stateFile()));
+    return read.transfer().records();
+  }
+
+  private void write(RestoreTarget target, long allRows) throws IOException, InterruptedException {
+    RestoreListener writing =
+        new RestoreListener() {
+          @Override
+          public void rowsRead(long rows) {
+            show((double) rows / (double) Math.max(1, allRows));
+          }
+        };
+    Restore.from(RestoreSource.snapshotFileWithoutHashCheck(stateFile()))
+        .reportingTo(writing)
+        .into(target)
+        .withPrivateParents()
+        .run();
+  }
+
+  private Path stateFile() {
+    return work.resolve("state.db");
+  }
+
+  private static RestoreTarget target(RestoreTask.MemberVolume volume, Path directory) {
     return switch (volume.format()) {
-      case ETCD -> RestoreTarget.dataDirectory(dataDir, volume.member(), volume.cluster());
-      case STORE -> RestoreTarget.storeDirectory(dataDir, DataDirectorySink::new);
+      case ETCD -> RestoreTarget.dataDirectory(directory, volume.member(), volume.cluster());
+      case STORE -> RestoreTarget.storeDirectory(directory, DataDirectorySink::new);
     };
   }
 

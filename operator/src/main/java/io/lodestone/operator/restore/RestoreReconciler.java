@@ -14,12 +14,14 @@ import io.lodestone.operator.crd.Assessment;
 import io.lodestone.operator.crd.BackupResource;
 import io.lodestone.operator.crd.ClusterResource;
 import io.lodestone.operator.crd.EtcdRestoreSpec;
+import io.lodestone.operator.crd.EtcdRestoreSpec.ReplacePolicy;
 import io.lodestone.operator.crd.EtcdRestoreStatus;
 import io.lodestone.operator.crd.EtcdRestoreStatus.RestorePhase;
 import io.lodestone.operator.crd.EtcdRestoreStatus.RestorePoint;
 import io.lodestone.operator.crd.RestoreResource;
 import io.lodestone.operator.job.WorkerJob;
 import io.lodestone.restore.keys.KeySelection;
+import io.lodestone.restore.recover.DataReplacement;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
@@ -39,6 +41,7 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
   private static final String DRY_RUN = "dry-run";
 
   private final BackgroundCalls<RestorePoints.Found> points = backgroundCalls("PlanningFailed");
+  private final BackgroundCalls<QuorumCheck> quorums = backgroundCalls("MembersUnreachable");
   private final BackgroundCalls<HashCheck> checks = backgroundCalls("Starting");
 
   public RestoreReconciler(OperatorContext operator) {
@@ -51,12 +54,61 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
       return ENDED;
     }
     return switch (resource.getStatus().phase) {
-      case PENDING -> resource.getStatus().point.isEmpty() ? plan(resource) : restore(resource);
+      case PENDING -> pending(resource);
       case RESTORING -> restore(resource);
       case STARTING -> start(resource);
       case COMPLETED -> isDryRunToBeApplied(resource) ? applyDryRun(resource) : release(resource);
       case FAILED -> release(resource);
     };
+  }
+
+  private Duration pending(RestoreResource resource) throws IOException {
+    EtcdRestoreStatus status = resource.getStatus();
+    if (status.point.isEmpty()) {
+      return plan(resource);
+    }
+    boolean replaces =
+        resource.getSpec().volumes().flatMap(EtcdRestoreSpec.IntoVolumes::replace).isPresent();
+    return replaces && status.stopsMembers.isEmpty() ? takeOver(resource) : restore(resource);
+  }
+
+  /**
+   * Decides once whether the members may be stopped. A restore that went on waiting for a loss
+   * would some day answer a short outage with an old point.
+   */
+  private Duration takeOver(RestoreResource resource) throws IOException {
+    EtcdRestoreStatus status = resource.getStatus();
+    ClusterResource cluster = cluster(resource);
+    VolumeJobs volumes = VolumeJobs.of(operator, resource, cluster);
+    volumes.requireReplaceable(repository(resource));
+    MemberPods pods = volumes.volume().pods();
+    if (volumes.spec().replace().orElseThrow() == ReplacePolicy.IF_LOST && pods.replicas() > 0) {
+      ClientOptions options = operator.references(resource).connection(cluster);
+      var reply = quorums.latest(resource, options, check -> SOON, () -> QuorumCheck.of(options));
+      if (reply.value().isEmpty()) {
+        resource.setReady(
+            reply.failure().orElse(Assessment.no("Planning", "asks the members for their quorum")));
+        return SOON;
+      }
+      QuorumCheck check = reply.value().get();
+      if (check.serves(status.point.orElseThrow().revision())) {
+        status.phase = RestorePhase.FAILED;
+        resource.setReady(
+            Assessment.no(
+                "ClusterHasQuorum",
+                "the cluster has a quorum, at revision "
+                    + check.revision().orElseThrow()
+                    + "; nothing was changed. To take it back to "
+                    + describe(resource)
+                    + ", create a restore with volumes.replace: always"));
+        return AT_ONCE;
+      }
+      check.requireConclusive(pods, pods.pods(operator.client()));
+    }
+    status.stopsMembers = Optional.of(true);
+    status.oldData = Optional.of(DataReplacement.oldData(volumes.replacementName()).toString());
+    resource.setReady(Assessment.no("Stopping", "stops the members for " + describe(resource)));
+    return AT_ONCE;
   }
 
   private Duration plan(RestoreResource resource) throws IOException {
@@ -188,6 +240,7 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
     status.keyNames = report.keyNames;
     if (report.hash.isPresent()) {
       status.phase = RestorePhase.STARTING;
+      status.stopsMembers = status.stopsMembers.map(any -> false);
     } else if (report.keys.isPresent()) {
       status.dryRun = Optional.of(isDryRun(resource));
       complete(
@@ -205,7 +258,9 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
     VolumeJobs volumes = VolumeJobs.of(operator, resource, cluster);
     MemberPods pods = volumes.volume().pods();
     if (pods.replicas() == 0) {
-      if (volumes.growsByItself()) {
+      if (volumes.growsByItself() && pods.spec().members().orElseThrow() > 0) {
+        resource.setReady(Assessment.no("Starting", "the first volume is restored; it starts"));
+      } else if (volumes.growsByItself()) {
         resource.setReady(
             Assessment.no(
                 "AwaitingMembers",
@@ -272,7 +327,7 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
     resource
         .getSpec()
         .volumes()
-        .map(volumes -> IntStream.range(0, volumes.members()).mapToObj(VolumeJobs::suffix))
+        .map(volumes -> IntStream.range(0, MemberPods.MAX_MEMBERS).mapToObj(VolumeJobs::suffix))
         .orElseGet(() -> Stream.of(DRY_RUN, RestoreWorker.KIND))
         .forEach(suffix -> WorkerJob.of(operator, resource, suffix).release());
     return ENDED;

@@ -29,5 +29,14 @@ record RestoreTask(
       EtcdRestoreSpec.DataFormat format,
       String member,
       ClusterSpec cluster,
-      long bumpRevisions) {}
+      long bumpRevisions,
+      Optional<Replacement> replacement) {}
+
+  /**
+   * How data that are in the volume are put aside.
+   *
+   * @param name that of a {@link DataReplacement}
+   * @param leavesEmpty whether nothing is restored, since the member will join the others
+   */
+  record Replacement(String name, boolean leavesEmpty) {}
 }

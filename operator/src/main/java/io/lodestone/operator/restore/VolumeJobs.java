@@ -79,14 +79,44 @@ record VolumeJobs(
     return growsByItself() ? DataFormat.STORE : spec.format();
   }
 
+  /** Whether the restore stops the members, and puts their data aside. */
+  boolean replaces() {
+    return spec.replace().isPresent();
+  }
+
+  /** Sorts by time, and differs between two restores of the same name. */
+  String replacementName() {
+    return resource.getMetadata().getCreationTimestamp().replaceAll("[-:]", "")
+        + "-"
+        + resource.name();
+  }
+
+  /** Fails on all that is known to keep the restore from its end, before a member is stopped. */
+  void requireReplaceable(AccessSettings repository) {
+    int running = volume.pods().replicas();
+    if (!growsByItself() && running > 0 && running != members()) {
+      throw new ConditionException(
+          "MemberCountDiffers",
+          "the StatefulSet has " + running + " members, and the restore would write " + members(),
+          "create it again with volumes.members: " + running + ", or scale the StatefulSet to 0");
+    }
+    new StartOrder(volume).requireNoDeadlock(members());
+    requireNoOldClaim();
+    WorkerJob job = WorkerJob.of(operator, resource, suffix(0));
+    PodTemplateSpec unusedPod = pod(job, repository, 0); // fails if its user is unknown
+    RestoreTask unusedTask = task(repository, 0); // or its directory
+  }
+
   /**
    * Returns the Jobs as they were before. Starts none while members run on the volumes, or if the
    * members could not start on what it writes.
    */
   List<WorkerJob> ensure(AccessSettings repository) {
-    List<WorkerJob> jobs = IntStream.range(0, members()).mapToObj(this::jobOfPresentClaim).toList();
-    for (int ordinal = 0; ordinal < members(); ordinal++) {
-      WorkerJob job = jobs.get(ordinal);
+    List<Integer> ordinals = ordinals();
+    List<WorkerJob> jobs = ordinals.stream().map(this::jobOfPresentClaim).toList();
+    for (int i = 0; i < jobs.size(); i++) {
+      int ordinal = ordinals.get(i);
+      WorkerJob job = jobs.get(i);
       if (job.exists()) {
         job.update(task(repository, ordinal), List.of());
         continue;
@@ -95,10 +125,23 @@ record VolumeJobs(
       new StartOrder(volume).requireNoDeadlock(members());
       PodTemplateSpec pod = pod(job, repository, ordinal);
       requireStopped();
+      requireNoOldClaim();
       ensureClaim(ordinal);
       job.ensure(task(repository, ordinal), pod, List.of());
     }
     return jobs;
+  }
+
+  /** The volumes that are restored, then those that are emptied for members that join later. */
+  private List<Integer> ordinals() {
+    return IntStream.range(0, emptiesOthers() ? MemberPods.MAX_MEMBERS : members())
+        .filter(ordinal -> ordinal < members() || claim(ordinal).isPresent())
+        .boxed()
+        .toList();
+  }
+
+  private boolean emptiesOthers() {
+    return replaces() && growsByItself();
   }
 
   /**
@@ -125,14 +168,32 @@ record VolumeJobs(
 
   private void requireStopped() {
     MemberPods pods = volume.pods();
-    if (pods.replicas() > 0 || pods.set().getStatus().getReplicas() > 0) {
+    if (pods.replicas() == 0 && pods.set().getStatus().getReplicas() == 0) {
+      return;
+    }
+    if (replaces()) {
+      if (pods.replicas() > 0 && !growsByItself()) {
+        pods.scale(operator.client(), 0); // the EtcdCluster does this for the chart's store
+      }
       throw new ConditionException(
-          "MembersRunning",
-          "the StatefulSet " + pods.spec().name() + " has pods",
-          (growsByItself()
-                  ? "set its members to 0"
-                  : "kubectl scale statefulset " + pods.spec().name() + " --replicas 0")
-              + ", and delete its claims if their data may go");
+          "Stopping",
+          "waits for the pods of the StatefulSet " + pods.spec().name() + " to end",
+          "the pod of a node that is lost ends once you delete the node");
+    }
+    throw new ConditionException(
+        "MembersRunning",
+        "the StatefulSet " + pods.spec().name() + " has pods",
+        "create this restore again with volumes.replace: ifLost, which stops them and keeps their"
+            + " data. Or "
+            + (growsByItself()
+                ? "set its members to 0"
+                : "kubectl scale statefulset " + pods.spec().name() + " --replicas 0")
+            + ", and delete its claims if their data may go");
+  }
+
+  private void requireNoOldClaim() {
+    if (emptiesOthers()) {
+      return;
     }
     // Old members that start beside restored ones would outvote them, or serve other data.
     for (int ordinal = members(); ordinal < MemberPods.MAX_MEMBERS; ordinal++) {
@@ -181,7 +242,9 @@ record VolumeJobs(
             format(),
             pods.name(ordinal),
             cluster,
-            spec.bumpRevision() ? point.leftOutRevisions() + BUMP_MARGIN : 0);
+            spec.bumpRevision() ? point.leftOutRevisions() + BUMP_MARGIN : 0,
+            spec.replace()
+                .map(any -> new RestoreTask.Replacement(replacementName(), ordinal >= members())));
     return new RestoreTask(
         repository, point, Optional.empty(), Optional.empty(), Optional.of(target));
   }
@@ -190,7 +253,12 @@ record VolumeJobs(
     PodTemplateSpec pod = job.pod(RestoreWorker.KIND, List.of(repository));
     PodTemplates.mountClaim(pod, volume.claimName(ordinal)).setSubPath(volume.mount().getSubPath());
     PodSpec members = volume.pods().set().getSpec().getTemplate().getSpec();
-    VolumeOwner.of(volume, format(), spec.runAsUser()).applyTo(pod);
+    VolumeOwner owner = VolumeOwner.of(volume, format(), spec.runAsUser());
+    if (replaces()) {
+      owner.applyToReplacing(pod);
+    } else {
+      owner.applyTo(pod);
+    }
     placeLike(members, pod);
     return pod;
   }

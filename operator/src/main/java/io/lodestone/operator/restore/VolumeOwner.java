@@ -1,9 +1,11 @@
 package io.lodestone.operator.restore;
 
 import io.fabric8.kubernetes.api.model.Capabilities;
+import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.PodSecurityContext;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.SecurityContext;
+import io.fabric8.kubernetes.api.model.SecurityContextBuilder;
 import io.lodestone.operator.access.DataVolume;
 import io.lodestone.operator.control.PodTemplates;
 import io.lodestone.operator.crd.ConditionException;
@@ -18,8 +20,9 @@ import java.util.Set;
  * members' user. Root reads anybody's files, but only with the capability {@code DAC_OVERRIDE}.
  *
  * @param user empty for the user of the workers' template
+ * @param readsAnyFile whether the members may be root with that capability
  */
-record VolumeOwner(Optional<Long> user, Optional<Long> fsGroup) {
+record VolumeOwner(Optional<Long> user, Optional<Long> fsGroup, boolean readsAnyFile) {
   private static final long ROOT = 0;
   private static final Set<String> READ_ANY_FILE =
       Set.of("ALL", "DAC_OVERRIDE", "CAP_DAC_OVERRIDE");
@@ -39,14 +42,15 @@ record VolumeOwner(Optional<Long> user, Optional<Long> fsGroup) {
             .orElseGet(SecurityContext::new);
     Optional<Long> fsGroup = Optional.ofNullable(pod.getFsGroup());
     if (given.isPresent()) {
-      return new VolumeOwner(given, fsGroup);
+      return new VolumeOwner(given, fsGroup, false);
     }
     Optional<Long> stated =
         Optional.ofNullable(container.getRunAsUser())
             .or(() -> Optional.ofNullable(pod.getRunAsUser()));
     boolean rootReadsAll = hasDacOverride(container);
     if (stated.isPresent()) {
-      return new VolumeOwner(stated.filter(user -> user != ROOT || !rootReadsAll), fsGroup);
+      boolean capable = stated.get() == ROOT && rootReadsAll;
+      return new VolumeOwner(stated.filter(user -> !capable), fsGroup, capable);
     }
     boolean nonRoot =
         Optional.ofNullable(container.getRunAsNonRoot())
@@ -65,7 +69,24 @@ record VolumeOwner(Optional<Long> user, Optional<Long> fsGroup) {
           "give them the runAsUser of their image, or create this restore again with"
               + " volumes.runAsUser; etcd's own image has 0");
     }
-    return new VolumeOwner(Optional.empty(), fsGroup);
+    return new VolumeOwner(
+        Optional.empty(), fsGroup, !nonRoot && rootReadsAll && format == DataFormat.ETCD);
+  }
+
+  /** Makes a worker run as one who can also move the files that the members have written. */
+  void applyToReplacing(PodTemplateSpec worker) {
+    if (!readsAnyFile) {
+      applyTo(worker);
+      return;
+    }
+    new VolumeOwner(Optional.of(ROOT), fsGroup, true).applyTo(worker);
+    Container container = PodTemplates.container(worker);
+    container.setSecurityContext(
+        new SecurityContextBuilder(container.getSecurityContext())
+            .editOrNewCapabilities()
+            .addToAdd("DAC_OVERRIDE")
+            .endCapabilities()
+            .build());
   }
 
   private static boolean hasDacOverride(SecurityContext container) {

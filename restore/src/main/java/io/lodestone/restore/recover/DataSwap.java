@@ -12,6 +12,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -23,12 +24,24 @@ import java.util.function.Predicate;
 record DataSwap(Path directory, String aside, Predicate<String> isData) {
   static final String PREFIX = "lodestone-recover-";
 
+  /** What etcd, k3s and RKE2 keep of a member. Other files of the directory stay. */
+  private static final Set<String> ETCD_DATA = Set.of("member", "proxy", "tombstone");
+
+  static DataSwap ofEtcd(Path directory, String aside) {
+    return new DataSwap(directory, aside, ETCD_DATA::contains);
+  }
+
+  /** For a directory that has nothing but data. */
+  static DataSwap ofAll(Path directory, String aside) {
+    return new DataSwap(directory, aside, name -> true);
+  }
+
   /** Where the restored data wait. */
   Path staged() {
     return directory.resolve(aside).resolve("new");
   }
 
-  private Path old() {
+  Path old() {
     return directory.resolve(aside).resolve("old");
   }
 

@@ -31,16 +31,12 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Does the steps of a recovery on the machine that this program runs on. Confined to one thread.
  */
 final class LocalHost implements RecoveryHost {
   static final int CHUNK_BYTES = 2 << 20;
-
-  /** k3s and RKE2 wipe a member that has a tombstone. */
-  private static final Set<String> ETCD_DATA = Set.of("member", "proxy", "tombstone");
 
   private static final DateTimeFormatter ASIDE =
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -218,16 +214,11 @@ final class LocalHost implements RecoveryHost {
     Installation installation = installation();
     boolean store = installation.kind() == Installation.Kind.STORE;
     String aside = journal().aside();
-    DataSwap data =
-        new DataSwap(
-            machine.resolve(installation.dataDirectory()),
-            aside,
-            name -> store || ETCD_DATA.contains(name));
+    Path directory = machine.resolve(installation.dataDirectory());
+    DataSwap data = store ? DataSwap.ofAll(directory, aside) : DataSwap.ofEtcd(directory, aside);
     return installation.walDirectory().isEmpty()
         ? List.of(data)
-        : List.of(
-            data,
-            new DataSwap(machine.resolve(installation.walDirectory().get()), aside, name -> true));
+        : List.of(data, DataSwap.ofAll(machine.resolve(installation.walDirectory().get()), aside));
   }
 
   @Override

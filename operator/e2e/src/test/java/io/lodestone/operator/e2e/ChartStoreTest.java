@@ -146,6 +146,34 @@ final class ChartStoreTest {
 
   @Test
   @LongForm
+  void oneRestoreBringsItBackWhenMostVolumesAreLost(TestNamespace here) {
+    scale(here, 3);
+    try (EtcdConnection store = here.connectToService(STORE);
+        SteadyWriter writer = SteadyWriter.start(store)) {
+      writer.stop();
+      here.awaitDurable(STORE, store.revision());
+      here.kubectl(
+          "delete",
+          "pvc/data-db-store-0",
+          "pvc/data-db-store-1",
+          "pod/db-store-0",
+          "pod/db-store-1",
+          "--wait=false");
+      here.awaitReason(ClusterResource.class, STORE, "QuorumLost");
+
+      here.declare(
+          "EtcdRestore", "all", "cluster: db-store, backup: db-store, volumes: {replace: ifLost}");
+
+      assertThat(
+              here.awaitReason(RestoreResource.class, "all", "Completed").getStatus().hashKvEqual)
+          .contains(true);
+      scale(here, 3);
+      assertWhole(here, writer);
+    }
+  }
+
+  @Test
+  @LongForm
   void membersBackupAndReplicaSpeakTls(TestNamespace here, @TempDir Path folder) {
     Path key = folder.resolve("key");
     Path certificate = folder.resolve("certificate");

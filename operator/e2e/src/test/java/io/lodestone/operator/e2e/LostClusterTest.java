@@ -11,6 +11,7 @@ import io.lodestone.operator.crd.EtcdRestoreStatus;
 import io.lodestone.operator.crd.EtcdRestoreStatus.RestorePhase;
 import io.lodestone.operator.crd.RestoreResource;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -65,6 +66,14 @@ final class LostClusterTest {
     }
     assertRestored(here, "through-api", "spare", revision, hash);
 
+    String replace = "cluster: spare, " + point + ", volumes: {members: 1, replace: ";
+    here.declare("EtcdRestore", "not-lost", replace + "ifLost}");
+    assertThat(
+            here.awaitReason(RestoreResource.class, "not-lost", "ClusterHasQuorum")
+                .getStatus()
+                .phase)
+        .isEqualTo(RestorePhase.FAILED);
+    here.declare("EtcdRestore", "replacing", replace + "always}");
     here.declare("EtcdRestore", "volumes", "cluster: etcd, volumes: {}, " + point);
     here.awaitReason(RestoreResource.class, "volumes", "MembersRunning");
     here.kubectl(
@@ -72,6 +81,7 @@ final class LostClusterTest {
     here.awaitReason(RestoreResource.class, "volumes", "StatefulSetNotFound");
     here.declareEtcd("etcd", 3, 0);
     assertRestored(here, "volumes", "etcd", revision, hash);
+    assertRestored(here, "replacing", "spare", revision, hash);
 
     here.awaitThat(
         BackupResource.class,
@@ -112,6 +122,59 @@ final class LostClusterTest {
       assertThat(restored.revision()).isEqualTo(revision);
       assertThat(SteadyWriter.hash(restored, revision)).isEqualTo(hash);
     }
+  }
+
+  @Test
+  @LongForm
+  void oneRestoreBringsBackAClusterThatLostItsQuorumOrItsData(TestNamespace here) {
+    here.kubectl("label", "namespace/" + here.name(), "pod-security.kubernetes.io/enforce-");
+    here.declareEtcd("etcd", 3, 0);
+    // As etcd's own image runs: as root, with its capabilities.
+    here.kubectl(
+        "patch",
+        "statefulset/etcd",
+        "--type=json",
+        "--patch=[{op: replace, path: /spec/replicas, value: 3},"
+            + " {op: remove, path: /spec/template/spec/securityContext},"
+            + " {op: replace, path: /spec/template/spec/containers/0/securityContext,"
+            + " value: {runAsUser: 0}}]");
+    here.putCredentials();
+    here.declareBackup("etcd", "etcd");
+    long revision;
+    int hash;
+    try (EtcdConnection etcd = here.connect("etcd");
+        SteadyWriter writer = SteadyWriter.start(etcd)) {
+      writer.stop();
+      revision = etcd.revision();
+      hash = SteadyWriter.hash(etcd, revision);
+      here.awaitDurable("etcd", revision);
+    }
+    String lineage = here.get(BackupResource.class, "etcd").getStatus().lineage.orElseThrow();
+    String restore =
+        "cluster: etcd, backup: etcd, lineage: " + lineage + ", volumes: {replace: ifLost}";
+
+    for (String member : List.of("etcd-1", "etcd-2")) {
+      inDataDirectory(here, member, "echo damaged | tee member/wal/*.wal");
+    }
+    here.kubectl("delete", "pod/etcd-1", "pod/etcd-2");
+    here.declare("EtcdRestore", "no-quorum", restore);
+    assertRestored(here, "no-quorum", "etcd", revision, hash);
+    String old = completed(here, "no-quorum").oldData.orElseThrow();
+    assertThat(inDataDirectory(here, "etcd-0", "ls " + old + "/member/snap")).contains("db");
+
+    here.kubectl("scale", "statefulset/etcd", "--replicas=0");
+    here.kubectl("delete", "pvc", "--all");
+    here.kubectl("scale", "statefulset/etcd", "--replicas=3");
+    here.awaitRollout("statefulset/etcd");
+    try (EtcdConnection empty = here.connect("etcd")) {
+      assertThat(empty.revision()).isEqualTo(1);
+    }
+    here.declare("EtcdRestore", "no-data", restore);
+    assertRestored(here, "no-data", "etcd", revision, hash);
+  }
+
+  private static String inDataDirectory(TestNamespace here, String member, String script) {
+    return here.kubectl("exec", member, "--", "sh", "-c", "cd /data/$POD.etcd && " + script);
   }
 
   @Test

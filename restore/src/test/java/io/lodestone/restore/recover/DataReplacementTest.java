@@ -1,0 +1,82 @@
+package io.lodestone.restore.recover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class DataReplacementTest {
+  @TempDir Path data;
+
+  @BeforeEach
+  void writeOldData() throws IOException {
+    write(data, "old");
+    Files.writeString(data.resolve("notes"), "not etcd's");
+  }
+
+  @Test
+  void oldDataAreKeptAndOtherFilesStay() throws Exception {
+    DataReplacement.ofEtcd(data, "first").run(directory -> write(directory, "new"));
+
+    assertThat(data.resolve("member/db")).hasContent("new");
+    assertThat(data.resolve("notes")).exists();
+    assertThat(data.resolve(DataReplacement.oldData("first")).resolve("member/db"))
+        .hasContent("old");
+  }
+
+  @Test
+  void aFailedWriteMovesNothingAndIsRepeated() throws Exception {
+    DataReplacement replacement = DataReplacement.ofEtcd(data, "first");
+    assertThatThrownBy(
+            () ->
+                replacement.run(
+                    directory -> {
+                      write(directory, "half");
+                      throw new IOException("the disk is full");
+                    }))
+        .hasMessage("the disk is full");
+    assertThat(data.resolve("member/db")).hasContent("old");
+
+    replacement.run(directory -> write(directory, "new"));
+
+    assertThat(data.resolve("member/db")).hasContent("new");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aRepeatedOneNeverTakesTheNewDataForOld(boolean killedBeforeItsLastRecord) throws Exception {
+    DataReplacement.ofEtcd(data, "first").run(directory -> write(directory, "new"));
+    Path old = data.resolve(DataReplacement.oldData("first"));
+    if (killedBeforeItsLastRecord) {
+      Files.delete(old.resolveSibling("installed"));
+    }
+
+    DataReplacement.ofEtcd(data, "first").run(directory -> write(directory, "again"));
+
+    assertThat(data.resolve("member/db")).hasContent("new");
+    assertThat(old.resolve("member/db")).hasContent("old");
+  }
+
+  @Test
+  void aLaterOneKeepsWhatEarlierOnesKept() throws Exception {
+    DataReplacement.ofStore(data, "first").run(directory -> write(directory, "new"));
+    DataReplacement.ofStore(data, "second").run(directory -> {});
+
+    assertThat(data.resolve("member")).doesNotExist();
+    assertThat(data.resolve(DataReplacement.oldData("first")).resolve("member/db"))
+        .hasContent("old");
+    assertThat(data.resolve(DataReplacement.oldData("second")).resolve("member/db"))
+        .hasContent("new");
+  }
+
+  private static void write(Path directory, String content) throws IOException {
+    Files.writeString(Files.createDirectories(directory.resolve("member")).resolve("db"), content);
+  }
+}
