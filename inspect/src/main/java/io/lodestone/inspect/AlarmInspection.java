@@ -7,15 +7,13 @@ import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
 import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.client.MetricsScraper;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.inspect.InspectionFinding.Kind;
-import java.io.IOException;
+import io.lodestone.inspect.space.MemberQuota;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Reports the alarms that are raised, and how close each member's database is to its quota.
@@ -109,21 +107,9 @@ public final class AlarmInspection implements Inspection {
    * metrics. There, a smaller quota that the user has named wins. Empty if the member reports none.
    */
   private Optional<Long> reportedQuota(Endpoint endpoint, StatusResponse status) {
-    if (status.getDbSizeQuota() > 0) {
-      return Optional.of(status.getDbSizeQuota());
-    }
-    try {
-      return Optional.ofNullable(
-              cluster
-                  .metrics()
-                  .sums(endpoint, Set.of(MetricsScraper.QUOTA))
-                  .get(MetricsScraper.QUOTA))
-          .map(Double::longValue)
-          .filter(quota -> quota > 0)
-          .map(quota -> quotaBytes == DEFAULT_QUOTA_BYTES ? quota : Math.min(quota, quotaBytes));
-    } catch (IOException e) {
-      return Optional.empty(); // the finding says that the quota is assumed
-    }
+    boolean namedWins = status.getDbSizeQuota() <= 0 && quotaBytes != DEFAULT_QUOTA_BYTES;
+    return MemberQuota.of(cluster, endpoint, status)
+        .map(quota -> namedWins ? Math.min(quota, quotaBytes) : quota);
   }
 
   private InspectionFinding size(Endpoint endpoint, StatusResponse status) {

@@ -320,9 +320,7 @@ final class TaskActions {
     repository.restoreSeconds(newest(repository, clusterId)).ifPresent(metrics::predicted);
   }
 
-  private void defragment() {
-    try (EtcdConnection connection = EtcdConnection.open(plan.source())) {
-      new Defragmentation(connection).run();
-    }
+  private void defragment() throws InterruptedException {
+    new Defragmentation(plan.source()).run();
   }
 }

@@ -20,7 +20,6 @@ import io.lodestone.client.UnavailableException;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -33,28 +32,30 @@ class DefragmentationTest {
   @Test
   void eachMemberGetsSmallerTheLeaderLastAndOnlyWhileAllAreThere() throws Exception {
     try (EtcdCluster cluster = EtcdCluster.of(EtcdRelease.of("3.5"), folder).members(3).start();
-        EtcdConnection connection =
-            EtcdConnection.open(
-                ClientOptions.of(cluster.endpoints().toArray(String[]::new))
-                    .withTimeouts(Duration.ofSeconds(2), Duration.ofSeconds(2)))) {
+        EtcdConnection connection = EtcdConnection.open(options(cluster))) {
       connection.compact(fillAndEmpty(cluster.channel(0)));
       long[] before = sizes(connection);
       Endpoint leader = leader(connection);
 
-      assertThat(order(connection)).hasSize(3).last().isEqualTo(leader.toString());
+      assertThat(order(options(cluster))).hasSize(3).last().isEqualTo(leader.toString());
+      assertThat(leader(connection)).isNotEqualTo(leader);
       long[] after = sizes(connection);
       for (int i = 0; i < after.length; i++) {
         assertThat(after[i]).isLessThan(before[i] / 2);
       }
 
       cluster.member(0).kill();
-      assertThatThrownBy(() -> new Defragmentation(connection).run())
+      assertThatThrownBy(() -> new Defragmentation(options(cluster)).run())
           .isInstanceOf(UnavailableException.class);
     }
   }
 
+  private static ClientOptions options(EtcdCluster cluster) {
+    return ClientOptions.of(cluster.endpoints().toArray(String[]::new));
+  }
+
   /** The members in the order in which they were done, as the log tells. */
-  private static List<String> order(EtcdConnection connection) {
+  private static List<String> order(ClientOptions cluster) throws InterruptedException {
     Logger log = (Logger) LoggerFactory.getLogger(Defragmentation.class);
     ListAppender<ILoggingEvent> events = new ListAppender<>();
     Level before = log.getLevel();
@@ -62,7 +63,7 @@ class DefragmentationTest {
     log.addAppender(events);
     log.setLevel(Level.INFO);
     try {
-      new Defragmentation(connection).run();
+      new Defragmentation(cluster).run();
     } finally {
       log.detachAppender(events);
       log.setLevel(before);

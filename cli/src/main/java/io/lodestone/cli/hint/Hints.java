@@ -7,6 +7,7 @@ import io.lodestone.compare.ComparisonRemedy;
 import io.lodestone.etcdfile.member.DatabaseAloneRemedy;
 import io.lodestone.etcdfile.member.MemberRemedy;
 import io.lodestone.inspect.InspectionRemedy;
+import io.lodestone.inspect.space.ReclaimRemedy;
 import io.lodestone.kubernetes.remedy.ObjectRemedy;
 import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.replica.remedy.ReplicaRemedy;
@@ -43,6 +44,7 @@ public final class Hints {
           new Table<>(LineageRemedy.class, RepositoryRemedies::text),
           new Table<>(IntactRevisionRemedy.class, RepositoryRemedies::text),
           new Table<>(InspectionRemedy.class, InspectRemedies::text),
+          new Table<>(ReclaimRemedy.class, ReclaimRemedies::text),
           new Table<>(ComparisonRemedy.class, ComparisonRemedies::text),
           new Table<>(ObjectRemedy.class, ObjectRemedies::text),
           new Table<>(RecoveryRemedy.class, RecoveryRemedies::text),

@@ -1,0 +1,253 @@
+package io.lodestone.inspect.space;
+
+import com.google.common.base.Preconditions;
+import com.google.protobuf.ByteString;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.api.etcdserverpb.AlarmMember;
+import io.lodestone.api.etcdserverpb.AlarmRequest;
+import io.lodestone.api.etcdserverpb.AlarmResponse;
+import io.lodestone.api.etcdserverpb.AlarmType;
+import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.client.CompactionProbe;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LogTail;
+import io.lodestone.repository.Repository;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Gives a cluster room below its quota, and takes it out of the NOSPACE alarm. No current key is
+ * deleted. It may be run again after any failure. Needs the role root. Immutable.
+ *
+ * <pre>{@code
+ * Reclaim reclaim = Reclaim.of(ClientOptions.of("10.0.0.1:2379")).backedUpIn(repository);
+ * ReclaimPlan plan = reclaim.plan();
+ * ReclaimResult result = reclaim.run(plan, step -> log.info(step));
+ * }</pre>
+ */
+public final class Reclaim {
+  static final int NEARLY_FULL_PERCENT = 80;
+
+  /** The history that is left to watchers that lag, unless space is short. */
+  private static final long KEPT_REVISIONS = 1000;
+
+  private final ClientOptions options;
+  private final Optional<KnownBackup> backup;
+  private final Target target;
+  private final Optional<Long> fallbackQuotaBytes;
+
+  private record KnownBackup(Repository repository, Optional<ByteString> prefix) {}
+
+  /** Chooses the revision of the compaction, before the backup limits it. */
+  private interface Target {
+    long revision(long current, boolean spaceIsShort);
+  }
+
+  private Reclaim(
+      ClientOptions options,
+      Optional<KnownBackup> backup,
+      Target target,
+      Optional<Long> fallbackQuotaBytes) {
+    this.options = options;
+    this.backup = backup;
+    this.target = target;
+    this.fallbackQuotaBytes = fallbackQuotaBytes;
+  }
+
+  /**
+   * Keeps the history of the last 1,000 revisions, or none if the alarm is raised or a member has
+   * reached 80 % of its quota.
+   *
+   * @param cluster members that it does not name are reached at their advertised client URLs
+   */
+  public static Reclaim of(ClientOptions cluster) {
+    return new Reclaim(
+        cluster,
+        Optional.empty(),
+        (current, spaceIsShort) -> spaceIsShort ? current : current - KEPT_REVISIONS,
+        Optional.empty());
+  }
+
+  /** Never compacts past the last revision that {@code repository} has. The caller closes it. */
+  public Reclaim backedUpIn(Repository repository) {
+    return new Reclaim(
+        options,
+        Optional.of(new KnownBackup(repository, Optional.empty())),
+        target,
+        fallbackQuotaBytes);
+  }
+
+  /** The same for a backup of the keys below {@code prefix}. */
+  public Reclaim backedUpIn(Repository repository, ByteString prefix) {
+    return new Reclaim(
+        options,
+        Optional.of(new KnownBackup(repository, Optional.of(prefix))),
+        target,
+        fallbackQuotaBytes);
+  }
+
+  /** Keeps the history of this many revisions, however full the cluster is. */
+  public Reclaim keepingRevisions(long count) {
+    Preconditions.checkArgument(count >= 0, "a negative number of revisions: %s", count);
+    return new Reclaim(options, backup, (current, any) -> current - count, fallbackQuotaBytes);
+  }
+
+  /** Compacts at this revision, or where the backup or the cluster ends if that is earlier. */
+  public Reclaim compactingAt(long revision) {
+    return new Reclaim(
+        options, backup, (current, any) -> Math.min(current, revision), fallbackQuotaBytes);
+  }
+
+  /** The quota of members that report none. */
+  public Reclaim withFallbackQuota(long bytes) {
+    return new Reclaim(options, backup, target, Optional.of(bytes));
+  }
+
+  /**
+   * Whether the alarm is raised, or a member among the endpoints has reached this share of its
+   * quota. Costs a status and, before etcd 3.6, a page of metrics for each endpoint. Fails if the
+   * answer depends on a quota that is not known.
+   */
+  public boolean isAbove(int percent) {
+    try (EtcdConnection cluster = EtcdConnection.open(options)) {
+      return !alarms(cluster, AlarmType.NOSPACE).isEmpty()
+          || MemberSpace.anyAbove(
+              new MemberSurvey(cluster, fallbackQuotaBytes).answering(), percent);
+    }
+  }
+
+  /** Changes nothing. Fails if a voting member is away, or the backup is not of this cluster. */
+  public ReclaimPlan plan() throws IOException, InterruptedException {
+    try (EtcdConnection cluster = EtcdConnection.open(options)) {
+      MemberSurvey survey = new MemberSurvey(cluster, fallbackQuotaBytes);
+      List<MemberSpace> members = survey.all();
+      if (!alarms(cluster, AlarmType.CORRUPT).isEmpty()) {
+        throw new LodestoneException(
+            "the cluster has a CORRUPT alarm, and refuses a compaction",
+            "compare its members first; a migration also fences its source by this alarm");
+      }
+      Optional<Long> backedUp =
+          backup.isPresent() ? Optional.of(backupEnd(cluster, backup.get())) : Optional.empty();
+      long current = cluster.revision();
+      long compacted = Math.max(1, new CompactionProbe(cluster).compactRevision());
+      boolean noSpace = !alarms(cluster, AlarmType.NOSPACE).isEmpty();
+      boolean spaceIsShort =
+          noSpace || members.stream().anyMatch(member -> member.isAbove(NEARLY_FULL_PERCENT));
+      long at = Math.min(target.revision(current, spaceIsShort), backedUp.orElse(current));
+      return new ReclaimPlan(
+          current,
+          compacted,
+          at > compacted ? Optional.of(at) : Optional.empty(),
+          backedUp,
+          members,
+          survey.learners(),
+          noSpace);
+    }
+  }
+
+  /**
+   * Carries out a plan of {@link #plan}. Fails, and leaves the alarm, if a member is still at its
+   * quota afterwards.
+   *
+   * @param progress takes a few words before each step
+   */
+  public ReclaimResult run(ReclaimPlan plan, Consumer<String> progress)
+      throws InterruptedException {
+    try (EtcdConnection cluster = connect(plan.members())) {
+      RollingDefragmentation rolling =
+          new RollingDefragmentation(options, cluster, plan.members(), progress);
+      if (plan.historyStart() > 1) {
+        // Without a new compaction, this waits for an earlier one that is still under way.
+        rolling.compact(plan.historyStart());
+      }
+      List<MemberSpace> after = rolling.defragment();
+      for (MemberSpace member : after) {
+        if (member.isAbove(100)) {
+          throw stillFull(plan, member);
+        }
+      }
+      return new ReclaimResult(plan, after, disarm(cluster, progress));
+    }
+  }
+
+  /**
+   * Only defragments, and only the voting members among the endpoints. History and alarms stay.
+   * Returns their sizes afterwards, the former leader last.
+   */
+  public List<MemberSpace> defragment(Consumer<String> progress) throws InterruptedException {
+    try (EtcdConnection cluster = EtcdConnection.open(options)) {
+      List<MemberSpace> members = new MemberSurvey(cluster, fallbackQuotaBytes).named();
+      return new RollingDefragmentation(options, cluster, members, progress).defragment();
+    }
+  }
+
+  private EtcdConnection connect(List<MemberSpace> members) {
+    return EtcdConnection.open(
+        options.withEndpoints(members.stream().map(MemberSpace::endpoint).toList()));
+  }
+
+  private static long backupEnd(EtcdConnection cluster, KnownBackup backup) throws IOException {
+    Optional<Lineage> lineage =
+        backup.repository().newest(Lineage.history(cluster.clusterId(), backup.prefix()));
+    Optional<LogTail> tail =
+        lineage.isPresent() ? backup.repository().tail(lineage.get()) : Optional.empty();
+    // The cluster is asked after the backup, which therefore cannot be ahead of it.
+    if (tail.isEmpty() || tail.get().revision() > cluster.revision()) {
+      throw new LodestoneException(
+              tail.isEmpty()
+                  ? "the repository has no backup of cluster "
+                      + Long.toHexString(cluster.clusterId())
+                  : "the backup is ahead of the cluster, so it is of an earlier history",
+              "back the cluster up first, which works during the alarm; or go on without a repository")
+          .remediedBy(ReclaimRemedy.BACK_UP);
+    }
+    return tail.get().revision();
+  }
+
+  private static LodestoneException stillFull(ReclaimPlan plan, MemberSpace member) {
+    String state = member.usage() + " after the defragmentation";
+    if (plan.historyStart() >= plan.revision()) {
+      return new LodestoneException(
+              "the current keys alone exceed the quota: " + state,
+              "delete keys, which works during the alarm, and run this again; or restart the members with a higher quota")
+          .remediedBy(ReclaimRemedy.FIND_LARGE_KEYS);
+    }
+    String kept =
+        state + ", with the history of revisions " + plan.historyStart() + " to " + plan.revision();
+    return plan.isHeldBackByBackup()
+        ? new LodestoneException(
+                kept + ", which the backup lacks", "let the backup catch up, and run this again")
+            .remediedBy(ReclaimRemedy.BACK_UP)
+        : new LodestoneException(kept, "run this again, and keep less history")
+            .remediedBy(ReclaimRemedy.KEEP_LESS);
+  }
+
+  private static boolean disarm(EtcdConnection cluster, Consumer<String> progress) {
+    List<AlarmMember> raised = alarms(cluster, AlarmType.NOSPACE);
+    if (!raised.isEmpty()) {
+      progress.accept("disarming NOSPACE");
+    }
+    for (AlarmMember alarm : raised) {
+      AlarmRequest clear =
+          AlarmRequest.newBuilder()
+              .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
+              .setMemberID(alarm.getMemberID())
+              .setAlarm(AlarmType.NOSPACE)
+              .build();
+      // Clearing an alarm twice is harmless, so the request may be repeated like a read.
+      AlarmResponse unused = cluster.read(MaintenanceGrpc.getAlarmMethod(), clear);
+    }
+    return !raised.isEmpty();
+  }
+
+  private static List<AlarmMember> alarms(EtcdConnection cluster, AlarmType type) {
+    AlarmRequest all = AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.GET).build();
+    return cluster.read(MaintenanceGrpc.getAlarmMethod(), all).getAlarmsList().stream()
+        .filter(alarm -> alarm.getAlarm() == type)
+        .toList();
+  }
+}

@@ -1,0 +1,109 @@
+package io.lodestone.inspect.space;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * What {@link Reclaim#run} will do. Immutable.
+ *
+ * @param revision the cluster's revision when the plan was made
+ * @param compactedRevision where the cluster's history begins; 1 if it was never compacted
+ * @param compactAt empty if the history stays as it is
+ * @param backupRevision the last revision that the backup has; empty if no backup is known
+ * @param members in the order in which they are defragmented, the leader last
+ * @param learners the names of members that refuse a defragmentation
+ * @param noSpace whether the NOSPACE alarm is raised
+ */
+public record ReclaimPlan(
+    long revision,
+    long compactedRevision,
+    Optional<Long> compactAt,
+    Optional<Long> backupRevision,
+    List<MemberSpace> members,
+    List<String> learners,
+    boolean noSpace) {
+
+  public ReclaimPlan {
+    members = List.copyOf(members);
+    learners = List.copyOf(learners);
+  }
+
+  /** The steps and their costs, in sentences. */
+  public List<String> steps() {
+    return List.of(
+        compaction(),
+        defragmentation(),
+        "Last, disarm NOSPACE, if it is raised and every member is below its quota. No current key or value is deleted.");
+  }
+
+  /** What a person should know before agreeing, in sentences. */
+  public List<String> warnings() {
+    List<String> warnings = new ArrayList<>();
+    if (compactAt.isPresent() && backupRevision.isEmpty()) {
+      warnings.add(
+          "No backup of this cluster is known, so the compaction waits for none. A backup that lags gets a gap.");
+    }
+    if (isHeldBackByBackup()) {
+      warnings.add(
+          "The backup ends at revision "
+              + backupRevision.orElseThrow()
+              + " and the cluster is at "
+              + revision
+              + ". The history in between stays.");
+    }
+    members.stream()
+        .filter(member -> member.quotaBytes().isEmpty())
+        .forEach(
+            member ->
+                warnings.add(
+                    member.name()
+                        + " does not report its quota. If it is still full afterwards, the next write raises the alarm again."));
+    if (!learners.isEmpty()) {
+      warnings.add("Learners are not defragmented: " + String.join(", ", learners) + ".");
+    }
+    return warnings;
+  }
+
+  /**
+   * Whether the alarm is raised, or a member has reached this share of its quota. Fails if that
+   * depends on a quota that is not known.
+   */
+  public boolean isAbove(int percent) {
+    return noSpace || MemberSpace.anyAbove(members, percent);
+  }
+
+  /** Where the cluster's history begins afterwards. */
+  long historyStart() {
+    return compactAt.orElse(compactedRevision);
+  }
+
+  boolean isHeldBackByBackup() {
+    return backupRevision.filter(end -> end < revision && end <= historyStart()).isPresent();
+  }
+
+  private String compaction() {
+    return compactAt
+        .map(
+            at ->
+                "First, compact at revision "
+                    + at
+                    + ". The cluster forgets the history since revision "
+                    + compactedRevision
+                    + " for good, and clients that watch from there must list their keys again.")
+        .orElse(
+            "Nothing is compacted: the history still begins at revision "
+                + compactedRevision
+                + ".");
+  }
+
+  private String defragmentation() {
+    return "Then defragment "
+        + members.stream().map(MemberSpace::name).collect(Collectors.joining(", "))
+        + (members.size() > 1
+            ? ". One member at a time answers no requests; the leader hands over before its turn."
+            : ". It answers no requests meanwhile.")
+        + " A member's disk needs room for a copy of the data in use.";
+  }
+}
