@@ -72,6 +72,7 @@ public final class Backup {
   private AgentListener listener = AgentListener.SILENT;
   private Clock clock = Clock.systemUTC();
   private boolean retries = true;
+  private boolean comparesSnapshots = true;
   private FileSelection files = FileSelection.NONE;
 
   private volatile Optional<BackupAgent> agent = Optional.empty();
@@ -228,6 +229,16 @@ public final class Backup {
     return this;
   }
 
+  /**
+   * Does not compare a new snapshot with the base and the log before it. That saves reading all
+   * three from the repository, and leaves a cluster that is too large to hash without a proof.
+   */
+  @CanIgnoreReturnValue
+  public Backup withoutSnapshotComparison() {
+    comparesSnapshots = false;
+    return this;
+  }
+
   /** Reports progress to {@code listener}. */
   @CanIgnoreReturnValue
   public Backup listener(AgentListener listener) {
@@ -359,6 +370,9 @@ public final class Backup {
             flush,
             writing,
             listener);
+    if (comparesSnapshots && prefix.isEmpty()) {
+      wired.compareSnapshotsIn(follow.spoolDirectory());
+    }
     agent = Optional.of(wired);
     if (stopped) {
       wired.stop();

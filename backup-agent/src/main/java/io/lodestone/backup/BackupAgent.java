@@ -70,6 +70,8 @@ public final class BackupAgent {
   private final CoalescedRequest<Boolean> synthesis = new CoalescedRequest<>();
   private volatile Path synthesisDirectory = Path.of("");
   private volatile Optional<BackupMonitor> monitor = Optional.empty();
+  private volatile Optional<SnapshotComparisonScheduler> comparisons = Optional.empty();
+  private volatile Optional<Path> comparisonDirectory = Optional.empty();
   private volatile boolean doubted;
   private volatile boolean ended;
 
@@ -254,9 +256,15 @@ public final class BackupAgent {
     monitor.ifPresent(BackupMonitor::auditSoon);
   }
 
+  /** Makes the agent compare each new snapshot with the backup before it. Call it before a run. */
+  void compareSnapshotsIn(Path spoolDirectory) {
+    comparisonDirectory = Optional.of(spoolDirectory);
+  }
+
   private void baseTaken(Lineage lineage) {
     base.grant(true);
     monitor.ifPresent(running -> running.watch(lineage));
+    comparisons.ifPresent(scheduler -> scheduler.compareSoon(lineage));
   }
 
   /**
@@ -293,9 +301,16 @@ public final class BackupAgent {
     WriterOpener opener =
         new WriterOpener(repository, connection.clusterId(), prefix, holder, writing);
     try (RepositoryWriter writer = opener.open(timeout);
-        BackupMonitor audits = newMonitor(stopCondition)) {
+        BackupMonitor audits = newMonitor(stopCondition);
+        SnapshotComparisonScheduler comparing =
+            new SnapshotComparisonScheduler(
+                repository, comparisonDirectory, writing.clock(), audits::auditSoon)) {
       monitor = Optional.of(audits);
+      comparisons = Optional.of(comparing);
       audits.start();
+      if (stopCondition == StopCondition.FOLLOW && writer.resumeFrom().end().isPresent()) {
+        comparing.compareSoon(writer.lineage());
+      }
       try {
         write(writer, stopCondition, target, progress);
       } catch (LodestoneException e) {
@@ -304,6 +319,7 @@ public final class BackupAgent {
         throw new BackupDamagedException(writer.lineage(), damage.message());
       }
       if (stopCondition != StopCondition.FOLLOW && !mustEnd(writer)) {
+        comparing.finish(this::isStopped);
         audits.finish();
       }
       Optional<BackupDamagedException> damage = audits.damage(writer.lineage());

@@ -66,6 +66,17 @@ public final class BackupInspection implements Inspection {
         InspectionFinding.fine(
             lineage.toString(),
             described.bases().size() + " bases, " + described.objects() + " objects"));
+    verdict
+        .matchedSnapshot()
+        .ifPresent(
+            match ->
+                seen.add(
+                    InspectionFinding.fine(
+                        lineage.toString(),
+                        "equal to a snapshot of the cluster at revision "
+                            + match.revision()
+                            + ", "
+                            + match.at())));
     seen.add(proof(verdict.proved()));
     return seen;
   }

@@ -22,6 +22,8 @@ import java.util.Optional;
  * @param checkedAt when the objects were last seen to exist; empty if nobody has looked
  * @param findings the most urgent first
  * @param damage the objects that are known to be damaged or missing
+ * @param matchedSnapshot the last revision at which the backup was equal to a later snapshot of the
+ *     cluster
  */
 public record BackupVerdict(
     Lineage lineage,
@@ -29,7 +31,8 @@ public record BackupVerdict(
     Optional<Proof> proved,
     Optional<Instant> checkedAt,
     List<Finding> findings,
-    List<Damage> damage) {
+    List<Damage> damage,
+    Optional<Proof> matchedSnapshot) {
 
   /** A running agent renews the verdict several times within this time. */
   private static final Duration FRESH = Duration.ofMinutes(2);
@@ -39,14 +42,25 @@ public record BackupVerdict(
     damage = List.copyOf(damage);
   }
 
+  /** A verdict on a backup that was compared with no snapshot. */
+  public BackupVerdict(
+      Lineage lineage,
+      Optional<Point> restorable,
+      Optional<Proof> proved,
+      Optional<Instant> checkedAt,
+      List<Finding> findings,
+      List<Damage> damage) {
+    this(lineage, restorable, proved, checkedAt, findings, damage, Optional.empty());
+  }
+
   /** A revision, and the last time at which it was the cluster's newest. */
   public record Point(long revision, Instant at) {}
 
   /**
-   * A revision that a drill has restored.
+   * A revision that a drill has restored, or that a snapshot has confirmed.
    *
    * @param stateAt when that revision was the cluster's newest; empty if that was not recorded
-   * @param at when the drill ran
+   * @param at when that check ran
    */
   public record Proof(long revision, Optional<Instant> stateAt, Instant at) {}
 
@@ -66,6 +80,8 @@ public record BackupVerdict(
     /** The cluster has lost data, which only an earlier lineage has. */
     DATA_LOST,
     DRILL_FAILED,
+    /** Some points before a snapshot of the cluster are not what that snapshot says they were. */
+    SNAPSHOT_DIFFERS,
     /**
      * The cluster takes no writes, as after a migration, so its backup gets none of the new ones.
      */
@@ -110,7 +126,14 @@ public record BackupVerdict(
                     "; proved up to revision "
                         + proof.revision()
                         + proof.stateAt().map(BackupVerdict::time).orElse(""))
-            .orElse("; never proved by a drill");
+            .orElse("; never proved by a drill")
+        + matchedSnapshot
+            .map(
+                proof ->
+                    "; equal to a snapshot of the cluster at revision "
+                        + proof.revision()
+                        + proof.stateAt().map(BackupVerdict::time).orElse(""))
+            .orElse("");
   }
 
   private static String time(Instant at) {

@@ -24,6 +24,7 @@ import io.lodestone.repository.notes.Marks;
 import io.lodestone.repository.notes.Notes;
 import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.notes.SecondRepositories;
+import io.lodestone.repository.notes.SnapshotComparisons;
 import io.lodestone.repository.notes.SourceHashes;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ReadCachingStore;
@@ -38,6 +39,7 @@ import io.lodestone.repository.retention.LogCompactor;
 import io.lodestone.repository.retention.SpanMerge;
 import io.lodestone.repository.verify.RepositoryDescriber;
 import io.lodestone.repository.verify.RepositoryVerifier;
+import io.lodestone.repository.verify.SnapshotComparator;
 import io.lodestone.repository.verify.VerdictReader;
 import io.lodestone.repository.write.PartUploader;
 import io.lodestone.repository.write.ResumePositionFinder;
@@ -302,9 +304,11 @@ public final class Repository implements AutoCloseable {
 
   /**
    * Records that a person knows of the loss of data or the damage with which a lineage began. The
-   * verdict no longer shows it, and restores take the lineage without asking.
+   * verdict no longer shows it, and restores take the lineage without asking. The same goes for
+   * differences from snapshots.
    */
   public void accept(Lineage lineage) throws IOException {
+    new SnapshotComparisons(log(lineage)).accept();
     Optional<LineageOrigin> origin = origins().of(lineage);
     if (origin.isPresent()) {
       origins().record(lineage, origin.get().accept());
@@ -543,6 +547,18 @@ public final class Repository implements AutoCloseable {
         .set(
             new CheckResults.Drill(
                 proof.provedAt(), proof.revision(), Optional.of(stateAt), Optional.empty()));
+  }
+
+  /**
+   * Compares the newest snapshot of a lineage with the base and the log before it, and records the
+   * result for the verdict. Reads each of them once, and asks no cluster. Empty if that was done
+   * before, or if the snapshot is compacted past the end of that log.
+   *
+   * @param spoolDirectory takes about 100 bytes for each key
+   */
+  public Optional<SnapshotComparison> compareWithSnapshot(
+      Lineage lineage, Path spoolDirectory, Clock clock) throws IOException {
+    return new SnapshotComparator(log(lineage), spoolDirectory, clock).compareNewest();
   }
 
   /** Records a failed drill, which the verdict shows until a later one passes. */

@@ -21,6 +21,7 @@ import picocli.CommandLine.Mixin;
     description = {
       "Accepts the cluster as it is now, after it has lost data or its backup had to begin again.",
       "The verdict no longer reports that, and restores take the newest lineage without asking.",
+      "Also accepts that a part of the backup differs from a snapshot.",
       "Deletes nothing: the earlier lineage can still be restored by a time or by --lineage."
     },
     footerHeading = "%nExample:%n",

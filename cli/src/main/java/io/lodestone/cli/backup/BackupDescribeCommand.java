@@ -66,6 +66,9 @@ public final class BackupDescribeCommand implements Callable<Integer> {
         .fact("verdict", verdict.summary())
         .list("findings");
     verdict
+        .matchedSnapshot()
+        .ifPresent(match -> report.fact("snapshotMatchedRevision", match.revision()));
+    verdict
         .findings()
         .forEach(
             found ->

@@ -7,6 +7,7 @@ import io.lodestone.repository.BackupVerdict.Kind;
 import io.lodestone.repository.BackupVerdict.Point;
 import io.lodestone.repository.BackupVerdict.Proof;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.SnapshotComparison;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.notes.CheckResults;
@@ -16,6 +17,7 @@ import io.lodestone.repository.notes.DrillProofs;
 import io.lodestone.repository.notes.LineageOrigin;
 import io.lodestone.repository.notes.LineageOrigin.Loss;
 import io.lodestone.repository.notes.Origins;
+import io.lodestone.repository.notes.SnapshotComparisons;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
 import io.lodestone.repository.remedy.LineageRemedy;
@@ -61,6 +63,8 @@ public final class VerdictReader {
     Optional<Point> restorable = judgeDamage(index, List.copyOf(damage));
     Optional<Drill> drill = checks.drill();
     drill.ifPresent(this::judgeDrill);
+    SnapshotComparisons.Results comparisons = new SnapshotComparisons(log).read();
+    comparisons.differences().forEach(this::judgeDifference);
     judgeOrigin();
     if (audit.filter(Audit::sourceFenced).isPresent()) {
       add(
@@ -70,7 +74,15 @@ public final class VerdictReader {
           RepositoryRemedy.INSPECT);
     }
     return new BackupVerdict(
-        lineage, restorable, proof(drill), audit.map(Audit::at), findings, List.copyOf(damage));
+        lineage,
+        restorable,
+        proof(drill),
+        audit.map(Audit::at),
+        findings,
+        List.copyOf(damage),
+        comparisons
+            .agreed()
+            .map(match -> new Proof(match.revision(), Optional.of(match.stateAt()), match.at())));
   }
 
   private Optional<Point> judgeDamage(RecoveryPointIndex index, List<Damage> damage)
@@ -120,6 +132,20 @@ public final class VerdictReader {
                     "take a new base, then repeat the drill",
                     RepositoryRemedy.TAKE_BASE,
                     RepositoryRemedy.RUN_DRILL));
+  }
+
+  private void judgeDifference(SnapshotComparison comparison) {
+    add(
+        Kind.SNAPSHOT_DIFFERS,
+        "the backup of revisions "
+            + comparison.firstRevision()
+            + " to "
+            + comparison.revision()
+            + " differs from the snapshot after it: "
+            + comparison.difference().orElse(""),
+        "compare the cluster's members, since one of them may have other data. Restore a later point if you can; then accept the difference",
+        RepositoryRemedy.INSPECT,
+        RepositoryRemedy.ACCEPT);
   }
 
   private void judgeOrigin() throws IOException {
