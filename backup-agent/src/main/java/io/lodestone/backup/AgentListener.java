@@ -2,6 +2,7 @@ package io.lodestone.backup;
 
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Lineage;
+import io.lodestone.revisions.RevisionRecord;
 import java.time.Instant;
 
 /**
@@ -32,6 +33,9 @@ public interface AgentListener {
 
   /** Reports how many records the agent has captured since it began. */
   default void captured(long records) {}
+
+  /** Reports each row as it arrives, also those of a base. */
+  default void changed(RevisionRecord row) {}
 
   /** Reports that everything up to {@code revision} has arrived, and waits to become durable. */
   default void complete(long revision) {}

@@ -51,6 +51,7 @@ final class BackupProgress {
   }
 
   void captured(RevisionRecord record) {
+    listener.changed(record);
     bytes += record.value().size();
     if (++records % REPORT_EVERY == 0) {
       listener.captured(records);

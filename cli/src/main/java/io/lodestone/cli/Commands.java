@@ -59,6 +59,9 @@ import io.lodestone.cli.restore.RestoreKeysCommand;
 import io.lodestone.cli.restore.RestoreObjectsCommand;
 import io.lodestone.cli.restore.RestorePlanCommand;
 import io.lodestone.cli.restore.RestoreSalvageCommand;
+import io.lodestone.cli.setup.InitCommand;
+import io.lodestone.cli.setup.SettingsDefaults;
+import io.lodestone.cli.setup.StatusCommand;
 import io.lodestone.cli.store.StoreCommand;
 import java.util.List;
 import java.util.Map;
@@ -82,6 +85,8 @@ final class Commands {
           List.of(
               HelpCommand.class,
               DemoCommand.class,
+              InitCommand.class,
+              StatusCommand.class,
               StoreCommand.class,
               BackupCommand.class,
               RecoverCommand.class,
@@ -157,6 +162,10 @@ final class Commands {
               MigrateCopyCommand.class,
               MigrateV2Command.class));
 
+  /** These take the command lines of etcd's programs, and nothing else. */
+  private static final Set<Class<?>> WITH_ETCD_FLAGS =
+      Set.of(GatewayCommand.class, ProxyCommand.class);
+
   private final Predicate<String> named;
 
   private Commands(Predicate<String> named) {
@@ -176,6 +185,9 @@ final class Commands {
 
   private CommandLine completeCommand(Object command, Class<?> type) {
     CommandLine line = new CommandLine(command);
+    if (!WITH_ETCD_FLAGS.contains(type)) {
+      SettingsDefaults.addOptions(line.getCommandSpec());
+    }
     line.getCommandSpec().usageMessage().sortOptions(false); // what belongs together stays so
     for (Class<?> below : BELOW.getOrDefault(type, List.of())) {
       Command annotation = below.getAnnotation(Command.class);

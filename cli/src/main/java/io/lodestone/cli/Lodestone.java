@@ -1,6 +1,8 @@
 package io.lodestone.cli;
 
 import io.lodestone.api.DnsCacheSettings;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.backup.config.SettingsLocation;
 import io.lodestone.cli.backup.BackupAgentCommand;
 import io.lodestone.cli.ctl.CtlCommand;
 import io.lodestone.cli.option.Converters;
@@ -8,12 +10,15 @@ import io.lodestone.cli.output.HelpPage;
 import io.lodestone.cli.process.Program;
 import io.lodestone.cli.process.Shutdown;
 import io.lodestone.cli.process.StandardOutput;
+import io.lodestone.cli.setup.SettingsDefaults;
+import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.settings.SmartPunctuation;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ParseResult;
@@ -33,6 +38,8 @@ import picocli.CommandLine.RunLast;
     footerHeading = "%nExamples:%n",
     footer = {
       "  lodestone demo",
+      "  lodestone init s3://backups/prod --service",
+      "  lodestone status",
       "  lodestone console",
       "  lodestone store --data-dir /var/lib/lodestone",
       "  lodestone backup run --endpoints 10.0.0.1:2379 --repository s3://backups/prod",
@@ -54,9 +61,17 @@ public final class Lodestone implements Program {
   private static final String UNREADABLE = "\uFFFD";
 
   private final Shutdown shutdown;
+  private final SettingsLocation location;
+  private final SettingsDefaults defaults;
 
   Lodestone(Shutdown shutdown) {
+    this(shutdown, SettingsLocation.here());
+  }
+
+  private Lodestone(Shutdown shutdown, SettingsLocation location) {
     this.shutdown = shutdown;
+    this.location = location;
+    this.defaults = new SettingsDefaults(location);
   }
 
   public static void main(String[] arguments) {
@@ -116,11 +131,31 @@ public final class Lodestone implements Program {
     return shutdown;
   }
 
+  @Override
+  public SettingsLocation settingsLocation() {
+    return location;
+  }
+
+  @Override
+  public Optional<ObjectStoreCredentials> credentialsFor(String address) {
+    return defaults.credentialsFor(address);
+  }
+
   /**
    * Runs one command and returns its exit code: results go to {@code out}, everything else to
    * {@code err}.
    */
   static int run(Shutdown shutdown, PrintWriter out, PrintWriter err, String... arguments) {
+    return run(shutdown, SettingsLocation.here(), out, err, arguments);
+  }
+
+  /** The same, with settings that are looked for elsewhere. */
+  static int run(
+      Shutdown shutdown,
+      SettingsLocation location,
+      PrintWriter out,
+      PrintWriter err,
+      String... arguments) {
     if (Arrays.stream(arguments).anyMatch(Lodestone::isPasted)) {
       err.println(
           "error: an argument begins with a quote or a dash that a word processor has made");
@@ -130,9 +165,10 @@ public final class Lodestone implements Program {
     if (arguments.length > 0 && arguments[0].equals("grpc-proxy")) {
       String[] renamed = arguments.clone();
       renamed[0] = "proxy"; // etcd's command line works as it is
-      return run(shutdown, out, err, renamed);
+      return run(shutdown, location, out, err, renamed);
     }
-    CommandLine line = Commands.of(new Lodestone(shutdown), arguments);
+    Lodestone program = new Lodestone(shutdown, location);
+    CommandLine line = Commands.of(program, arguments);
     // The following settings also apply to all subcommands of the line.
     line.setOut(out).setErr(err);
     line.setCaseInsensitiveEnumValuesAllowed(true);
@@ -144,7 +180,11 @@ public final class Lodestone implements Program {
     line.setParameterExceptionHandler(new UsageErrorMessages());
     line.setExecutionExceptionHandler(new FailureMessages());
     line.setExecutionStrategy(parsed -> runAndPrint(parsed, out, err));
-    return line.execute(arguments);
+    try {
+      return line.execute(program.defaults.complete(line, err, arguments));
+    } catch (LodestoneException e) {
+      return FailureMessages.print(e, err);
+    }
   }
 
   private static int runAndPrint(ParseResult parsed, PrintWriter out, PrintWriter err) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.lodestone.backup.config.SettingsLocation;
 import io.lodestone.cli.process.Shutdown;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.JavaProgram;
@@ -44,9 +45,16 @@ public final class Cli {
   }
 
   public static Outcome run(String... arguments) {
+    return run(new SettingsLocation(Map.of(), Path.of("/nonexistent")), arguments);
+  }
+
+  /** The same with the settings of a machine. */
+  static Outcome run(SettingsLocation settings, String... arguments) {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
-    int code = Lodestone.run(new Shutdown(), new PrintWriter(out), new PrintWriter(err), arguments);
+    int code =
+        Lodestone.run(
+            new Shutdown(), settings, new PrintWriter(out), new PrintWriter(err), arguments);
     return new Outcome(code, out.toString(), err.toString());
   }
 

@@ -15,6 +15,7 @@ import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.lineage.LineageDrop;
 import io.lodestone.repository.lineage.OriginFinder;
 import io.lodestone.repository.lookup.SelectedRows;
+import io.lodestone.repository.notes.BaseRequests;
 import io.lodestone.repository.notes.CheckResults;
 import io.lodestone.repository.notes.DamageListener;
 import io.lodestone.repository.notes.DrillProofs;
@@ -521,6 +522,12 @@ public final class Repository implements AutoCloseable {
     return mark;
   }
 
+  /** Like {@link #mark}, for a time. A mark that exists stays as it is. */
+  public void markUntil(Lineage lineage, long revision, Instant until, Clock clock)
+      throws IOException {
+    new Marks(log(lineage)).set(new Mark(revision, clock.instant(), Optional.of(until)));
+  }
+
   /** Leaves a marked revision to retention; fails if it is not marked. */
   public void unmark(Lineage lineage, long revision) throws IOException {
     new Marks(log(lineage)).remove(revision);
@@ -597,6 +604,11 @@ public final class Repository implements AutoCloseable {
   /** The certificates and settings that agents keep of their machines. */
   public FileSets fileSets() {
     return new FileSets(store, cipher);
+  }
+
+  /** The requests to the agent that writes a history, as in {@link Lineage#clusterId}. */
+  public BaseRequests baseRequests(long history) {
+    return new BaseRequests(store, history);
   }
 
   /** The plans by which the machines of a cluster agree on one recovery. */

@@ -133,8 +133,17 @@ public final class AgentConfigFile {
 
   /** Notes a mistake if {@code name} cannot be that of a cluster. */
   public static void checkName(String name, SettingsGroup cluster) {
+    try {
+      requireName(name);
+    } catch (InvalidConfigException e) {
+      cluster.mistake(e.getMessage(), e.hint());
+    }
+  }
+
+  /** Fails with a hint if {@code name} cannot be that of a cluster. */
+  public static void requireName(String name) {
     if (!NAME.matcher(name).matches()) {
-      cluster.mistake(
+      throw new InvalidConfigException(
           "'" + name + "' cannot be the name of a cluster",
           "use up to 63 letters, digits, dots, underscores and dashes");
     }

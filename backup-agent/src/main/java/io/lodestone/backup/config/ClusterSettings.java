@@ -2,7 +2,9 @@ package io.lodestone.backup.config;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.backup.FlushPolicy;
+import io.lodestone.backup.deletions.DeletionPolicy;
 import io.lodestone.backup.files.FileSelection;
+import io.lodestone.backup.notify.NotifySettings;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.repository.RetentionPolicy;
 import io.lodestone.repository.WriterSettings;
@@ -22,6 +24,7 @@ import java.util.Optional;
  * @param keep what {@link ScheduledTask#EXPIRE} keeps; present if that task is scheduled
  * @param quotaBytes the members' {@code --quota-backend-bytes}, for {@link ScheduledTask#INSPECT}
  * @param files the files of this machine that are kept beside the data
+ * @param deletions what counts as a mass deletion; empty if none is looked for
  */
 public record ClusterSettings(
     String name,
@@ -35,7 +38,9 @@ public record ClusterSettings(
     Map<ScheduledTask, Schedule> schedules,
     Optional<RetentionPolicy> keep,
     long quotaBytes,
-    FileSelection files) {
+    FileSelection files,
+    NotifySettings notifications,
+    Optional<DeletionPolicy> deletions) {
   public ClusterSettings {
     schedules = Map.copyOf(schedules);
   }

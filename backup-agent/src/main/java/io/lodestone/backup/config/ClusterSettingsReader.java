@@ -5,7 +5,9 @@ import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.FlushPolicy;
 import io.lodestone.backup.SourceHashPolicy;
+import io.lodestone.backup.deletions.DeletionPolicy;
 import io.lodestone.backup.files.FileSelection;
+import io.lodestone.backup.notify.NotifySettings;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Credentials;
 import io.lodestone.client.Endpoint;
@@ -37,6 +39,13 @@ final class ClusterSettingsReader {
 
   /** The default of etcd's {@code --quota-backend-bytes}. */
   private static final long QUOTA_BYTES = 2L << 30;
+
+  /** Retention deletes whole bases with their logs, so it needs new ones. */
+  private static final Map<ScheduledTask, String> NEEDED_BY_KEEP =
+      Map.of(
+          ScheduledTask.BASE, "daily at 02:30",
+          ScheduledTask.COMPACT, "every 10m",
+          ScheduledTask.EXPIRE, "daily at 04:00");
 
   private final SecretReader secrets;
 
@@ -70,6 +79,8 @@ final class ClusterSettingsReader {
           "files are kept only in an encrypted backup, since they have private keys",
           "give the repository a keyset");
     }
+    NotifySettings notifications = new AlarmSettingsReader(secrets).notifications(group, seal);
+    Optional<DeletionPolicy> deletions = AlarmSettingsReader.deletions(group);
     checkRetention(group, schedules);
     checkCopy(group, schedules);
     checkPrefix(group, schedules);
@@ -89,7 +100,9 @@ final class ClusterSettingsReader {
                 schedules,
                 keep,
                 quotaBytes,
-                files));
+                files,
+                notifications,
+                deletions));
   }
 
   Optional<ClientOptions> source(SettingsGroup group) {
@@ -178,7 +191,7 @@ final class ClusterSettingsReader {
     return address.map(at -> new RepositorySettings(at, credentials, cipher));
   }
 
-  private Optional<ObjectStoreCredentials> credentials(SettingsGroup group) {
+  Optional<ObjectStoreCredentials> credentials(SettingsGroup group) {
     Optional<ReloadingSecret> access = secrets.find(group, "access-key");
     Optional<ReloadingSecret> secret = secrets.find(group, "secret-key");
     Optional<ReloadingSecret> token = secrets.find(group, "session-token");
@@ -202,7 +215,7 @@ final class ClusterSettingsReader {
   }
 
   /** Reads when captured changes become durable. */
-  private static FlushPolicy flushPolicy(SettingsGroup group) {
+  static FlushPolicy flushPolicy(SettingsGroup group) {
     FlushPolicy policy = FlushPolicy.DEFAULT;
     String interval = group.either("flush-interval", "seal-interval");
     policy = group.value(interval, Durations::positive).map(policy::every).orElse(policy);
@@ -249,6 +262,16 @@ final class ClusterSettingsReader {
         schedule(group, task.label(), zone).ifPresent(found -> schedules.put(task, found));
       }
     }
+    if (cluster.has("keep") && !group.has(ScheduledTask.EXPIRE.label())) {
+      NEEDED_BY_KEEP.forEach(
+          (task, when) -> {
+            boolean synthesized =
+                task == ScheduledTask.BASE && schedules.containsKey(ScheduledTask.SYNTHESIZE);
+            if (!group.has(task.label()) && !synthesized) {
+              schedules.put(task, Schedule.of(when, zone));
+            }
+          });
+    }
     group.checkNames();
     return schedules;
   }
@@ -267,7 +290,7 @@ final class ClusterSettingsReader {
     }
     SettingsGroup group = schedules.group(name);
     Optional<String> cron =
-        group.required("cron", "write cron: '0 30 3 * * ?'", SettingValues::cron);
+        group.required("cron", "write cron: daily at 03:30", SettingValues::cron);
     ZoneId own = group.value("time-zone", Zones::required).orElse(zone);
     Schedule.Missed missed =
         group.value("missed", SettingValues::missed).orElse(Schedule.Missed.RUN);
@@ -310,7 +333,7 @@ final class ClusterSettingsReader {
     if (schedules.containsKey(ScheduledTask.COPY) && !group.has("copy-to")) {
       group.mistake(
           "schedules",
-          "copy is scheduled, but nothing says whereto",
+          "copy is scheduled, but there is no second repository",
           "write copy-to: s3://other-bucket/prefix");
     }
     if (group.has("copy-to") && !schedules.containsKey(ScheduledTask.COPY)) {
@@ -327,7 +350,10 @@ final class ClusterSettingsReader {
           "write keep: any point for 48 h, daily for 30 d");
     }
     if (group.has("keep") && !schedules.containsKey(ScheduledTask.EXPIRE)) {
-      group.mistake("keep", "nothing expires without a schedule for it", "add schedules: expire");
+      group.mistake(
+          "keep",
+          "nothing expires without a schedule for it",
+          "give expire a schedule, or leave it out for the usual one");
     }
   }
 }

@@ -2,6 +2,7 @@ package io.lodestone.backup.config;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.config.Schedule.Missed;
+import io.lodestone.settings.Numbers;
 import io.lodestone.settings.Sizes;
 import java.text.ParseException;
 import java.time.Instant;
@@ -42,21 +43,32 @@ final class SettingValues {
     };
   }
 
+  /** Reads a share, as in {@code 25%}. */
+  static int percent(String text) {
+    return (int) Numbers.between(1, 100, text.replaceFirst("\\s*%\\s*$", ""));
+  }
+
+  /** Returns Quartz's expression for a schedule in any form of {@link ScheduleText}. */
   static String cron(String text) {
+    String cron = ScheduleText.toQuartz(text);
     try {
-      if (new CronExpression(text).getNextValidTimeAfter(Date.from(Instant.now())) == null) {
+      if (new CronExpression(cron).getNextValidTimeAfter(Date.from(Instant.now())) == null) {
         throw new LodestoneException(
-            "'" + text + "' is not a schedule: its time has passed", "leave the year away");
+            "'" + text + "' is not a schedule: it is never due",
+            "name a day that exists, and no year");
       }
-      return text;
+      return cron;
     } catch (ParseException e) {
       throw new LodestoneException(
           "'"
               + text
               + "' is not a schedule: "
               + e.getMessage().toLowerCase(Locale.ROOT).replaceFirst("[.]$", ""),
-          "write seconds, minutes, hours, day of month, month, day of week, one of the two days"
-              + " as ?: '0 30 3 * * ?' is 03:30 every day",
+          cron.equals(text)
+              ? "six fields are Quartz's: seconds first, and ? for one of the two days, as in"
+                  + " '0 30 2 * * ?'. Or "
+                  + ScheduleText.HINT
+              : ScheduleText.HINT,
           e);
     }
   }

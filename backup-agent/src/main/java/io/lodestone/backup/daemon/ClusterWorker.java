@@ -7,8 +7,10 @@ import io.lodestone.backup.BackupDamagedException;
 import io.lodestone.backup.RepairPauses;
 import io.lodestone.backup.config.ClusterSettings;
 import io.lodestone.backup.config.ScheduledTask;
+import io.lodestone.backup.deletions.DeletionAlarm;
 import io.lodestone.backup.files.FileKeeper;
 import io.lodestone.backup.metrics.ClusterMetrics;
+import io.lodestone.backup.notify.Notifier;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.FollowOptions;
@@ -23,6 +25,7 @@ import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.files.FileSets;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.revisions.RevisionRecord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -66,6 +69,7 @@ final class ClusterWorker {
   private final RepositoryOpener door;
   private final ClusterTaskQueue tasks;
   private final ScheduledInspections inspections;
+  private final Notifier notifier;
   private final Thread thread;
   private final Backoff backoff = Backoff.doubling(FIRST_PAUSE, LONGEST_PAUSE);
   private final RepairPauses repairPauses = new RepairPauses();
@@ -89,6 +93,8 @@ final class ClusterWorker {
     TaskActions work = new TaskActions(plan, holder, door, follow.spoolDirectory(), metrics, clock);
     this.tasks = new ClusterTaskQueue(plan, work, metrics);
     this.inspections = new ScheduledInspections(plan, door, metrics, schedules, clock);
+    this.notifier =
+        new Notifier(plan.notifications(), plan.name(), holder.agentId(), metrics, clock);
     this.thread = Threads.daemon("agent-" + plan.name(), this::run);
   }
 
@@ -98,6 +104,7 @@ final class ClusterWorker {
 
   void start() {
     inspections.start();
+    notifier.start();
     thread.start();
   }
 
@@ -127,7 +134,8 @@ final class ClusterWorker {
         plan.files().isEmpty()
             ? Optional.empty()
             : Optional.of(FileKeeper.repeat(Duration.ZERO, this::keepFiles));
-    try (tasks;
+    try (notifier;
+        tasks;
         inspections) {
       while (!isStopped()) {
         attempt();
@@ -271,14 +279,13 @@ final class ClusterWorker {
               .following(follow)
               .clock(clock)
               .ignoreLease(lease.id())
-              .withoutRetries()
-              .listener(new Turn(repository, lease, waited));
+              .withoutRetries();
       plan.prefix().ifPresent(backup::prefix);
       if (takeover.equals(TakeoverTimeout.FORCED)) {
         backup.takeOver();
       }
-      try {
-        follow(backup);
+      try (Turn turn = new Turn(connection, repository, lease, waited)) {
+        follow(backup.listener(turn));
         return;
       } catch (RepositoryHeldException e) {
         if (!waitingFor.equals(e.holder().toString())) {
@@ -312,7 +319,8 @@ final class ClusterWorker {
   }
 
   /** Handles the events of the agent while it writes the backup log. */
-  private final class Turn implements AgentListener {
+  private final class Turn implements AgentListener, AutoCloseable {
+    private final EtcdConnection connection;
     private final Repository repository;
     private final AgentLease lease;
     private final boolean waited;
@@ -320,10 +328,14 @@ final class ClusterWorker {
     /** The lineage, while it has no base and so nothing for the tasks to do. */
     private Optional<Lineage> withoutBase = Optional.empty();
 
+    private Optional<DeletionAlarm> alarm = Optional.empty();
+    private Optional<BaseRequestListener> requests = Optional.empty();
+
     /**
      * @param waited whether this agent had to wait for another one
      */
-    Turn(Repository repository, AgentLease lease, boolean waited) {
+    Turn(EtcdConnection connection, Repository repository, AgentLease lease, boolean waited) {
+      this.connection = connection;
       this.repository = repository;
       this.lease = lease;
       this.waited = waited;
@@ -333,6 +345,14 @@ final class ClusterWorker {
     public void writing(Lineage lineage, long revision) {
       lease.keepAlive();
       metrics.writing(lineage, revision);
+      if (alarm.isEmpty()) {
+        alarm =
+            plan.deletions()
+                .map(
+                    policy ->
+                        new DeletionAlarm(plan, policy, connection, repository, notifier, clock));
+      }
+      alarm.ifPresent(one -> one.writing(lineage, revision));
       if (waited) {
         metrics.tookOver();
       }
@@ -350,6 +370,15 @@ final class ClusterWorker {
 
     private void keepSchedules(Lineage lineage) {
       tasks.begin(lineage.clusterId(), current.orElseThrow());
+      if (requests.isEmpty()) {
+        requests =
+            Optional.of(
+                new BaseRequestListener(
+                    plan.name(),
+                    repository.baseRequests(lineage.clusterId()),
+                    holder,
+                    current.orElseThrow()));
+      }
       plan.schedules()
           .forEach(
               (task, schedule) -> {
@@ -387,6 +416,7 @@ final class ClusterWorker {
     @Override
     public void diverged(Lineage lineage) {
       metrics.diverged(lineage);
+      alarm.ifPresent(one -> one.diverged(lineage));
     }
 
     @Override
@@ -395,8 +425,14 @@ final class ClusterWorker {
     }
 
     @Override
+    public void changed(RevisionRecord row) {
+      alarm.ifPresent(one -> one.changed(row));
+    }
+
+    @Override
     public void complete(long revision) {
       metrics.complete(revision);
+      alarm.ifPresent(one -> one.complete(revision));
     }
 
     @Override
@@ -408,8 +444,15 @@ final class ClusterWorker {
     public void durable(long revision, Instant at, long waitingBytes) {
       backoff.reset();
       metrics.durable(revision, at, waitingBytes);
+      alarm.ifPresent(one -> one.durable(revision, at, waitingBytes));
       withoutBase.ifPresent(this::keepSchedules);
       withoutBase = Optional.empty();
+    }
+
+    @Override
+    public void close() {
+      alarm.ifPresent(DeletionAlarm::close);
+      requests.ifPresent(BaseRequestListener::close);
     }
   }
 }

@@ -184,7 +184,8 @@ public final class ClusterMetrics implements AgentListener {
     inspectionDue = next;
   }
 
-  Optional<InspectionRun> inspection() {
+  /** The findings of the newest inspection. */
+  public Optional<InspectionRun> inspection() {
     return inspection;
   }
 

@@ -193,6 +193,34 @@ class AgentConfigFileTest {
   }
 
   @Test
+  void keepBringsTheSchedulesThatItNeeds() {
+    assertThat(schedulesBesideKeep(Map.of()))
+        .containsOnlyKeys(ScheduledTask.BASE, ScheduledTask.COMPACT, ScheduledTask.EXPIRE);
+    assertThat(schedulesBesideKeep(Map.of("synthesize", "@daily", "compact", "never")))
+        .containsOnlyKeys(ScheduledTask.SYNTHESIZE, ScheduledTask.EXPIRE);
+    assertThat(schedulesBesideKeep(Map.of("expire", "0 0 4 * * ?")))
+        .as("settings that name their own")
+        .containsOnlyKeys(ScheduledTask.EXPIRE);
+    assertThatThrownBy(() -> schedulesBesideKeep(Map.of("expire", "never")))
+        .hasMessageContaining("nothing expires without a schedule");
+  }
+
+  private static Map<ScheduledTask, Schedule> schedulesBesideKeep(Map<String, String> own) {
+    return SettingsSections.cluster(
+            "prod",
+            Map.of(
+                "source",
+                Map.of("endpoints", "a:2379"),
+                "repository",
+                "/r",
+                "keep",
+                "7 bases",
+                "schedules",
+                own))
+        .schedules();
+  }
+
+  @Test
   void everyMistakeIsNamedWithItsPlaceAndAHint() {
     assertThat(
             mistakes(
@@ -207,7 +235,7 @@ class AgentConfigFileTest {
                 "    seal-interval: soon",
                 "    keep: everything",
                 "    schedules:",
-                "      base: '30 3 * * *'",
+                "      base: '30 3 * * 8'",
                 "      verifi: 0 0 3 * * ?",
                 "  'a b':",
                 "    source: {endpoints: b}",
@@ -227,15 +255,11 @@ class AgentConfigFileTest {
                     .startsWith("8:17: repository: no kind of repository has the address"),
             told -> assertThat(told).startsWith("9:20: seal-interval: 'soon' is not a time"),
             told ->
-                assertThat(told)
-                    .startsWith("10:5: nothing expires without a schedule")
-                    .contains("expire"),
-            told ->
                 assertThat(told).startsWith("10:11: keep: 'everything' does not say what to keep"),
             told ->
                 assertThat(told)
-                    .startsWith("12:13: base: '30 3 * * *' is not a schedule")
-                    .contains("'0 30 3 * * ?'"),
+                    .startsWith("12:13: base: '30 3 * * 8' is not a schedule")
+                    .contains("'daily at 02:30'"),
             told ->
                 assertThat(told)
                     .startsWith("13:7: unknown setting 'verifi'; did you mean 'verify'?"),
@@ -274,11 +298,13 @@ class AgentConfigFileTest {
                 "      copy: 0 0 3 * * ?",
                 "      verify: {time-zone: Mars/Olympus, missed: maybe}"))
         .satisfiesExactly(
-            told -> assertThat(told).startsWith("5:5: copy is scheduled, but nothing says whereto"),
+            told ->
+                assertThat(told)
+                    .startsWith("5:5: copy is scheduled, but there is no second repository"),
             told ->
                 assertThat(told)
                     .startsWith("5:5: expire is scheduled, but nothing says what to keep"),
-            told -> assertThat(told).contains("its time has passed"),
+            told -> assertThat(told).contains("it is never due"),
             told -> assertThat(told).contains("has no 'cron'"),
             told -> assertThat(told).contains("'Mars/Olympus' is not a time zone"),
             told -> assertThat(told).contains("'maybe' does not say what to do"));

@@ -3,6 +3,7 @@ package io.lodestone.cli.backup;
 import io.lodestone.backup.config.AgentConfig;
 import io.lodestone.backup.config.AgentConfigFile;
 import io.lodestone.backup.config.ClusterSettings;
+import io.lodestone.backup.config.SettingsLocation;
 import io.lodestone.backup.config.WritableFolders;
 import io.lodestone.backup.daemon.AgentDaemon;
 import io.lodestone.cli.output.OutputOption;
@@ -10,9 +11,11 @@ import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.cli.process.Program;
 import io.lodestone.repository.RetentionPolicy;
+import io.lodestone.settings.InvalidConfigException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
@@ -37,7 +40,8 @@ import picocli.CommandLine.Spec;
     footerHeading = "%nExamples:%n",
     footer = {
       "  lodestone backup agent --config /etc/lodestone/agent.yaml",
-      "  lodestone backup agent --config /etc/lodestone/agent.yaml --check"
+      "  lodestone backup agent --check",
+      "  lodestone backup agent --test-notifications"
     })
 public final class BackupAgentCommand implements Callable<Integer> {
   private static final int SHOWN_TIMES = 3;
@@ -48,10 +52,11 @@ public final class BackupAgentCommand implements Callable<Integer> {
 
   @Option(
       names = "--config",
-      required = true,
       paramLabel = "FILE",
-      description = "the settings: see docs/backup-agent.md")
-  private Path config = Path.of("");
+      description =
+          "the settings: see docs/backup-agent.md; default: LODESTONE_CONFIG, else agent.yaml in"
+              + " ~/.config/lodestone or /etc/lodestone")
+  private Optional<Path> config = Optional.empty();
 
   @Option(
       names = "--check",
@@ -59,6 +64,12 @@ public final class BackupAgentCommand implements Callable<Integer> {
           "say whether the settings hold and the folders can be written, and when schedules are due"
               + " next; then end")
   private boolean check;
+
+  @Option(
+      names = "--test-notifications",
+      description =
+          "send a test to each receiver of each cluster; then end, with 1 if one has failed")
+  private boolean testNotifications;
 
   /** A request from another thread to the command's own. */
   private enum ControlRequest {
@@ -78,7 +89,12 @@ public final class BackupAgentCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    AgentConfigFile file = new AgentConfigFile(config, System.getenv());
+    SettingsLocation location = Program.of(command).settingsLocation();
+    AgentConfigFile file =
+        new AgentConfigFile(config.orElseGet(location::require), location.environment());
+    if (testNotifications) {
+      return sendTests(file.read());
+    }
     if (check) {
       AgentConfig settings = file.read();
       WritableFolders.require(settings);
@@ -94,6 +110,31 @@ public final class BackupAgentCommand implements Callable<Integer> {
       }
     }
     return ExitCodes.DONE;
+  }
+
+  private int sendTests(AgentConfig settings) throws InterruptedException {
+    if (settings.clusters().stream().allMatch(plan -> plan.notifications().isEmpty())) {
+      throw new InvalidConfigException(
+          "the settings name no receiver", "add notify: {slack-file: FILE}, or another one");
+    }
+    Report report = new Report();
+    boolean failed = false;
+    for (ClusterSettings plan : settings.clusters()) {
+      var failures = plan.notifications().sendTest(plan.name(), settings.agentId());
+      failures.forEach(
+          (receiver, failure) ->
+              report.row(
+                  "notifications",
+                  "cluster",
+                  plan.name(),
+                  "receiver",
+                  receiver,
+                  "result",
+                  failure.orElse("sent")));
+      failed |= failures.values().stream().anyMatch(Optional::isPresent);
+    }
+    output.print(report);
+    return failed ? ExitCodes.FAILED : ExitCodes.DONE;
   }
 
   private void print(AgentConfig settings) {

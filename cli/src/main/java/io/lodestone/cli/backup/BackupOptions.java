@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.lodestone.backup.AgentListener;
 import io.lodestone.backup.Backup;
 import io.lodestone.backup.BackupReport;
+import io.lodestone.backup.daemon.RequestedBase;
 import io.lodestone.backup.files.FileSelection;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.CommaList;
@@ -14,7 +15,9 @@ import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.cli.process.Program;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositoryHeldException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -82,6 +85,16 @@ final class BackupOptions {
    * @param ofCommand adds the options of the command to the shared ones
    */
   int run(UnaryOperator<Backup> ofCommand) throws IOException, InterruptedException {
+    return run(ofCommand, /* asksAgent= */ false);
+  }
+
+  /** Takes one base, or has the agent take it that writes to the repository. */
+  int snapshot() throws IOException, InterruptedException {
+    return run(Backup::snapshot, /* asksAgent= */ true);
+  }
+
+  private int run(UnaryOperator<Backup> ofCommand, boolean asksAgent)
+      throws IOException, InterruptedException {
     if (prefix.filter(ByteString::isEmpty).isPresent()) {
       throw new ParameterException(
           command.commandLine(), "an empty --prefix means all keys: leave it out");
@@ -109,7 +122,16 @@ final class BackupOptions {
         backup.takeOver();
       }
       Program.of(command).shutdown().onStop(backup::stop);
-      print(backup.run());
+      try {
+        print(backup.run());
+      } catch (RepositoryHeldException e) {
+        if (!asksAgent) {
+          throw e;
+        }
+        Thread waiting = Thread.currentThread();
+        Program.of(command).shutdown().onStop(waiting::interrupt);
+        print(RequestedBase.await(opened, Lineage.history(connection.clusterId(), prefix), e));
+      }
       return ExitCodes.DONE;
     }
   }

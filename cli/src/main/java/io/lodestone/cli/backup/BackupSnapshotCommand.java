@@ -1,6 +1,5 @@
 package io.lodestone.cli.backup;
 
-import io.lodestone.backup.Backup;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -13,7 +12,8 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "snapshot",
     mixinStandardHelpOptions = true,
-    description = "Takes one base of a cluster into a repository and ends.",
+    description =
+        "Takes one base of a cluster into a repository and ends. If an agent backs it up, that one is asked to.",
     footerHeading = "%nExample:%n",
     footer =
         "  lodestone backup snapshot --endpoints 10.0.0.1:2379 --repository file:/backups/prod")
@@ -22,6 +22,6 @@ public final class BackupSnapshotCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    return plan.run(Backup::snapshot);
+    return plan.snapshot();
   }
 }

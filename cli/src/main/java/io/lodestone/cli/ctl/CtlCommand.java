@@ -1,8 +1,10 @@
 package io.lodestone.cli.ctl;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.backup.config.SettingsLocation;
 import io.lodestone.cli.hint.Hints;
 import io.lodestone.cli.process.ProgramLogging;
+import io.lodestone.cli.setup.SettingsDefaults;
 import io.lodestone.ctl.Ctl;
 import io.lodestone.ctl.ProcessHost;
 import io.lodestone.ctl.command.FailureReport;
@@ -54,7 +56,16 @@ public final class CtlCommand implements Callable<Integer> {
     ProcessHost host = new ProcessHost(Hints::of);
     List<ByteString> bytes = new ArrayList<>();
     int refused =
-        FailureReport.exitCodeOf(() -> bytes.addAll(ProcessHost.bytesOf(arguments)), host);
+        FailureReport.exitCodeOf(
+            () -> {
+              if (System.getenv(SettingsDefaults.CLUSTER_VARIABLE) != null) {
+                new SettingsDefaults(SettingsLocation.here())
+                    .flagsForCtl(arguments)
+                    .forEach(flag -> bytes.add(ByteString.copyFromUtf8(flag)));
+              }
+              bytes.addAll(ProcessHost.bytesOf(arguments));
+            },
+            host);
     return refused != 0 ? refused : Ctl.run(bytes, host, new CtlBackups());
   }
 }

@@ -101,6 +101,22 @@ public final class ClusterOptions {
         variables, tls, endpoints(GlobalFlags.ENDPOINTS.variable(), urls, TlsOptions.ofPlatform()));
   }
 
+  /** The options for a member that was found, where those that are given win. */
+  public ClientOptions toClientOptions(ClientOptions found) {
+    TlsOptions known = found.tls();
+    TlsOptions tls =
+        UsageErrors.in(
+            "--cert",
+            () ->
+                new TlsOptions(
+                    caFile.or(known::caFile),
+                    certificateFile.or(known::certificateFile),
+                    keyFile.or(known::keyFile),
+                    serverName,
+                    skipVerification));
+    return toClientOptions(EtcdctlVariables.NONE, tls, found.endpoints());
+  }
+
   /**
    * The options for other servers, with the same TLS, user and timeouts.
    *

@@ -1,5 +1,8 @@
 package io.lodestone.cli.process;
 
+import io.lodestone.backup.config.SettingsLocation;
+import io.lodestone.repository.objects.ObjectStoreCredentials;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -13,4 +16,13 @@ public interface Program {
 
   /** Returns the signal by which the running command learns that it has to stop. */
   Shutdown shutdown();
+
+  /** Returns where the settings of this machine's clusters are looked for. */
+  SettingsLocation settingsLocation();
+
+  /**
+   * Returns the credentials of the settings that the command has used, if they are for this
+   * address.
+   */
+  Optional<ObjectStoreCredentials> credentialsFor(String address);
 }

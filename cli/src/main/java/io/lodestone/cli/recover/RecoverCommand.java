@@ -27,6 +27,7 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -69,9 +70,13 @@ public final class RecoverCommand implements Callable<Integer> {
   @Option(
       names = "--from-snapshot-file",
       paramLabel = "FILE",
-      description =
-          "a snapshot, bare or packed, also in a bucket. With neither source, the surviving member is taken")
+      description = "a snapshot, bare or packed, also in a bucket")
   private Optional<String> snapshot = Optional.empty();
+
+  @Option(
+      names = "--from-survivor",
+      description = "the member that has survived; the default if no settings name a repository")
+  private boolean survivor;
 
   @Option(
       names = {"--at", "--to-time", "--to-revision"},
@@ -135,9 +140,13 @@ public final class RecoverCommand implements Callable<Integer> {
   }
 
   private RecoverySource source() throws IOException {
-    if (repository.isPresent() && snapshot.isPresent()) {
+    if (Stream.of(repository.isPresent(), snapshot.isPresent(), survivor)
+            .filter(given -> given)
+            .count()
+        > 1) {
       throw new ParameterException(
-          command.commandLine(), "--repository and --from-snapshot-file exclude each other");
+          command.commandLine(),
+          "--repository, --from-snapshot-file and --from-survivor exclude each other");
     }
     if (repository.isPresent()) {
       return ObjectStores.folder(repository.get()).filter(Files::isRegularFile).isPresent()

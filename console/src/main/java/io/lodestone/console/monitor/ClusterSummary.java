@@ -42,9 +42,13 @@ public record ClusterSummary(
     Optional<BackupHealth> backup = cluster.backupHealth();
     List<Concern> concerns = Concern.of(cluster, health, backup);
     Verdict worst = concerns.isEmpty() ? Verdict.FINE : concerns.get(0).verdict();
+    // A cluster is not fine before its backup was looked at.
+    boolean unknown =
+        health.members().isEmpty()
+            || (concerns.isEmpty() && backup.flatMap(BackupHealth::polledAt).isEmpty());
     return new ClusterSummary(
         cluster.name(),
-        health.members().isEmpty() ? Optional.empty() : Optional.of(worst),
+        unknown ? Optional.empty() : Optional.of(worst),
         concerns,
         health.members().size(),
         health.answering().size(),

@@ -55,7 +55,13 @@ public final class MomentFinder {
       for (Mark mark : repository.marks(lineage)) {
         moments.add(
             new RecoveryMoment(
-                RecoveryMoment.Kind.MARK, lineage, mark.revision(), mark.markedAt(), "a mark"));
+                RecoveryMoment.Kind.MARK,
+                lineage,
+                mark.revision(),
+                mark.markedAt(),
+                mark.until().isPresent()
+                    ? "before a mass deletion that the agent has reported"
+                    : "a mark"));
       }
     }
     moments.sort(Comparator.comparing(RecoveryMoment::at).reversed());

@@ -65,6 +65,9 @@ public final class Marks {
   public void set(Mark mark) throws IOException {
     String name = log.names().mark(mark.revision());
     boolean marked = IdempotentCreate.create(log.store(), name, HeaderJson.write(mark));
+    if (!marked && mark.until().isEmpty() && read(name).flatMap(Mark::until).isPresent()) {
+      log.store().overwrite(name, HeaderJson.write(mark));
+    }
     try {
       RecoveryPointIndex.read(new EntryLog(log.store(), log.cipher(), log.names().lineage()))
           .covering(mark.revision());

@@ -40,7 +40,7 @@ public record Machine(Path root, String hostName, Optional<Path> fallback) {
       if (exitCode != 0) {
         throw new LodestoneException(
             String.join(" ", command) + " ended with " + exitCode + ": " + output.strip(),
-            "mend the cause, and repeat the recovery, which continues here");
+            "mend the cause, and run that again; a recovery that you repeat continues here");
       }
     }
   }

@@ -43,6 +43,12 @@ public record SystemdService(String unit, Optional<String> afterStop, boolean wa
     }
   }
 
+  /** Starts a unit whose file is new, now and with each start of the machine. */
+  public void enableAndStart(Machine machine) throws IOException, InterruptedException {
+    machine.run(SYSTEMCTL, "daemon-reload").requireSuccess();
+    machine.run(SYSTEMCTL, "enable", "--now", "--", unit).requireSuccess();
+  }
+
   /** A member reports that it has started only once it has a quorum, so this must not wait. */
   @Override
   public void start(Machine machine) throws IOException, InterruptedException {

@@ -74,13 +74,13 @@ final class MistakenSpecsTest {
       here.awaitThat(
           BackupResource.class, "etcd", backup -> backup.getStatus().lastProof.isPresent());
 
-      here.change(BackupResource.class, "etcd", "schedules: {base: '30 2 * * *'}");
+      here.change(BackupResource.class, "etcd", "schedules: {base: 'every 7h'}");
       assertThat(
               here.awaitReason(BackupResource.class, "etcd", "InvalidSpec")
                   .condition("Accepted")
                   .orElseThrow()
                   .getMessage())
-          .contains("'30 2 * * *' is not a schedule", "write seconds");
+          .contains("'every 7h' is not a schedule", "daily at 02:30");
       here.kubectl("delete", "secret/backups", "etcdcluster/etcd");
       here.awaitReason(BackupResource.class, "etcd", "EtcdClusterNotFound");
 

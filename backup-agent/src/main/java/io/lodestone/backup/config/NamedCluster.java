@@ -1,0 +1,142 @@
+package io.lodestone.backup.config;
+
+import com.google.common.collect.Comparators;
+import io.lodestone.backup.FlushPolicy;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.repository.objects.ObjectStoreCredentials;
+import io.lodestone.settings.InvalidConfigException;
+import io.lodestone.settings.SettingsErrors;
+import io.lodestone.settings.SettingsGroup;
+import io.lodestone.settings.YamlFile;
+import io.lodestone.tls.ReloadingSecret;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What a command needs of a cluster in an agent's settings: how to reach it and its repository.
+ * Secrets are read only when they are asked for, and the other settings not at all, so a restore
+ * depends on no more than it uses. Confined to one thread.
+ */
+@NullMarked
+public final class NamedCluster {
+  private final String name;
+  private final SettingsGroup group;
+  private final SettingsErrors mistakes;
+  private final SecretReader secrets;
+
+  private NamedCluster(
+      String name, SettingsGroup group, SettingsErrors mistakes, SecretReader secrets) {
+    this.name = name;
+    this.group = group;
+    this.mistakes = mistakes;
+    this.secrets = secrets;
+  }
+
+  /** The names of a file's clusters; at least one. */
+  public static List<String> names(Path file) {
+    SettingsErrors mistakes = new SettingsErrors(file);
+    SettingsGroup root = SettingsGroup.of(new YamlFile(file), mistakes);
+    List<String> names = root.group("clusters").names();
+    if (names.isEmpty()) {
+      root.mistake("clusters", "there is no cluster", "name at least one below 'clusters'");
+    }
+    mistakes.check();
+    return names;
+  }
+
+  /**
+   * Reads one cluster of a file. Never guesses between several.
+   *
+   * @param wanted its name; empty if the file has only one
+   */
+  public static NamedCluster read(
+      Path file, Optional<String> wanted, Map<String, String> environment) {
+    List<String> names = names(file);
+    if (wanted.map(one -> !names.contains(one)).orElse(names.size() > 1)) {
+      throw new InvalidConfigException(
+          file + wanted.map(one -> " has no cluster " + one).orElse(" has several clusters"),
+          "name one of " + String.join(", ", names));
+    }
+    String name = wanted.orElse(names.get(0));
+    SettingsErrors mistakes = new SettingsErrors(file);
+    SettingsGroup root = SettingsGroup.of(new YamlFile(file), mistakes);
+    SettingsGroup group =
+        Objects.requireNonNull(root.group("clusters").groups(root.group("defaults")).get(name));
+    return new NamedCluster(name, group, mistakes, new SecretReader(environment));
+  }
+
+  public String name() {
+    return name;
+  }
+
+  public List<String> endpoints() {
+    return checked(group.group("source").list("endpoints", Function.identity()));
+  }
+
+  /** Reads how to connect to the cluster. */
+  public ClientOptions source() {
+    return checked(new ClusterSettingsReader(secrets).source(group.group("source"))).orElseThrow();
+  }
+
+  /** A setting of {@code source}, such as {@code cacert}, as it is written. */
+  public Optional<String> source(String setting) {
+    return checked(group.group("source").text(setting));
+  }
+
+  public Optional<String> password() {
+    return checked(secrets.find(group.group("source"), "password")).map(ReloadingSecret::value);
+  }
+
+  /** The prefix of the keys that are backed up, as it is written. */
+  public Optional<String> prefix() {
+    return checked(group.text("prefix"));
+  }
+
+  public String repositoryAddress() {
+    return checked(
+            group.isText("repository")
+                ? group.text("repository")
+                : group
+                    .group("repository")
+                    .required("address", "write address: s3://bucket/prefix", Function.identity()))
+        .orElseThrow();
+  }
+
+  /** The address of the keyset. */
+  public Optional<String> keyset() {
+    return group.isText("repository")
+        ? Optional.empty()
+        : checked(group.group("repository").text("keyset"));
+  }
+
+  /** Empty if they are left to the environment. */
+  public Optional<ObjectStoreCredentials> credentials() {
+    return group.isText("repository")
+        ? Optional.empty()
+        : checked(new ClusterSettingsReader(secrets).credentials(group.group("repository")));
+  }
+
+  /** Reads the repository's address, credentials and keys. */
+  public RepositorySettings repository() {
+    return checked(new ClusterSettingsReader(secrets).repository(group)).orElseThrow();
+  }
+
+  /** How old the newest point of a backup that works can be. */
+  public Duration longestDelay() {
+    FlushPolicy flush = ClusterSettingsReader.flushPolicy(group);
+    return Comparators.max(
+        checked(AlarmSettingsReader.after(group.group("notify"), flush)),
+        flush.idleInterval().multipliedBy(2));
+  }
+
+  private <T> T checked(T value) {
+    mistakes.check();
+    return value;
+  }
+}

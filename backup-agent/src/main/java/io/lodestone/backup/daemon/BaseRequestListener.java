@@ -1,0 +1,81 @@
+package io.lodestone.backup.daemon;
+
+import com.google.protobuf.ByteString;
+import io.lodestone.backup.Backup;
+import io.lodestone.concurrent.Threads;
+import io.lodestone.repository.format.WriterIdentity;
+import io.lodestone.repository.notes.BaseRequests;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes the bases that people ask a running backup for, on a thread of its own. Thread-safe.
+ *
+ * @see RequestedBase
+ */
+@NullMarked
+final class BaseRequestListener implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(BaseRequestListener.class);
+  private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
+
+  private final String cluster;
+  private final BaseRequests requests;
+  private final WriterIdentity agent;
+  private final Backup backup;
+  private final ScheduledExecutorService thread;
+
+  // Confined to that thread.
+  private boolean announced;
+  private Optional<ByteString> served = Optional.empty();
+
+  /** Starts to listen for a backup that has begun to write. */
+  BaseRequestListener(String cluster, BaseRequests requests, WriterIdentity agent, Backup backup) {
+    this.cluster = cluster;
+    this.requests = requests;
+    this.agent = agent;
+    this.backup = backup;
+    this.thread =
+        Executors.newSingleThreadScheduledExecutor(
+            Threads.daemons("agent-" + cluster + "-requests"));
+    Future<?> unused =
+        thread.scheduleWithFixedDelay(this::look, 0, LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private void look() {
+    try {
+      if (!announced) {
+        requests.listen(agent);
+        announced = true;
+      }
+      Optional<ByteString> request = requests.waiting();
+      // One that cannot be deleted must not cause a base every few seconds.
+      if (request.isPresent() && !request.equals(served)) {
+        LOG.atInfo().addKeyValue("cluster", cluster).log("taking a base on request");
+        boolean unused = backup.requestBase().get();
+        served = request;
+      }
+      if (request.isPresent()) {
+        requests.answered(request.get());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (IOException | ExecutionException | RuntimeException e) {
+      // The backup itself reports a repository or a cluster that fails.
+      LOG.atDebug().setCause(e).addKeyValue("cluster", cluster).log("cannot serve requests now");
+    }
+  }
+
+  @Override
+  public void close() {
+    thread.shutdownNow();
+  }
+}

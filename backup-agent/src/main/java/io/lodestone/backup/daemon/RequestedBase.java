@@ -1,0 +1,68 @@
+package io.lodestone.backup.daemon;
+
+import com.google.common.base.Stopwatch;
+import com.google.common.collect.Iterables;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.backup.BackupReport;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LogTail;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositoryDescription.BaseDescription;
+import io.lodestone.repository.RepositoryHeldException;
+import io.lodestone.repository.notes.BaseRequests;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+
+/** Has the running agent of a cluster take a base, and waits for it. Stateless. */
+@NullMarked
+public final class RequestedBase {
+  private static final Duration POLL = Duration.ofSeconds(1);
+
+  /** Enough for another agent to take over, which then serves the request. */
+  private static final Duration SILENCE = Duration.ofMinutes(1);
+
+  private RequestedBase() {}
+
+  /**
+   * Returns once a base is durable that began after this call.
+   *
+   * @param history as in {@link Lineage#history}
+   * @param held is thrown again if its holder takes no requests
+   */
+  public static BackupReport await(
+      Repository repository, long history, RepositoryHeldException held)
+      throws IOException, InterruptedException {
+    BaseRequests requests = repository.baseRequests(history);
+    if (!requests.isListening(held.holder())) {
+      throw held;
+    }
+    Stopwatch watch = Stopwatch.createStarted();
+    LogTail before = tail(repository, history).orElseThrow(() -> held);
+    requests.ask();
+    Optional<LogTail> last = Optional.of(before);
+    Stopwatch silent = Stopwatch.createStarted();
+    while (requests.waiting().isPresent()) {
+      TimeUnit.MILLISECONDS.sleep(POLL.toMillis());
+      Optional<LogTail> now = tail(repository, history);
+      if (!now.equals(last)) {
+        last = now;
+        silent.reset().start();
+      } else if (silent.elapsed().compareTo(SILENCE) > 0) {
+        throw new LodestoneException(
+            held.holder() + " was asked for a base, and has fallen silent",
+            "read that agent's log; if it has ended, repeat this command");
+      }
+    }
+    Lineage lineage = repository.newest(history).orElseThrow(() -> held);
+    BaseDescription base = Iterables.getLast(repository.describe(lineage).bases());
+    return new BackupReport(lineage, before.revision(), base.revision(), 0, 0, 1, watch.elapsed());
+  }
+
+  private static Optional<LogTail> tail(Repository repository, long history) throws IOException {
+    Optional<Lineage> newest = repository.newest(history);
+    return newest.isPresent() ? repository.tail(newest.get()) : Optional.empty();
+  }
+}

@@ -1,0 +1,227 @@
+package io.lodestone.backup.deletions;
+
+import com.google.protobuf.ByteString;
+import io.lodestone.revisions.RevisionRecord;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Stream;
+
+/**
+ * Follows a cluster's changes, and finds the groups of keys that shrink. A decline begins with a
+ * deletion. It ends when as many keys were created, or after {@link #PAUSE} without a new low. Its
+ * memory is bounded, and it knows nothing of the keys that do not change. Thread-safe.
+ */
+final class DeclineTracker {
+  static final Duration PAUSE = Duration.ofSeconds(30);
+
+  /** How long Kubernetes may take from marking an object to deleting it. */
+  private static final Duration MARKING = Duration.ofMinutes(2);
+
+  /** An empty namespace has three: itself, its service account, and the cluster's certificate. */
+  private static final int FEWEST_OF_NAMESPACE = 4;
+
+  private static final int DEEP_PREFIX_FACTOR = 5;
+  private static final int MOST_DECLINES = 10_000;
+  private static final int MOST_UPDATES = 20_000;
+  private static final int SAMPLE = 32;
+
+  private final DeletionPolicy policy;
+  private final Map<KeyGroup, Open> open = new HashMap<>();
+
+  /** The first recent update of each Kubernetes object, the oldest first. */
+  private final LinkedHashMap<ByteString, Update> updates = new LinkedHashMap<>();
+
+  private final Random sampling = new Random(0);
+
+  /** The last complete revision; 0 until there is one, and so during the first base. */
+  private long complete;
+
+  /** A key, and the revision that has deleted it. */
+  record Deletion(ByteString key, long revision) {}
+
+  /**
+   * A group that has lost enough keys to be examined.
+   *
+   * @param before the last revision that the decline has not touched
+   * @param fallen the keys that were deleted, less those that were created meanwhile
+   * @param sample some of the {@code deleted}, each as likely as any other
+   */
+  record Decline(
+      KeyGroup group,
+      long before,
+      long revision,
+      long fallen,
+      long deleted,
+      List<Deletion> sample) {}
+
+  private record Update(long revision, Instant at) {}
+
+  private static final class Open {
+    final List<Deletion> sample = new ArrayList<>();
+    long before;
+    long revision;
+    long fallen;
+    long deleted;
+    long deepest;
+    long examined;
+    boolean ownerIsMarked;
+    boolean reported;
+    Instant deepestAt;
+
+    Open(long before, Instant now) {
+      this.before = before;
+      this.deepestAt = now;
+    }
+  }
+
+  DeclineTracker(DeletionPolicy policy) {
+    this.policy = policy;
+  }
+
+  /** Forgets the changes so far. */
+  synchronized void clear() {
+    open.clear();
+    updates.clear();
+  }
+
+  synchronized void complete(long revision) {
+    complete = revision;
+  }
+
+  /** Takes a row. A later base repeats the rows that were seen before, which are skipped. */
+  synchronized void changed(RevisionRecord row, Instant now) {
+    if (complete == 0 || row.main() <= complete) {
+      return;
+    }
+    ByteString key = row.key();
+    if (!row.tombstone() && open.isEmpty() && !KeyGroup.isKubernetes(key)) {
+      return;
+    }
+    List<KeyGroup> groups =
+        policy.ignored().stream().anyMatch(key::startsWith) ? List.of() : KeyGroup.of(key);
+    if (groups.isEmpty()) {
+      return;
+    }
+    if (row.tombstone()) {
+      groups.forEach(group -> deleted(group, key, row.main(), now));
+    } else if (row.keyValue().getVersion() == 1) {
+      groups.forEach(this::created);
+    } else if (KeyGroup.isKubernetes(key)) {
+      updated(key, row.main(), now);
+    }
+  }
+
+  private void deleted(KeyGroup group, ByteString key, long revision, Instant now) {
+    if (open.size() >= MOST_DECLINES && !open.containsKey(group)) {
+      return;
+    }
+    Open decline = open.computeIfAbsent(group, any -> new Open(revision - 1, now));
+    Optional<ByteString> owner = group.owner();
+    Optional<Update> ownerUpdate = owner.map(updates::get);
+    decline.ownerIsMarked |= ownerUpdate.isPresent() || owner.equals(Optional.of(key));
+    // Kubernetes would delete an object again that is restored with its mark.
+    Stream.concat(ownerUpdate.stream(), Stream.ofNullable(updates.get(key)))
+        .forEach(update -> decline.before = Math.min(decline.before, update.revision() - 1));
+    decline.revision = revision;
+    decline.deleted++;
+    if (++decline.fallen > decline.deepest) {
+      decline.deepest = decline.fallen;
+      decline.deepestAt = now;
+    }
+    if (decline.sample.size() < SAMPLE) {
+      decline.sample.add(new Deletion(copy(key), revision));
+    } else if (sampling.nextLong(decline.deleted) < SAMPLE) {
+      decline.sample.set(sampling.nextInt(SAMPLE), new Deletion(copy(key), revision));
+    }
+  }
+
+  private void created(KeyGroup group) {
+    Open decline = open.get(group);
+    if (decline != null && --decline.fallen <= 0) {
+      open.remove(group);
+    }
+  }
+
+  private void updated(ByteString key, long revision, Instant now) {
+    if (!updates.containsKey(key)) {
+      updates.put(copy(key), new Update(revision, now));
+    }
+    if (updates.size() > MOST_UPDATES) {
+      updates.remove(updates.keySet().iterator().next());
+    }
+  }
+
+  /** A slice would keep the whole row in memory. */
+  private static ByteString copy(ByteString slice) {
+    return ByteString.copyFrom(slice.toByteArray());
+  }
+
+  /** Returns the declines that have deepened since they were last examined; the deepest first. */
+  synchronized List<Decline> due(Instant now) {
+    List<Decline> due = new ArrayList<>();
+    open.forEach(
+        (group, decline) -> {
+          if (isDue(group, decline)) {
+            due.add(
+                new Decline(
+                    group,
+                    decline.before,
+                    decline.revision,
+                    decline.fallen,
+                    decline.deleted,
+                    List.copyOf(decline.sample)));
+          }
+        });
+    open.values().removeIf(decline -> decline.deepestAt.plus(PAUSE).isBefore(now));
+    updates.values().removeIf(update -> update.at().plus(MARKING).isBefore(now));
+    due.sort(Comparator.comparingLong(Decline::fallen).reversed());
+    return due;
+  }
+
+  private boolean isDue(KeyGroup group, Open decline) {
+    return !decline.reported
+        && decline.revision <= complete
+        && decline.fallen > decline.examined
+        && decline.fallen >= fewest(group)
+        && (group.kind() != KeyGroup.Kind.NAMESPACE || decline.ownerIsMarked);
+  }
+
+  /** The fewest keys of a group that make a mass deletion. */
+  long fewest(KeyGroup group) {
+    return switch (group.kind()) {
+      case NAMESPACE -> FEWEST_OF_NAMESPACE;
+      case DEEP_PREFIX -> DEEP_PREFIX_FACTOR * policy.atLeast();
+      case ALL, PREFIX, KUBERNETES_TYPE -> policy.atLeast();
+    };
+  }
+
+  /** Records that a decline is not due again before it is a tenth deeper. */
+  synchronized void examined(Decline decline) {
+    Optional.ofNullable(open.get(decline.group()))
+        .ifPresent(one -> one.examined = decline.fallen() + decline.fallen() / 10);
+  }
+
+  /**
+   * Records that a decline is not due again, nor those of the other groups that have its keys.
+   * These end when the deletion does.
+   */
+  synchronized void reported(Decline decline) {
+    decline.sample().stream()
+        .flatMap(deletion -> KeyGroup.of(deletion.key()).stream())
+        .flatMap(group -> Stream.ofNullable(open.get(group)))
+        .forEach(one -> one.reported = true);
+  }
+
+  /** Whether a deletion that was reported still goes on, or has ended only just. */
+  synchronized boolean isReportedAndOpen() {
+    return open.values().stream().anyMatch(decline -> decline.reported);
+  }
+}

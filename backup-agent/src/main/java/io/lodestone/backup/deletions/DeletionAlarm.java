@@ -1,0 +1,162 @@
+package io.lodestone.backup.deletions;
+
+import io.lodestone.api.KeyRange;
+import io.lodestone.backup.AgentListener;
+import io.lodestone.backup.config.ClusterSettings;
+import io.lodestone.backup.notify.Notifier;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.concurrent.Threads;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Repository;
+import io.lodestone.revisions.RevisionRecord;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Notices a mass deletion in the changes that a backup captures, marks the revision before it, and
+ * tells people how to bring the keys back. The backup's thread only counts; the rest happens on a
+ * thread of the alarm. Thread-safe.
+ */
+public final class DeletionAlarm implements AgentListener, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(DeletionAlarm.class);
+  private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
+
+  private final String name;
+  private final DeletionPolicy policy;
+  private final Repository repository;
+  private final Notifier notifier;
+  private final Clock clock;
+  private final DeclineTracker tracker;
+  private final DeletionJudge judge;
+  private final ScheduledExecutorService thread;
+  private volatile Optional<Lineage> lineage = Optional.empty();
+  private volatile long durable;
+
+  /** What waits for its revision to be stored. Confined to the alarm's thread. */
+  private final List<Found> unmarked = new ArrayList<>();
+
+  private record Found(MassDeletion deletion, Lineage lineage, Instant at) {}
+
+  /**
+   * Starts to look. The caller keeps the cluster and the repository open until it is closed.
+   *
+   * @param policy that of {@code settings}
+   */
+  public DeletionAlarm(
+      ClusterSettings settings,
+      DeletionPolicy policy,
+      EtcdConnection cluster,
+      Repository repository,
+      Notifier notifier,
+      Clock clock) {
+    this.name = settings.name();
+    this.policy = policy;
+    this.repository = repository;
+    this.notifier = notifier;
+    this.clock = clock;
+    this.tracker = new DeclineTracker(policy);
+    this.judge =
+        new DeletionJudge(
+            cluster, policy, settings.prefix().map(KeyRange::prefix).orElse(KeyRange.all()));
+    this.thread =
+        Executors.newSingleThreadScheduledExecutor(Threads.daemons("agent-" + name + "-deletions"));
+    long millis = LOOK_EVERY.toMillis();
+    Future<?> unused =
+        thread.scheduleWithFixedDelay(this::look, millis, millis, TimeUnit.MILLISECONDS);
+  }
+
+  @Override
+  public void writing(Lineage written, long revision) {
+    lineage = Optional.of(written);
+    durable = revision;
+    tracker.clear();
+    tracker.complete(revision);
+  }
+
+  @Override
+  public void diverged(Lineage next) {
+    lineage = Optional.of(next);
+    durable = 0;
+    tracker.clear();
+  }
+
+  @Override
+  public void changed(RevisionRecord row) {
+    tracker.changed(row, clock.instant());
+  }
+
+  @Override
+  public void complete(long revision) {
+    tracker.complete(revision);
+  }
+
+  @Override
+  public void durable(long revision, Instant at, long waitingBytes) {
+    durable = revision;
+  }
+
+  private void look() {
+    try {
+      judge
+          .examine(tracker, clock.instant())
+          .ifPresent(
+              found -> unmarked.add(new Found(found, lineage.orElseThrow(), clock.instant())));
+    } catch (RuntimeException e) {
+      if (!thread.isShutdown()) {
+        LOG.atWarn()
+            .addKeyValue("cluster", name)
+            .addKeyValue("reason", e.getMessage())
+            .log("cannot examine deletions now");
+      }
+    }
+    List<Found> ready = unmarked.stream().filter(this::isReady).toList();
+    unmarked.removeAll(ready);
+    ready.forEach(this::report);
+  }
+
+  /** People are told even if the repository is slow. */
+  private boolean isReady(Found found) {
+    return found.deletion().before() <= durable
+        || found.at().plus(DeclineTracker.PAUSE).isBefore(clock.instant());
+  }
+
+  private void report(Found found) {
+    MassDeletion deletion = found.deletion();
+    String text = deletion.describe() + "; " + mark(found);
+    String command = deletion.command(name, found.lineage());
+    LOG.atWarn()
+        .addKeyValue("cluster", name)
+        .addKeyValue("deletion", text)
+        .addKeyValue("undo", command)
+        .log("a mass deletion");
+    notifier.notice("mass_deletion", text, Optional.of(command));
+  }
+
+  private String mark(Found found) {
+    long revision = found.deletion().before();
+    Instant until = found.at().plus(policy.keep()).truncatedTo(ChronoUnit.SECONDS);
+    try {
+      repository.markUntil(found.lineage(), revision, until, clock);
+      return "revision " + revision + ", from before that, is kept until " + until;
+    } catch (IOException | RuntimeException e) {
+      return "revision " + revision + ", from before that, could not be marked: " + e.getMessage();
+    }
+  }
+
+  @Override
+  public void close() {
+    thread.shutdownNow();
+  }
+}

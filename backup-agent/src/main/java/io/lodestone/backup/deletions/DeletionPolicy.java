@@ -1,0 +1,21 @@
+package io.lodestone.backup.deletions;
+
+import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * What counts as a mass deletion, and for how long the revision before it is kept. Immutable.
+ *
+ * @param percent the share of all keys, of a prefix or of a Kubernetes type that must be gone
+ * @param atLeast the fewest keys that must be gone
+ * @param ignored the prefixes of keys that do not count, such as those of a queue
+ */
+public record DeletionPolicy(int percent, long atLeast, Duration keep, List<ByteString> ignored) {
+  public static final DeletionPolicy DEFAULT =
+      new DeletionPolicy(25, 20, Duration.ofDays(7), List.of());
+
+  public DeletionPolicy {
+    ignored = List.copyOf(ignored);
+  }
+}

@@ -1,0 +1,123 @@
+package io.lodestone.backup.notify;
+
+import com.google.common.collect.Comparators;
+import com.google.common.collect.Maps;
+import io.lodestone.backup.metrics.ClusterMetrics;
+import io.lodestone.backup.metrics.ClusterState;
+import io.lodestone.inspect.InspectionFinding;
+import io.lodestone.inspect.InspectionRun;
+import io.lodestone.repository.BackupVerdict;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Turns the state of a cluster's backup into changes: what has broken, and what has healed, since
+ * the last look. Confined to one thread.
+ */
+final class Alerts {
+  private static final String BEHIND = "behind";
+
+  private final ClusterMetrics state;
+  private final Duration after;
+
+  /** What is broken, by kind. */
+  private final Map<String, Alert> open = new TreeMap<>();
+
+  private Instant lastComplete;
+
+  /** Something that has broken or healed. */
+  record Change(Notification.Event event, String kind, String text) {}
+
+  private record Alert(String broken, String healed) {}
+
+  Alerts(ClusterMetrics state, Duration after, Instant start) {
+    this.state = state;
+    this.after = after;
+    this.lastComplete = start;
+  }
+
+  List<Change> look(Instant now) {
+    boolean standby = state.state() == ClusterState.STANDBY;
+    Map<String, Alert> present = new TreeMap<>();
+    behind(now, standby).ifPresent(alert -> present.put(BEHIND, alert));
+    if (standby) {
+      // The agent that writes reports the rest. That this one cannot see it is no healing.
+      open.keySet().retainAll(Set.of(BEHIND));
+    } else {
+      addFindings(present);
+    }
+    List<Change> changes = new ArrayList<>();
+    Maps.filterKeys(open, kind -> !present.containsKey(kind))
+        .forEach(
+            (kind, alert) ->
+                changes.add(new Change(Notification.Event.HEALED, kind, alert.healed)));
+    Maps.filterKeys(present, kind -> !open.containsKey(kind))
+        .forEach(
+            (kind, alert) ->
+                changes.add(new Change(Notification.Event.BROKEN, kind, alert.broken)));
+    open.clear();
+    open.putAll(present);
+    return changes;
+  }
+
+  /** Whether this agent writes a backup that could be restored, and nothing was broken. */
+  boolean isWell() {
+    return open.isEmpty() && state.durableAt().isPresent();
+  }
+
+  /** Goes by what is stored, so that an agent that starts and fails by turns counts as failing. */
+  private Optional<Alert> behind(Instant now, boolean standby) {
+    Instant complete = standby ? now : state.durableAt().orElse(lastComplete);
+    lastComplete = Comparators.max(lastComplete, complete);
+    if (Duration.between(lastComplete, now).compareTo(after) < 0) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Alert(
+            "nothing was backed up since "
+                + lastComplete.truncatedTo(ChronoUnit.SECONDS)
+                + (state.reason().isEmpty() ? "" : ": " + state.reason()),
+            "the backup is up to date again"));
+  }
+
+  private void addFindings(Map<String, Alert> present) {
+    for (BackupVerdict.Finding finding :
+        state.verdict().map(BackupVerdict::findings).orElse(List.of())) {
+      if (finding.kind().isProblem()) {
+        present.putIfAbsent(
+            finding.kind().label(),
+            new Alert(finding.text() + "; " + finding.hint(), "no longer: " + finding.text()));
+      }
+    }
+    state
+        .failedTasks()
+        .forEach(
+            (task, reason) ->
+                present.put(
+                    "task_" + task.label(),
+                    new Alert(
+                        "the task " + task.label() + " has failed: " + reason,
+                        "the task " + task.label() + " succeeds again")));
+    List<String> problems =
+        state.inspection().stream()
+            .flatMap(run -> run.entries().stream())
+            .map(InspectionRun.Entry::finding)
+            .filter(finding -> finding.verdict() == InspectionFinding.Verdict.PROBLEM)
+            .map(finding -> finding.subject() + ": " + finding.seen())
+            .toList();
+    if (!problems.isEmpty()) {
+      present.put(
+          "inspection",
+          new Alert(
+              "an inspection has found: " + String.join("; ", problems),
+              "the last inspection has found no problem"));
+    }
+  }
+}

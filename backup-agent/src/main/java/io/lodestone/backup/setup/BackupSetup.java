@@ -1,0 +1,332 @@
+package io.lodestone.backup.setup;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.api.CorruptDataException;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.api.etcdserverpb.Member;
+import io.lodestone.backup.Backup;
+import io.lodestone.backup.BackupReport;
+import io.lodestone.backup.config.AgentConfig;
+import io.lodestone.backup.config.AgentConfigFile;
+import io.lodestone.backup.config.ClusterSettings;
+import io.lodestone.backup.notify.NotifySettings;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.client.Endpoint;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.RetentionPolicy;
+import io.lodestone.repository.keys.Keyset;
+import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.objects.ObjectStoreCredentials;
+import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.restore.drill.DrillReport;
+import io.lodestone.restore.drill.RepositoryDrill;
+import io.lodestone.revisions.files.DurableFiles;
+import io.lodestone.revisions.files.PrivateFiles;
+import io.lodestone.settings.FilePaths;
+import io.lodestone.settings.InvalidConfigException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sets up the scheduled backups of a cluster:
+ *
+ * <pre>{@code
+ * BackupSetup.of(cluster, "s3://backups/prod", Path.of("/etc/lodestone/agent.yaml")).run();
+ * }</pre>
+ *
+ * <p>It tries the cluster, the repository and the receivers of notifications, makes a key, takes
+ * the first backup, and proves it by a drill. The settings appear only when all of that has worked,
+ * so after a failure the same setup can run again. It never replaces settings or a key. Confined to
+ * one thread, and used once.
+ */
+public final class BackupSetup {
+  public static final String DEFAULT_KEEP =
+      "any point for 48 h, hourly for 7 d, daily for 30 d, weekly for a year";
+
+  private static final Logger LOG = LoggerFactory.getLogger(BackupSetup.class);
+  private static final FileAttribute<?> OWNER_ONLY =
+      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+
+  private final ClientOptions cluster;
+  private final String repository;
+  private final Path file;
+  private final Map<String, String> urls = new LinkedHashMap<>();
+  private String name = "default";
+  private Optional<ObjectStoreCredentials> credentials = Optional.empty();
+  private Optional<String> keyset = Optional.empty();
+  private boolean encrypts = true;
+  private boolean keepsFiles;
+  private RetentionPolicy keep = RetentionPolicy.parse(DEFAULT_KEEP);
+  private Optional<Path> command = Optional.empty();
+  private Consumer<String> steps = step -> LOG.atInfo().log(step);
+
+  /** The kinds of receivers that have a URL. */
+  public enum UrlReceiver {
+    WEBHOOK,
+    SLACK,
+    PING
+  }
+
+  /**
+   * What was set up.
+   *
+   * @param keyset the address of the keys; empty if the backup is not encrypted
+   * @param provedRevision the revision that the drill has restored
+   */
+  public record Result(
+      ClusterSettings settings, Optional<String> keyset, Lineage lineage, long provedRevision) {}
+
+  private BackupSetup(ClientOptions cluster, String repository, Path file) {
+    this.cluster = cluster;
+    this.repository = repository;
+    this.file = file;
+  }
+
+  /**
+   * Describes a setup.
+   *
+   * @param cluster one member is enough
+   * @param settings the file to write; secrets are kept beside it
+   */
+  public static BackupSetup of(ClientOptions cluster, String repository, Path settings) {
+    ObjectStores.check(repository);
+    String address =
+        ObjectStores.folder(repository)
+            .map(folder -> folder.toAbsolutePath().normalize().toString())
+            .orElse(repository.strip());
+    return new BackupSetup(cluster, address, settings.toAbsolutePath());
+  }
+
+  /** Sets the cluster's name in the settings, logs and messages. */
+  @CanIgnoreReturnValue
+  public BackupSetup named(String chosen) {
+    AgentConfigFile.requireName(chosen);
+    name = chosen;
+    return this;
+  }
+
+  /** Keeps these credentials in files. Without them, the agent takes those of its environment. */
+  @CanIgnoreReturnValue
+  public BackupSetup withCredentials(ObjectStoreCredentials keys) {
+    credentials = Optional.of(keys);
+    return this;
+  }
+
+  /** Encrypts with the keyset at this address, instead of a new one. */
+  @CanIgnoreReturnValue
+  public BackupSetup withKeyset(String address) {
+    boolean isPath = !address.matches("[a-z][a-z0-9+-]+:.*");
+    keyset = Optional.of(isPath ? FilePaths.parse(address).toAbsolutePath().toString() : address);
+    return this;
+  }
+
+  @CanIgnoreReturnValue
+  public BackupSetup withoutEncryption() {
+    encrypts = false;
+    return this;
+  }
+
+  /** Also keeps this machine's certificates and settings, if the backup is encrypted. */
+  @CanIgnoreReturnValue
+  public BackupSetup keepingFiles() {
+    keepsFiles = true;
+    return this;
+  }
+
+  /** Sets the retention. The default is {@link #DEFAULT_KEEP}. */
+  @CanIgnoreReturnValue
+  public BackupSetup keeping(RetentionPolicy policy) {
+    keep = policy;
+    return this;
+  }
+
+  @CanIgnoreReturnValue
+  public BackupSetup notifying(UrlReceiver receiver, String url) {
+    NotifySettings.checkUrl(url);
+    urls.put(receiver.name().toLowerCase(Locale.ROOT), url.strip());
+    return this;
+  }
+
+  /** Runs this program for each notification. */
+  @CanIgnoreReturnValue
+  public BackupSetup notifying(Path program) {
+    command = Optional.of(program);
+    return this;
+  }
+
+  /** Receives a sentence for each step that has worked. Without this, they are logged. */
+  @CanIgnoreReturnValue
+  public BackupSetup reportingTo(Consumer<String> listener) {
+    steps = listener;
+    return this;
+  }
+
+  /** Runs the setup. Every failure has a hint. */
+  public Result run() throws IOException, InterruptedException {
+    requireNoSettings(file);
+    ClientOptions source = withAllMembers();
+    PrivateFiles.createDirectories(DurableFiles.parent(file));
+    Optional<String> keys = keysFor(hasBackups());
+    SettingsDraft draft =
+        new SettingsDraft(
+            file,
+            name,
+            source,
+            repository,
+            credentials,
+            keys,
+            keepsFiles && keys.isPresent(),
+            keep,
+            urls,
+            command);
+    for (Map.Entry<Path, String> secret : draft.secrets().entrySet()) {
+      DurableFiles.replace(secret.getKey(), secret.getValue() + "\n", OWNER_ONLY);
+    }
+    Path untried = file.resolveSibling(file.getFileName() + ".untried");
+    try {
+      DurableFiles.replace(untried, draft.toYaml(), OWNER_ONLY);
+      AgentConfig config = new AgentConfigFile(untried, System.getenv()).read();
+      Result result = prove(config, keys);
+      DurableFiles.publish(untried, file);
+      return result;
+    } finally {
+      Files.deleteIfExists(untried);
+    }
+  }
+
+  /** Fails with a hint if there are settings in that file already. */
+  public static void requireNoSettings(Path file) {
+    if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+      throw new InvalidConfigException(
+          "there are settings in " + file + " already",
+          "add a further cluster to that file, or set it up with another one");
+    }
+  }
+
+  /** Adds the other members that answer to the same certificates, so that one may fail. */
+  private ClientOptions withAllMembers() {
+    List<Endpoint> endpoints = new ArrayList<>(cluster.endpoints());
+    try (EtcdConnection connection = EtcdConnection.open(cluster)) {
+      long revision = connection.revision();
+      Set<Long> known = new HashSet<>();
+      endpoints.forEach(one -> memberAt(one).ifPresent(known::add));
+      List<Member> members = connection.memberList();
+      for (Member member : members) {
+        member.getClientURLsList().stream()
+            .filter(url -> !member.getIsLearner() && !known.contains(member.getID()))
+            .filter(url -> url.startsWith(endpoints.get(0).tls() ? "https://" : "http://"))
+            .map(Endpoint::parse)
+            .filter(other -> memberAt(other).equals(Optional.of(member.getID())))
+            .findFirst()
+            .ifPresent(endpoints::add);
+      }
+      steps.accept(
+          "the cluster is at revision "
+              + revision
+              + "; using "
+              + endpoints.stream().map(Endpoint::toString).collect(Collectors.joining(", ")));
+    }
+    return cluster.withEndpoints(endpoints);
+  }
+
+  private Optional<Long> memberAt(Endpoint endpoint) {
+    try (EtcdConnection member = EtcdConnection.open(cluster.withEndpoints(List.of(endpoint)))) {
+      return Optional.of(member.status(endpoint).getHeader().getMemberId());
+    } catch (LodestoneException e) {
+      steps.accept("warning: " + e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  /** Creating the repository shows that it can be written as a backup needs. */
+  private boolean hasBackups() throws IOException {
+    try (ObjectStore store = ObjectStores.open(repository, credentials)) {
+      boolean used = !Repository.openOrCreate(store).lineages().isEmpty();
+      steps.accept(
+          store.location() + (used ? " has backups already, which go on" : " can be written"));
+      return used;
+    }
+  }
+
+  private Optional<String> keysFor(boolean usedRepository) throws IOException {
+    if (!encrypts || keyset.isPresent()) {
+      return keyset;
+    }
+    Path keys = SettingsDraft.secretFile(file, name, "keyset.json");
+    if (Files.notExists(keys)) {
+      if (usedRepository) {
+        throw new InvalidConfigException(
+            "the repository has backups, which a new key could not read",
+            "name their keyset, or say that they are not encrypted, or take another repository");
+      }
+      DurableFiles.replace(keys, Keyset.generate().toJson() + "\n", OWNER_ONLY);
+      steps.accept("made a key: " + keys);
+    }
+    return Optional.of(keys.toString());
+  }
+
+  private Result prove(AgentConfig config, Optional<String> keys)
+      throws IOException, InterruptedException {
+    ClusterSettings settings = config.clusters().get(0);
+    testNotifications(settings, config.agentId());
+    try (EtcdConnection connection = EtcdConnection.open(settings.source());
+        ObjectStore store = settings.repository().open()) {
+      Repository opened = Repository.open(store, settings.repository().cipher());
+      BackupReport backup =
+          Backup.of(connection, opened)
+              .untilCaughtUp()
+              .withoutRetries()
+              .keepFiles(settings.files())
+              .spoolDirectory(config.spoolDirectory())
+              .run();
+      steps.accept("backed up revision " + backup.durable());
+      DrillReport drill =
+          new RepositoryDrill(opened, config.spoolDirectory(), Optional.empty(), rows -> {})
+              .run(backup.lineage())
+              .report();
+      if (!drill.proved()) {
+        throw new CorruptDataException(
+            "what a drill has restored is not what was backed up",
+            "a restore drill on this repository tells what differs");
+      }
+      steps.accept(
+          "restored it in a drill"
+              + (drill.captured().isPresent() ? ", and its hash equals the cluster's" : ""));
+      return new Result(settings, keys, backup.lineage(), drill.transfer().revision());
+    }
+  }
+
+  private void testNotifications(ClusterSettings settings, String agent)
+      throws InterruptedException {
+    settings
+        .notifications()
+        .sendTest(name, agent)
+        .forEach(
+            (receiver, failure) -> {
+              if (failure.isPresent()) {
+                throw new LodestoneException(
+                    "the test notification by " + receiver + " has failed: " + failure.get(),
+                    "correct that receiver, or leave it out");
+              }
+              steps.accept("sent a test notification by " + receiver);
+            });
+  }
+}

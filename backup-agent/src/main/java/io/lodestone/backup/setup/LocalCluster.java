@@ -1,0 +1,44 @@
+package io.lodestone.backup.setup;
+
+import io.lodestone.client.ClientOptions;
+import io.lodestone.client.TlsOptions;
+import io.lodestone.restore.machine.Installation;
+import io.lodestone.restore.machine.InstallationFinder;
+import io.lodestone.restore.machine.Machine;
+import io.lodestone.settings.InvalidConfigException;
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * The cluster of which this machine runs a member, as that member's settings tell. Immutable.
+ *
+ * @param kind who has set the member up
+ */
+public record LocalCluster(Installation.Kind kind, ClientOptions member) {
+
+  /**
+   * Fails with a hint if the machine has no member, or several and none is named.
+   *
+   * @param named {@code kubeadm}, or the name of a systemd unit
+   */
+  public static LocalCluster find(Machine machine, Optional<String> named)
+      throws IOException, InterruptedException {
+    Installation found = new InstallationFinder(machine).find(named);
+    Installation.ClientAccess access = found.access();
+    if (access.selfSigned()) {
+      throw new InvalidConfigException(
+          "the member makes its own certificate, which nobody can verify",
+          "name its endpoint, and say that any certificate is to be accepted");
+    }
+    ClientOptions plain = ClientOptions.of(access.endpoint());
+    TlsOptions tls =
+        new TlsOptions(
+            access.caFile().map(machine::resolve),
+            access.certificateFile().map(machine::resolve),
+            access.keyFile().map(machine::resolve),
+            Optional.empty(),
+            false);
+    return new LocalCluster(
+        found.kind(), plain.endpoints().get(0).tls() ? plain.withTls(tls) : plain);
+  }
+}

@@ -1,0 +1,138 @@
+package io.lodestone.backup.setup;
+
+import io.lodestone.client.ClientOptions;
+import io.lodestone.client.TlsOptions;
+import io.lodestone.json.JsonMappers;
+import io.lodestone.repository.RetentionPolicy;
+import io.lodestone.repository.objects.ObjectStoreCredentials;
+import io.lodestone.settings.Durations;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * New settings of an agent for one cluster, with the files of their secrets. Immutable.
+ *
+ * @param name the cluster's name
+ * @param keyset the address of the keys; empty for a backup that is not encrypted
+ * @param urls of the receivers of notifications, by their names in the settings
+ * @param command the program that gets notifications
+ */
+record SettingsDraft(
+    Path file,
+    String name,
+    ClientOptions source,
+    String repository,
+    Optional<ObjectStoreCredentials> credentials,
+    Optional<String> keyset,
+    boolean keepsFiles,
+    RetentionPolicy keep,
+    Map<String, String> urls,
+    Optional<Path> command) {
+  private static final Path LARGE_TEMPORARY = Path.of("/var/tmp");
+
+  /** Where a secret of a cluster is kept, beside its settings. */
+  static Path secretFile(Path settings, String cluster, String secret) {
+    return settings.resolveSibling(cluster + "." + secret);
+  }
+
+  /** The content of each file that the settings refer to, except for the keyset. */
+  Map<Path, String> secrets() {
+    Map<Path, String> secrets = new LinkedHashMap<>();
+    source.credentials().ifPresent(login -> secrets.put(secret("password"), login.password()));
+    credentials.ifPresent(
+        keys -> {
+          secrets.put(secret("access-key"), keys.accessKey());
+          secrets.put(secret("secret-key"), keys.secretKey());
+        });
+    urls.forEach((receiver, url) -> secrets.put(secret(receiver), url));
+    return secrets;
+  }
+
+  private Path secret(String setting) {
+    return secretFile(file, name, setting);
+  }
+
+  String toYaml() {
+    List<String> lines = new ArrayList<>();
+    lines.add("# After a change: lodestone backup agent --check, then reload the agent.");
+    if (Files.isWritable(LARGE_TEMPORARY)) {
+      lines.add("spool-directory: " + LARGE_TEMPORARY + "    # /tmp is often in memory");
+    }
+    lines.add("clusters:");
+    lines.add("  " + quoted(name) + ":");
+    addSource(lines);
+    lines.add("    repository:");
+    lines.add(setting("address", repository));
+    if (credentials.isPresent()) {
+      lines.add(reference("access-key"));
+      lines.add(reference("secret-key"));
+    }
+    keyset.ifPresent(address -> lines.add(setting("keyset", address)));
+    if (keepsFiles) {
+      lines.add("    keep-files: auto");
+    }
+    lines.add("    keep: " + keep.text());
+    lines.add("    schedules:    # in UTC");
+    lines.add("      base: daily at 02:30");
+    lines.add("      compact: every 10m");
+    lines.add("      expire: daily at 04:00");
+    lines.add("      drill: daily at 05:00");
+    lines.add("      verify: sundays at 06:00");
+    lines.add("      inspect: every hour");
+    if (!urls.isEmpty() || command.isPresent()) {
+      lines.add("    notify:");
+      urls.keySet().forEach(receiver -> lines.add(reference(receiver)));
+      command.ifPresent(program -> lines.add(path("command", program)));
+    }
+    return String.join("\n", lines) + "\n";
+  }
+
+  private void addSource(List<String> lines) {
+    lines.add("    source:");
+    lines.add(
+        source.endpoints().stream()
+            .map(endpoint -> quoted(endpoint.toString()))
+            .collect(Collectors.joining(", ", "      endpoints: [", "]")));
+    TlsOptions tls = source.tls();
+    tls.caFile().ifPresent(one -> lines.add(path("cacert", one)));
+    tls.certificateFile().ifPresent(one -> lines.add(path("cert", one)));
+    tls.keyFile().ifPresent(one -> lines.add(path("key", one)));
+    tls.serverName().ifPresent(one -> lines.add(setting("tls-server-name", one)));
+    if (tls.insecureSkipVerify()) {
+      lines.add("      insecure-skip-tls-verify: true");
+    }
+    lines.add("      command-timeout: " + Durations.text(source.callTimeout()));
+    source
+        .credentials()
+        .ifPresent(
+            login -> {
+              lines.add(setting("user", login.user()));
+              lines.add(reference("password"));
+            });
+  }
+
+  private String reference(String secret) {
+    return path(secret + "-file", secret(secret));
+  }
+
+  private static String path(String name, Path value) {
+    return setting(name, value.toAbsolutePath().toString());
+  }
+
+  private static String setting(String name, String value) {
+    return "      " + name + ": " + quoted(value);
+  }
+
+  /** A string of JSON is one of YAML. */
+  private static String quoted(String value) {
+    return value.matches("[a-z/][A-Za-z0-9_./-]*[-/.][A-Za-z0-9_./-]*")
+        ? value
+        : JsonMappers.plain().getNodeFactory().textNode(value).toString();
+  }
+}

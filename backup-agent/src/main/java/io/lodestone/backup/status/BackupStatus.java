@@ -1,0 +1,135 @@
+package io.lodestone.backup.status;
+
+import com.google.common.collect.Iterables;
+import io.lodestone.api.KeyText;
+import io.lodestone.api.Remedy;
+import io.lodestone.backup.config.NamedCluster;
+import io.lodestone.backup.config.RepositorySettings;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.repository.BackupVerdict;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LineageChoiceException;
+import io.lodestone.repository.LineageResolver;
+import io.lodestone.repository.Mark;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositoryDescription.LineageDescription;
+import io.lodestone.repository.RepositoryDescription.Range;
+import io.lodestone.repository.objects.ObjectStore;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * A cluster's backup at a glance. It is read from the repository alone, so it needs no agent, and
+ * the cluster only if it shares its repository with others. Immutable.
+ *
+ * @param oldest the oldest point that can be restored
+ * @param bytesPerDay what the lineage has gained since that point, on average; empty in its first
+ *     hour
+ * @param problems why the backup cannot be relied on
+ * @param warnings what a person should know besides
+ */
+public record BackupStatus(
+    BackupVerdict verdict,
+    Optional<Instant> oldest,
+    long storedBytes,
+    OptionalLong bytesPerDay,
+    List<Remark> problems,
+    List<Remark> warnings) {
+  private static final Duration OLD_PROOF = Duration.ofDays(7);
+  private static final Duration SHORTEST_FOR_GROWTH = Duration.ofHours(1);
+
+  public BackupStatus {
+    problems = List.copyOf(problems);
+    warnings = List.copyOf(warnings);
+  }
+
+  /** Something that needs a person, and what to do. */
+  public record Remark(String text, String hint, List<Remedy> remedies) {}
+
+  /** Audits the lineage to which a cluster's backups go now. */
+  public static BackupStatus of(NamedCluster cluster, Clock clock) throws IOException {
+    RepositorySettings settings = cluster.repository();
+    try (ObjectStore store = settings.open()) {
+      Repository repository = Repository.open(store, settings.cipher());
+      return of(repository, lineageOf(cluster, repository, clock), cluster.longestDelay(), clock);
+    }
+  }
+
+  /** Only the cluster itself can tell which backup is its own, where several share a repository. */
+  private static Lineage lineageOf(NamedCluster cluster, Repository repository, Clock clock)
+      throws IOException {
+    LineageResolver resolver = repository.resolver(clock);
+    try {
+      return resolver.current();
+    } catch (LineageChoiceException e) {
+      try (EtcdConnection connection = EtcdConnection.open(cluster.source())) {
+        long history =
+            Lineage.history(connection.clusterId(), cluster.prefix().map(KeyText::parse));
+        return resolver.ofCluster(history).current();
+      }
+    }
+  }
+
+  private static BackupStatus of(
+      Repository repository, Lineage lineage, Duration longestDelay, Clock clock)
+      throws IOException {
+    BackupVerdict verdict = repository.audit(lineage, clock).run();
+    LineageDescription stored = repository.describe(lineage);
+    Instant now = clock.instant();
+    List<Remark> problems = new ArrayList<>();
+    List<Remark> warnings = new ArrayList<>();
+    for (BackupVerdict.Finding finding : verdict.findings()) {
+      (finding.kind().isProblem() ? problems : warnings)
+          .add(new Remark(finding.text(), finding.hint(), finding.remedies()));
+    }
+    if (verdict.restorable().filter(end -> end.at().plus(longestDelay).isBefore(now)).isPresent()) {
+      problems.add(remark("backups have stopped", "start the agent, or read its log"));
+    }
+    if (verdict.proved().filter(proof -> proof.at().plus(OLD_PROOF).isAfter(now)).isEmpty()) {
+      warnings.add(remark("no drill has proved it in the last week", "schedule a drill"));
+    }
+    for (Mark mark : repository.marks(lineage)) {
+      mark.until().filter(now::isBefore).ifPresent(until -> warnings.add(deletion(mark, until)));
+    }
+    return new BackupStatus(
+        verdict,
+        repository.restorable(verdict).stream().map(Range::from).findFirst(),
+        stored.storedBytes(),
+        growth(stored),
+        problems,
+        warnings);
+  }
+
+  private static Remark deletion(Mark mark, Instant until) {
+    return remark(
+        "many keys were deleted at " + mark.markedAt().truncatedTo(ChronoUnit.SECONDS),
+        "revision "
+            + mark.revision()
+            + " has them, and is kept until "
+            + until
+            + "; unmark it if that was meant");
+  }
+
+  private static Remark remark(String text, String hint) {
+    return new Remark(text, hint, List.of());
+  }
+
+  private static OptionalLong growth(LineageDescription stored) {
+    if (stored.ranges().isEmpty() || stored.bases().isEmpty()) {
+      return OptionalLong.empty();
+    }
+    Duration span =
+        Duration.between(stored.ranges().get(0).from(), Iterables.getLast(stored.ranges()).to());
+    long gained = stored.storedBytes() - stored.bases().get(0).storedBytes();
+    return span.compareTo(SHORTEST_FOR_GROWTH) < 0
+        ? OptionalLong.empty()
+        : OptionalLong.of(gained * Duration.ofDays(1).toMinutes() / span.toMinutes());
+  }
+}

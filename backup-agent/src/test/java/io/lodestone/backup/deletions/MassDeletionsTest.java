@@ -1,0 +1,234 @@
+package io.lodestone.backup.deletions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.lodestone.api.KeyRange;
+import io.lodestone.api.Revision;
+import io.lodestone.api.etcdserverpb.KVGrpc;
+import io.lodestone.api.etcdserverpb.LeaseGrantRequest;
+import io.lodestone.api.etcdserverpb.LeaseGrpc;
+import io.lodestone.api.etcdserverpb.LeaseRevokeRequest;
+import io.lodestone.api.etcdserverpb.ResponseHeader;
+import io.lodestone.api.etcdserverpb.TxnRequest;
+import io.lodestone.api.mvccpb.KeyValue;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.repository.Lineage;
+import io.lodestone.revisions.RevisionRecord;
+import io.lodestone.sandbox.EtcdCluster;
+import io.lodestone.sandbox.EtcdRelease;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Changes stock etcd, and shows each change to the tracker at a time of the test's own. */
+@Tag("slow")
+@Tag("once")
+final class MassDeletionsTest {
+  private static final int NAMESPACES = 6;
+  private static final int APPS = 5;
+
+  @TempDir Path folder;
+
+  private final DeclineTracker tracker = new DeclineTracker(DeletionPolicy.DEFAULT);
+  private final Map<String, Long> versions = new HashMap<>();
+  private final List<MassDeletion> found = new ArrayList<>();
+  private final Random random = new Random(1);
+  private EtcdCluster etcd;
+  private EtcdConnection cluster;
+  private Instant now = Instant.EPOCH;
+  private long revision = 1;
+
+  @BeforeEach
+  void start() throws Exception {
+    etcd =
+        EtcdCluster.of(EtcdRelease.of("3.5"), folder)
+            .flags("--unsafe-no-fsync", "--max-txn-ops=10000")
+            .start();
+    cluster = EtcdConnection.open(ClientOptions.of(etcd.endpoints().get(0)));
+    tracker.complete(revision);
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+    etcd.close();
+  }
+
+  @Test
+  void aDayOfKubernetesRaisesNoAlarmAndADeletedNamespaceDoes() {
+    IntStream.range(0, NAMESPACES).forEach(i -> createNamespace("team" + i));
+    for (int quarter = 0; quarter < 24 * 4; quarter++) {
+      quarterOfAnHour(quarter);
+    }
+    assertThat(found).isEmpty();
+
+    long intact = revision;
+    put(0, List.of("/registry/namespaces/team1")); // the mark of its deletion
+    pass(Duration.ofSeconds(5));
+    present("/registry/").stream()
+        .filter(key -> key.contains("/team1/"))
+        .forEach(key -> delete(List.of(key)));
+    pass(Duration.ofSeconds(1));
+
+    assertThat(found).singleElement().returns(intact, MassDeletion::before);
+    assertThat(found.get(0).describe()).isEqualTo("the namespace team1 was deleted");
+    assertThat(found.get(0).command("prod", new Lineage(10, 1)))
+        .startsWith("lodestone restore objects ns/team1 --all --cluster prod")
+        .endsWith("--at " + intact);
+  }
+
+  @Test
+  void theObjectsOfADefinitionGoBackToBeforeItWasMarked() {
+    String definition =
+        "/registry/apiextensions.k8s.io/customresourcedefinitions/shops.example.com";
+    put(0, List.of(definition));
+    put(0, numbered("/registry/configmaps/other/c", 500));
+    put(0, numbered("/registry/example.com/shops/default/s", 30));
+    long intact = revision;
+    put(0, List.of(definition));
+
+    delete(present("/registry/example.com/"));
+    pass(Duration.ofSeconds(1));
+
+    assertThat(found).singleElement().returns(intact, MassDeletion::before);
+    assertThat(found.get(0).describe()).isEqualTo("30 of 30 shops.example.com were deleted");
+  }
+
+  @Test
+  void keysThatEndWithTheirLeaseDoNotCount() {
+    long lease = grantLease();
+    put(lease, numbered("/services/web/", 300));
+
+    revoke(lease, present("/services/"));
+    pass(Duration.ofSeconds(1));
+
+    assertThat(found).isEmpty();
+  }
+
+  @Test
+  void aShareOfOnePrefixCountsAlsoIfItGoesKeyByKeyAndThePastIsCompacted() {
+    put(0, numbered("/other/", 1_000));
+    put(0, numbered("/it's $(id)/", 100));
+    long intact = revision;
+
+    for (String key : present("/it's").subList(0, 40)) {
+      delete(List.of(key));
+      cluster.compact(revision);
+      pass(Duration.ofSeconds(10));
+    }
+
+    assertThat(found).singleElement().returns(intact, MassDeletion::before);
+    assertThat(found.get(0).describe()).matches("2[5-7] of 100 keys that begin with /it's.*");
+    assertThat(found.get(0).command("prod", new Lineage(10, 1)))
+        .contains(" '--prefix=/it'\\''s $(id)/' ");
+  }
+
+  private void createNamespace(String namespace) {
+    put(0, List.of("/registry/namespaces/" + namespace));
+    for (String type : List.of("deployments", "services/specs", "configmaps", "secrets")) {
+      put(0, numbered("/registry/" + type + "/" + namespace + "/app", APPS));
+    }
+    put(0, numbered("/registry/pods/" + namespace + "/app-", 20));
+  }
+
+  /**
+   * A rollout, a batch, events that expire, heartbeats, and now and then a scaling or a removal.
+   */
+  private void quarterOfAnHour(int quarter) {
+    String namespace = "team" + random.nextInt(NAMESPACES);
+    long lease = grantLease();
+    put(lease, numbered("/registry/events/" + namespace + "/e" + quarter + "-", 150));
+    put(0, numbered("/registry/leases/kube-node-lease/node", 10));
+    put(0, List.of("/registry/deployments/" + namespace + "/app" + random.nextInt(APPS)));
+    delete(present("/registry/pods/" + namespace + "/"));
+    pass(Duration.ofSeconds(2));
+    put(0, numbered("/registry/pods/" + namespace + "/v" + quarter + "-", 5 + random.nextInt(60)));
+    put(0, List.of("/registry/secrets/" + namespace + "/release." + (1_000 + quarter)));
+    List<String> releases = present("/registry/secrets/" + namespace + "/release.");
+    if (releases.size() > 3) {
+      delete(releases.subList(0, 1));
+    }
+    put(0, numbered("/registry/jobs/" + namespace + "/batch", 40));
+    pass(Duration.ofMinutes(5));
+    delete(present("/registry/jobs/"));
+    revoke(lease, present("/registry/events/"));
+    if (quarter % 8 == 0) {
+      put(0, List.of("/registry/namespaces/" + namespace)); // a label
+      put(0, numbered("/registry/configmaps/" + namespace + "/preview", 6));
+      pass(Duration.ofMinutes(5));
+      delete(present("/registry/configmaps/" + namespace + "/preview"));
+    }
+    pass(Duration.ofSeconds(1));
+    pass(Duration.ofMinutes(10));
+  }
+
+  private void pass(Duration time) {
+    now = now.plus(time);
+    DeletionJudge judge = new DeletionJudge(cluster, DeletionPolicy.DEFAULT, KeyRange.all());
+    judge.examine(tracker, now).ifPresent(found::add);
+  }
+
+  private static List<String> numbered(String prefix, int count) {
+    return IntStream.range(0, count).mapToObj(i -> prefix + i).toList();
+  }
+
+  private List<String> present(String prefix) {
+    return versions.keySet().stream().filter(key -> key.startsWith(prefix)).sorted().toList();
+  }
+
+  private long grantLease() {
+    return cluster
+        .write(LeaseGrpc.getLeaseGrantMethod(), LeaseGrantRequest.newBuilder().setTTL(600).build())
+        .getID();
+  }
+
+  private void put(long lease, List<String> keys) {
+    TxnRequest.Builder all = TxnRequest.newBuilder();
+    keys.forEach(
+        key -> all.addSuccessBuilder().getRequestPutBuilder().setKey(bytes(key)).setLease(lease));
+    revision = cluster.write(KVGrpc.getTxnMethod(), all.build()).getHeader().getRevision();
+    for (String key : keys) {
+      KeyValue.Builder row = KeyValue.newBuilder().setKey(bytes(key)).setLease(lease);
+      row.setVersion(versions.merge(key, 1L, Long::sum));
+      tracker.changed(RevisionRecord.put(new Revision(revision, 0), row.build()), now);
+    }
+    tracker.complete(revision);
+  }
+
+  private void delete(List<String> keys) {
+    TxnRequest.Builder all = TxnRequest.newBuilder();
+    keys.forEach(key -> all.addSuccessBuilder().getRequestDeleteRangeBuilder().setKey(bytes(key)));
+    deleted(cluster.write(KVGrpc.getTxnMethod(), all.build()).getHeader(), keys);
+  }
+
+  private void revoke(long lease, List<String> keys) {
+    LeaseRevokeRequest request = LeaseRevokeRequest.newBuilder().setID(lease).build();
+    deleted(cluster.write(LeaseGrpc.getLeaseRevokeMethod(), request).getHeader(), keys);
+  }
+
+  private void deleted(ResponseHeader answer, List<String> keys) {
+    revision = answer.getRevision();
+    for (String key : keys) {
+      versions.remove(key);
+      tracker.changed(RevisionRecord.delete(new Revision(revision, 0), bytes(key)), now);
+    }
+    tracker.complete(revision);
+  }
+
+  private static ByteString bytes(String key) {
+    return ByteString.copyFromUtf8(key);
+  }
+}

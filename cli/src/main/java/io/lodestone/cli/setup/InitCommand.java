@@ -1,0 +1,286 @@
+package io.lodestone.cli.setup;
+
+import static io.lodestone.backup.setup.BackupSetup.UrlReceiver.PING;
+import static io.lodestone.backup.setup.BackupSetup.UrlReceiver.SLACK;
+import static io.lodestone.backup.setup.BackupSetup.UrlReceiver.WEBHOOK;
+
+import io.lodestone.api.KeyText;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.backup.config.SettingsLocation;
+import io.lodestone.backup.setup.AgentService;
+import io.lodestone.backup.setup.BackupSetup;
+import io.lodestone.backup.setup.LocalCluster;
+import io.lodestone.cli.option.ClusterOptions;
+import io.lodestone.cli.option.Converters;
+import io.lodestone.cli.option.RepositoryOption;
+import io.lodestone.cli.option.UsageErrors;
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.output.ProgressDisplay;
+import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Program;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.repository.RetentionPolicy;
+import io.lodestone.repository.objects.ObjectStoreCredentials;
+import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.restore.machine.Machine;
+import io.lodestone.settings.InvalidConfigException;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code init}, which sets up the scheduled backups of a cluster. */
+@Command(
+    name = "init",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Sets up scheduled, encrypted backups of this machine's etcd, or of the one that you name.",
+      "Tries cluster and repository, makes a key, takes the first backup, proves it by a drill, and writes the",
+      "settings that other commands then read. On a terminal it asks for what is not given."
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  sudo -E lodestone init s3://backups/prod --service --slack \"$SLACK_URL\"",
+      "  lodestone init /mnt/backups --cluster test --endpoints 10.0.0.1:2379 --keep 'any point for 7 d'"
+    })
+public final class InitCommand implements Callable<Integer> {
+  @SuppressWarnings("NullAway.Init") // picocli sets it
+  @Spec
+  private CommandSpec command;
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "REPOSITORY",
+      converter = Converters.Repository.class,
+      description = RepositoryOption.HELP)
+  private Optional<String> repository = Optional.empty();
+
+  @Option(names = "--cluster", paramLabel = "NAME", description = "its name; default: default")
+  private String name = "default";
+
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description =
+          "the settings to write; default: LODESTONE_CONFIG, else agent.yaml in /etc/lodestone if you"
+              + " may write there, else in ~/.config/lodestone")
+  private Optional<Path> config = Optional.empty();
+
+  @Option(
+      names = "--keep",
+      paramLabel = "RULES",
+      description = "what is kept; default: " + BackupSetup.DEFAULT_KEEP)
+  private Optional<String> keep = Optional.empty();
+
+  @Option(
+      names = "--keyset",
+      paramLabel = "ADDRESS",
+      description = "encrypt with these keys; default: a new one")
+  private Optional<String> keyset = Optional.empty();
+
+  @Option(names = "--no-encryption", description = "store the backup as it is")
+  private boolean plain;
+
+  @Option(names = "--webhook", paramLabel = "URL", description = "post problems there, as JSON")
+  private Optional<String> webhook = Optional.empty();
+
+  @Option(names = "--slack", paramLabel = "URL", description = "post them to a webhook of Slack")
+  private Optional<String> slack = Optional.empty();
+
+  @Option(
+      names = "--notify-command",
+      paramLabel = "FILE",
+      description = "run this program for each")
+  private Optional<Path> program = Optional.empty();
+
+  @Option(
+      names = "--ping",
+      paramLabel = "URL",
+      description = "request it each minute while all is well")
+  private Optional<String> ping = Optional.empty();
+
+  @Option(names = "--service", description = "install the agent as a unit of systemd, and start it")
+  private boolean service;
+
+  @Option(
+      names = {"-y", "--yes"},
+      description = "ask nothing")
+  private boolean yes;
+
+  @Option(
+      names = "--installation",
+      paramLabel = "kubeadm|UNIT",
+      description = "which member, if this machine has several")
+  private Optional<String> installation = Optional.empty();
+
+  @Mixin private final ClusterOptions cluster = new ClusterOptions();
+  @Mixin private final OutputOption output = new OutputOption();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    if (plain && keyset.isPresent()) {
+      throw misuse("--keyset and --no-encryption exclude each other");
+    }
+    SettingsLocation location = Program.of(command).settingsLocation();
+    Path file = config.orElseGet(location::forNewSettings).toAbsolutePath();
+    BackupSetup.requireNoSettings(file);
+    if (!yes && ProgressDisplay.isShown()) {
+      ask();
+    }
+    Optional<AgentService> unit = service ? Optional.of(unit(file)) : Optional.empty();
+    if (unit.isPresent()) {
+      unit.get().requireInstallable();
+    }
+    BackupSetup.Result result = describe(file, location).run();
+    if (unit.isPresent()) {
+      unit.get().install();
+      say("started " + AgentService.UNIT);
+    }
+    print(file, result, location.find().map(Path::toAbsolutePath).equals(Optional.of(file)));
+    return ExitCodes.DONE;
+  }
+
+  private void ask() throws IOException {
+    BufferedReader in =
+        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+    if (repository.isEmpty()) {
+      repository = answer(in, "Where are backups to be kept? A folder, or s3://bucket/prefix: ");
+    }
+    if (Stream.of(webhook, slack, program, ping).allMatch(Optional::isEmpty)) {
+      Optional<String> url = answer(in, "Which webhook is to hear of problems? [none] ");
+      slack = url.filter(one -> one.startsWith("https://hooks.slack.com/"));
+      webhook = url.filter(one -> slack.isEmpty());
+    }
+    if (!service) {
+      service =
+          answer(in, "Install the agent as a service? [y/N] ")
+              .filter(word -> word.matches("(?i)y(es)?"))
+              .isPresent();
+    }
+  }
+
+  private Optional<String> answer(BufferedReader in, String question) throws IOException {
+    PrintWriter err = command.commandLine().getErr();
+    err.print(question);
+    err.flush();
+    return Optional.ofNullable(in.readLine()).map(String::strip).filter(line -> !line.isEmpty());
+  }
+
+  private AgentService unit(Path file) {
+    String launcher =
+        Optional.ofNullable(System.getProperty("lodestone.launcher"))
+            .orElseThrow(() -> misuse("--service needs the launcher: run this by 'lodestone'"));
+    return new AgentService(Machine.local(), Path.of(launcher), file);
+  }
+
+  private BackupSetup describe(Path file, SettingsLocation location)
+      throws IOException, InterruptedException {
+    String address = repository.orElseThrow(() -> misuse("name the REPOSITORY for the backups"));
+    Optional<LocalCluster> local = findLocal(location);
+    ClientOptions source =
+        local.isPresent()
+            ? cluster.toClientOptions(local.get().member())
+            : cluster.toClientOptions();
+    BackupSetup setup = BackupSetup.of(source, address, file).named(name).reportingTo(this::say);
+    local.ifPresent(any -> setup.keepingFiles());
+    keyset.ifPresent(setup::withKeyset);
+    if (plain) {
+      setup.withoutEncryption();
+    }
+    keep.map(rules -> UsageErrors.in("--keep", () -> RetentionPolicy.parse(rules)))
+        .ifPresent(setup::keeping);
+    webhook.ifPresent(url -> UsageErrors.in("--webhook", () -> setup.notifying(WEBHOOK, url)));
+    slack.ifPresent(url -> UsageErrors.in("--slack", () -> setup.notifying(SLACK, url)));
+    ping.ifPresent(url -> UsageErrors.in("--ping", () -> setup.notifying(PING, url)));
+    program.ifPresent(setup::notifying);
+    if (ObjectStores.isRemote(address)) {
+      lastingCredentials(location).ifPresent(setup::withCredentials);
+    }
+    return setup;
+  }
+
+  /** Empty if the command line or etcdctl's variables name the cluster. */
+  private Optional<LocalCluster> findLocal(SettingsLocation location)
+      throws IOException, InterruptedException {
+    if (command.commandLine().getParseResult().hasMatchedOption("--endpoints")
+        || location.variable("ETCDCTL_ENDPOINTS").isPresent()) {
+      return Optional.empty();
+    }
+    try {
+      LocalCluster local = LocalCluster.find(Machine.local(), installation);
+      say("found etcd, set up by " + local.kind());
+      return Optional.of(local);
+    } catch (LodestoneException e) {
+      throw new InvalidConfigException(
+          String.valueOf(e.getMessage()),
+          "name the cluster by --endpoints and its TLS options, or one member of this machine by"
+              + " --installation");
+    }
+  }
+
+  /** Those of the environment, unless they run out. */
+  private Optional<ObjectStoreCredentials> lastingCredentials(SettingsLocation location) {
+    if (location.variable("AWS_SESSION_TOKEN").isPresent()) {
+      say(
+          "warning: these credentials run out, so they are not kept; give the agent a role or keys");
+      return Optional.empty();
+    }
+    return location
+        .variable("AWS_ACCESS_KEY_ID")
+        .flatMap(
+            access ->
+                location
+                    .variable("AWS_SECRET_ACCESS_KEY")
+                    .map(secret -> new ObjectStoreCredentials(access, secret)));
+  }
+
+  private void print(Path file, BackupSetup.Result result, boolean isFound) {
+    output.print(
+        new Report()
+            .fact("settings", file)
+            .fact("cluster", result.settings().name())
+            .fact("repository", result.settings().repository().address())
+            .fact("keyset", result.keyset().orElse("none"))
+            .fact("keep", result.settings().keep().orElseThrow().text())
+            .fact("lineage", result.lineage())
+            .fact("provedRevision", result.provedRevision())
+            .fact("service", service));
+    result
+        .keyset()
+        .ifPresent(
+            keys -> say("copy " + keys + " off this machine now: no restore works without it"));
+    if (result.settings().notifications().isEmpty()) {
+      say(
+          "nobody is told of problems: add notify to the settings, or run 'lodestone status' by cron");
+    }
+    if (!isFound) {
+      say("other commands find these settings with " + SettingsLocation.VARIABLE + "=" + file);
+    }
+    if (!service) {
+      say("backups go on only while the agent runs: lodestone backup agent");
+    }
+  }
+
+  private void say(String sentence) {
+    PrintWriter err = command.commandLine().getErr();
+    err.println(KeyText.visible(sentence));
+    err.flush();
+  }
+
+  private ParameterException misuse(String message) {
+    return new ParameterException(command.commandLine(), message);
+  }
+}

@@ -1,0 +1,79 @@
+package io.lodestone.cli.setup;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.backup.config.NamedCluster;
+import io.lodestone.backup.config.SettingsLocation;
+import io.lodestone.backup.status.BackupStatus;
+import io.lodestone.cli.hint.Hints;
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Program;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code status}, which sums up the backup of each cluster in the settings. */
+@Command(
+    name = "status",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Says for each cluster of the settings what can be restored, and what needs a person.",
+      "Reads only the repositories. Exit code 3 if a backup cannot be relied on, or cannot be read."
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  lodestone status",
+      "  lodestone status --quiet      # for cron: silent if all is well"
+    })
+public final class StatusCommand implements Callable<Integer> {
+  @SuppressWarnings("NullAway.Init") // picocli sets it
+  @Spec
+  private CommandSpec command;
+
+  @Option(names = "--cluster", paramLabel = "NAME", description = "only this one; default: all")
+  private Optional<String> only = Optional.empty();
+
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description =
+          "the settings; default: LODESTONE_CONFIG, else agent.yaml in ~/.config/lodestone or"
+              + " /etc/lodestone")
+  private Optional<Path> config = Optional.empty();
+
+  @Option(
+      names = {"-q", "--quiet"},
+      description = "leave out the clusters that have no problem")
+  private boolean quiet;
+
+  @Mixin private final OutputOption output = new OutputOption();
+
+  @Override
+  public Integer call() {
+    SettingsLocation location = Program.of(command).settingsLocation();
+    Path file = config.orElseGet(location::require);
+    Clock clock = Clock.systemUTC();
+    StatusDisplay display = new StatusDisplay(quiet);
+    for (String name : only.map(List::of).orElseGet(() -> NamedCluster.names(file))) {
+      NamedCluster cluster = NamedCluster.read(file, Optional.of(name), location.environment());
+      try {
+        display.add(name, BackupStatus.of(cluster, clock), clock.instant());
+      } catch (LodestoneException e) {
+        display.addUnreadable(name, String.valueOf(e.getMessage()), Hints.of(e));
+      } catch (IOException | UncheckedIOException e) {
+        display.addUnreadable(name, e.toString(), "check the repository's address and permissions");
+      }
+    }
+    display.print(output);
+    return display.hasProblem() ? ExitCodes.DAMAGE : ExitCodes.DONE;
+  }
+}

@@ -1,0 +1,187 @@
+package io.lodestone.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.ByteString;
+import io.lodestone.api.etcdserverpb.KVGrpc;
+import io.lodestone.api.etcdserverpb.PutRequest;
+import io.lodestone.backup.config.AgentConfigFile;
+import io.lodestone.backup.config.SettingsLocation;
+import io.lodestone.backup.daemon.AgentDaemon;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.setup.SettingsDefaults;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.json.JsonMappers;
+import io.lodestone.sandbox.EtcdCluster;
+import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.sandbox.FreePorts;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** After {@code init}, commands find cluster, repository and key by themselves. */
+@Tag("slow")
+@Tag("once")
+final class NamedClusterCommandsTest {
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  @TempDir Path folder;
+
+  private final Map<String, String> environment = new HashMap<>();
+  private EtcdCluster etcd;
+
+  @BeforeEach
+  void start() throws Exception {
+    etcd = EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("etcd")).start();
+    etcd.etcdctl("put", "/greeting", "hello");
+  }
+
+  @AfterEach
+  void stop() {
+    etcd.close();
+  }
+
+  private Cli.Outcome run(String line, String... more) {
+    return Cli.run(new SettingsLocation(environment, folder.resolve("etc")), Cli.words(line, more));
+  }
+
+  private Cli.Outcome init(String... more) {
+    String line = "init --cluster prod --endpoints " + etcd.endpoints().get(0) + " " + backups();
+    return run(line, more);
+  }
+
+  private Path backups() {
+    return folder.resolve("backups");
+  }
+
+  private Path settings() {
+    return folder.resolve("etc/agent.yaml");
+  }
+
+  @Test
+  void aMassDeletionIsReportedWithTheCommandThatUndoesIt() throws Exception {
+    Path told = folder.resolve("told");
+    Path program = Files.writeString(folder.resolve("tell"), "#!/bin/sh\ncat >>" + told + "\n");
+    Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
+    assertThat(init("--notify-command", program.toString()).succeeded().err())
+        .contains("made a key", "its hash equals the cluster's", "off this machine");
+    assertThat(told).content().contains("\"event\":\"test\"");
+
+    try (AgentDaemon agent = AgentDaemon.start(new AgentConfigFile(settings(), Map.of()));
+        EtcdConnection cluster = EtcdConnection.open(ClientOptions.of(etcd.endpoints().get(0)))) {
+      assertThat(agent.statusAddress()).isEmpty();
+      for (int i = 0; i < 30; i++) {
+        cluster.write(
+            KVGrpc.getPutMethod(),
+            PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("/app/" + i)).build());
+      }
+      etcd.etcdctl("del", "--prefix", "/app/");
+      await().atMost(PATIENCE).until(() -> Files.readAllLines(told).size() == 2);
+      JsonNode message = JsonMappers.plain().readTree(Files.readAllLines(told).get(1));
+      assertThat(message.get("text").asText())
+          .startsWith("30 of 30 keys that begin with /app/ were deleted; revision 32,")
+          .contains("is kept until");
+
+      run(message.get("command").asText().replaceFirst("^lodestone ", "")).succeeded();
+
+      assertThat(etcd.etcdctl("get", "--prefix", "/app/", "--keys-only").lines())
+          .filteredOn(line -> !line.isEmpty())
+          .hasSize(30);
+      assertThat(run("status").succeeded().out())
+          .startsWith("prod: can be restored from ")
+          .contains("Proved ", "warning: many keys were deleted", "revision 32 has them");
+      assertThat(run("status --quiet").succeeded().out()).isEmpty();
+      assertThat(run("backup snapshot -o json").succeeded().json().get("durableRevision").asLong())
+          .as("the agent takes the base")
+          .isEqualTo(cluster.revision());
+    }
+    run("backup mark --keep 32").succeeded();
+    assertThat(run("status").succeeded().out())
+        .as("it is a person's now")
+        .doesNotContain("warning");
+  }
+
+  @Test
+  void theCommandLineWinsAndOneThatIsCompleteReadsNoSettings() throws Exception {
+    init().succeeded();
+    Cli.Outcome found = run("backup get /greeting").succeeded();
+    assertThat(found.out()).contains("hello");
+    assertThat(found.err()).contains("using cluster prod of " + settings());
+    run("inspect health backup --cluster prod").succeeded();
+    run("restore --output-file", folder.resolve("state.db").toString()).succeeded();
+    assertThat(run("backup get /greeting --repository " + backups()).err())
+        .as("the key is not taken")
+        .contains("encrypted");
+
+    Files.writeString(
+        settings(),
+        "  test: {repository: " + folder.resolve("none") + "}\n",
+        StandardOpenOption.APPEND);
+    assertThat(run("backup get /greeting").err()).contains("several clusters", "prod, test");
+    assertThat(run("backup list --cluster prd").err()).contains("has no cluster prd");
+    Cli.Outcome status = run("status");
+    assertThat(status.exitCode()).isEqualTo(ExitCodes.DAMAGE);
+    assertThat(status.out()).contains("prod: can be restored", "test: its backup cannot be read");
+    environment.put("LODESTONE_CLUSTER", "prod");
+    run("backup get /greeting").succeeded();
+    assertThat(new SettingsDefaults(new SettingsLocation(environment, settings().getParent())))
+        .satisfies(
+            defaults -> {
+              assertThat(defaults.flagsForCtl(List.of("get", "a")))
+                  .contains("--endpoints=http://" + etcd.endpoints().get(0));
+              assertThat(defaults.flagsForCtl(List.of("--endpoints=b:1", "get", "a"))).isEmpty();
+            });
+
+    Files.writeString(settings(), "{damaged");
+    run("backup list --repository " + backups()).succeeded();
+    environment.put("LODESTONE_REPOSITORY", backups().toString());
+    run("backup list").succeeded();
+  }
+
+  @Test
+  void aSetupThatFailsLeavesNoSettingsAndNoneReplacesSettingsOrAKey() throws Exception {
+    Cli.Outcome untold = init("--slack", "http://127.0.0.1:" + FreePorts.take() + "/s3cret");
+    assertThat(untold.err()).contains("by slack has failed").doesNotContain("s3cret");
+    assertThat(settings()).doesNotExist();
+    Path keyset = folder.resolve("etc/prod.keyset.json");
+    String key = Files.readString(keyset);
+
+    init().succeeded();
+
+    assertThat(keyset).hasContent(key);
+    assertThat(Files.getPosixFilePermissions(keyset))
+        .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+    assertThat(init().err()).contains("there are settings in");
+    assertThat(init("--config", folder.resolve("other/agent.yaml").toString()).err())
+        .contains("a new key could not read");
+    assertThat(run("backup agent --check -o json").succeeded().json().get("schedules")).hasSize(6);
+  }
+
+  @Test
+  void aBackupThatHasStoppedIsAProblem() throws Exception {
+    init().succeeded();
+    Files.writeString(
+        settings(),
+        "    flush-interval: 1ms\n    idle-interval: 1ms\n    notify: {after: 2ms}\n",
+        StandardOpenOption.APPEND);
+
+    Cli.Outcome status = run("status --quiet -o json");
+
+    assertThat(status.exitCode()).isEqualTo(ExitCodes.DAMAGE);
+    assertThat(status.json().at("/clusters/0/problems/0/text").asText())
+        .isEqualTo("backups have stopped");
+  }
+}
