@@ -29,10 +29,13 @@ import io.lodestone.sandbox.EtcdRelease;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An agent on stock etcd that is too large to hash, by its policy. */
+@Tag("slow")
+@Tag("once")
 final class SnapshotProofTest {
   @TempDir Path folder;
 

@@ -27,6 +27,7 @@ import io.lodestone.cli.ctl.CtlCommand;
 import io.lodestone.cli.demo.DemoCommand;
 import io.lodestone.cli.inspect.InspectCommand;
 import io.lodestone.cli.inspect.InspectHistoryCommand;
+import io.lodestone.cli.inspect.ReclaimCommand;
 import io.lodestone.cli.migrate.MigrateAbortCommand;
 import io.lodestone.cli.migrate.MigrateColdCommand;
 import io.lodestone.cli.migrate.MigrateCommand;
@@ -97,6 +98,7 @@ final class Commands {
               GatewayCommand.class,
               CtlCommand.class,
               InspectCommand.class,
+              ReclaimCommand.class,
               ConsoleCommand.class,
               OperatorCommand.class,
               CompletionCommand.class),

@@ -90,7 +90,8 @@ public final class AlarmInspection implements Inspection {
                   who,
                   "NOSPACE: writes are refused",
                   "compact, defragment each member, then: etcdctl alarm disarm")
-              .as(Kind.NOSPACE);
+              .as(Kind.NOSPACE)
+              .remediedBy(List.of(InspectionRemedy.RECLAIM));
       case CORRUPT ->
           InspectionFinding.problem(
                   who,
@@ -133,6 +134,7 @@ public final class AlarmInspection implements Inspection {
                 endpoint.toString(),
                 seen,
                 "compact and defragment, or raise --quota-backend-bytes, before writes are refused")
-            .as(Kind.NEAR_QUOTA);
+            .as(Kind.NEAR_QUOTA)
+            .remediedBy(List.of(InspectionRemedy.RECLAIM));
   }
 }

@@ -11,5 +11,7 @@ public enum InspectionRemedy implements Remedy {
   /** Allow the scan more time, or fewer keys. */
   SCAN_LONGER,
   /** Ask for the comparison of the members by its name. */
-  COMPARE_ANYWAY
+  COMPARE_ANYWAY,
+  /** Compact, defragment and disarm. */
+  RECLAIM
 }

@@ -12,6 +12,7 @@ final class InspectRemedies {
     return switch (remedy) {
       case NAME_ENDPOINTS -> "name them with --endpoints";
       case SCAN_LONGER -> "raise --scan-time, or name a --prefix";
+      case RECLAIM -> "'lodestone reclaim' frees space in one step";
       case COMPARE_ANYWAY -> "'lodestone inspect consistency' compares them anyway";
     };
   }

@@ -1,0 +1,209 @@
+package io.lodestone.cli.inspect;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.cli.option.ClusterOptions;
+import io.lodestone.cli.option.Converters;
+import io.lodestone.cli.option.KeysetOption;
+import io.lodestone.cli.option.RepositoryOption;
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.output.ProgressDisplay;
+import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.inspect.space.MemberSpace;
+import io.lodestone.inspect.space.Reclaim;
+import io.lodestone.inspect.space.ReclaimPlan;
+import io.lodestone.inspect.space.ReclaimResult;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.objects.ObjectStores;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code reclaim}, which takes a cluster out of the NOSPACE alarm, or keeps it out. */
+@Command(
+    name = "reclaim",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Frees space in a cluster: compacts, defragments, and disarms the NOSPACE alarm.",
+      "Shows its plan and asks first. Never compacts past the backup in --repository, and deletes no current key.",
+      "One member pauses at a time, and the leader hands over before its turn."
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  lodestone reclaim --endpoints 10.0.0.1:2379 --dry-run",
+      "  lodestone reclaim --endpoints 10.0.0.1:2379 --repository s3://backups/prod",
+      "  lodestone reclaim --endpoints 10.0.0.1:2379 --above 70 --yes --output json"
+    })
+public final class ReclaimCommand implements Callable<Integer> {
+  @Spec private CommandSpec command;
+
+  @Mixin private final ClusterOptions cluster = new ClusterOptions();
+
+  @Option(
+      names = "--repository",
+      paramLabel = "URI",
+      converter = Converters.Repository.class,
+      description = RepositoryOption.HELP)
+  private Optional<String> repository = Optional.empty();
+
+  @Mixin private final KeysetOption keyset = new KeysetOption();
+
+  @Option(
+      names = "--ignore-backup",
+      description = "compact even what the backup does not have yet, which gives it a gap")
+  private boolean ignoreBackup;
+
+  @Option(
+      names = "--keep-revisions",
+      paramLabel = "N",
+      description =
+          "keep the history of the last N revisions; default: 1000, but none during the alarm or above 80 %% of the quota")
+  private Optional<Long> keepRevisions = Optional.empty();
+
+  @Option(
+      names = "--revision",
+      paramLabel = "N",
+      converter = Converters.Positive.class,
+      description = "compact at this revision at most")
+  private Optional<Long> revision = Optional.empty();
+
+  @Option(
+      names = "--above",
+      paramLabel = "PERCENT",
+      description =
+          "do nothing unless the alarm is raised or a member has reached this share of its quota")
+  private Optional<Integer> above = Optional.empty();
+
+  @Option(
+      names = "--quota-bytes",
+      paramLabel = "N",
+      converter = Converters.Bytes.class,
+      description = "the quota of members that report none")
+  private Optional<Long> quotaBytes = Optional.empty();
+
+  @Option(names = "--dry-run", description = "show the plan, and change nothing")
+  private boolean dryRun;
+
+  @Option(names = "--yes", description = "do not ask")
+  private boolean confirmed;
+
+  @Mixin private final OutputOption output = new OutputOption();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    checkUsage();
+    Reclaim reclaim = Reclaim.of(cluster.toClientOptions());
+    reclaim = keepRevisions.map(reclaim::keepingRevisions).orElse(reclaim);
+    reclaim = revision.map(reclaim::compactingAt).orElse(reclaim);
+    reclaim = quotaBytes.map(reclaim::withFallbackQuota).orElse(reclaim);
+    ReclaimPlan plan = plan(reclaim);
+    if (above.isPresent() && !plan.isAbove(above.get())) {
+      say("Nothing to do: every member is below " + above.get() + " % of its quota.");
+      output.print(report(plan, Optional.empty()));
+      return ExitCodes.DONE;
+    }
+    plan.steps().forEach(this::say);
+    plan.warnings().forEach(warning -> say("warning: " + warning));
+    if (dryRun) {
+      output.print(report(plan, Optional.empty()));
+      return ExitCodes.DONE;
+    }
+    confirm();
+    ReclaimResult result = reclaim.run(plan, this::say);
+    say(result.summary());
+    output.print(report(plan, Optional.of(result)));
+    return ExitCodes.DONE;
+  }
+
+  private void checkUsage() {
+    if (keepRevisions.isPresent() && revision.isPresent()) {
+      throw new ParameterException(
+          command.commandLine(), "give either --keep-revisions or --revision");
+    }
+    if (keepRevisions.orElse(0L) < 0) {
+      throw new ParameterException(command.commandLine(), "--keep-revisions cannot be negative");
+    }
+    if (above.filter(percent -> percent < 1 || percent > 100).isPresent()) {
+      throw new ParameterException(command.commandLine(), "--above takes a number from 1 to 100");
+    }
+  }
+
+  private ReclaimPlan plan(Reclaim reclaim) throws IOException, InterruptedException {
+    if (repository.isEmpty() || ignoreBackup) {
+      return reclaim.plan();
+    }
+    try (Repository opened =
+        Repository.open(ObjectStores.open(repository.get()), keyset.cipher())) {
+      return reclaim.backedUpIn(opened).plan();
+    }
+  }
+
+  private void confirm() throws IOException {
+    if (confirmed) {
+      return;
+    }
+    if (ProgressDisplay.isShown()) {
+      err().print("Go on? [y/N] ");
+      err().flush();
+      String answer =
+          new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
+      if (answer != null && answer.strip().matches("(?i)y(es)?")) {
+        return;
+      }
+    }
+    throw new LodestoneException(
+        "nothing was changed, since nobody has confirmed the plan", "answer yes, or give --yes");
+  }
+
+  private Report report(ReclaimPlan plan, Optional<ReclaimResult> result) {
+    Report report = new Report().fact("done", result.isPresent()).fact("revision", plan.revision());
+    plan.compactAt().ifPresent(at -> report.fact("compactAt", at));
+    plan.backupRevision().ifPresent(end -> report.fact("backupRevision", end));
+    report
+        .fact("alarmWasRaised", plan.noSpace())
+        .fact("disarmed", result.filter(ReclaimResult::disarmed).isPresent());
+    for (int i = 0; i < plan.members().size(); i++) {
+      MemberSpace member = plan.members().get(i);
+      List<Object> row =
+          new ArrayList<>(List.of("name", member.name(), "endpoint", member.endpoint()));
+      row.addAll(List.of("quota", new Report.Size(member.quotaBytes().orElse(0L))));
+      row.addAll(
+          List.of(
+              "size",
+              new Report.Size(member.sizeBytes()),
+              "inUse",
+              new Report.Size(member.inUseBytes())));
+      if (result.isPresent()) {
+        row.addAll(
+            List.of("sizeAfter", new Report.Size(result.get().members().get(i).sizeBytes())));
+      }
+      report.row("members", row.toArray());
+    }
+    if (!output.isTable()) {
+      report.list("warnings");
+      plan.warnings().forEach(warning -> report.row("warnings", "text", warning));
+    }
+    return report;
+  }
+
+  private void say(String line) {
+    err().println(line);
+    err().flush();
+  }
+
+  private PrintWriter err() {
+    return command.commandLine().getErr();
+  }
+}
