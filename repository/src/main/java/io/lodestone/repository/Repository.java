@@ -27,6 +27,7 @@ import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.notes.SecondRepositories;
 import io.lodestone.repository.notes.SnapshotComparisons;
 import io.lodestone.repository.notes.SourceHashes;
+import io.lodestone.repository.objects.BallotStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ReadCachingStore;
 import io.lodestone.repository.point.RecoveryPointIndex;
@@ -109,7 +110,7 @@ public final class Repository implements AutoCloseable {
                 LOG.atWarn()
                     .addKeyValue("reason", found.message())
                     .log("reading the backups without repository.json; an agent writes it again"));
-    return repository;
+    return repository.inRecordedMode();
   }
 
   /** Opens a repository, or creates an empty one, without encryption keys. */
@@ -122,7 +123,14 @@ public final class Repository implements AutoCloseable {
       throws IOException {
     Repository repository = new Repository(store, cipher);
     repository.repairRoot();
-    return repository;
+    return repository.inRecordedMode();
+  }
+
+  /** Once one writer has chosen ballots, all use them, whatever their address says. */
+  private Repository inRecordedMode() {
+    return root.asksForBallots() && !store.usesBallots()
+        ? new Repository(new BallotStore(store), cipher)
+        : this;
   }
 
   /** Writes {@code repository.json} again if it is missing or damaged. Costs one request if not. */

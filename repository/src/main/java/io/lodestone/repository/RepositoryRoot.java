@@ -42,6 +42,9 @@ final class RepositoryRoot {
   /** The version with both encrypted contents and histories below a prefix. */
   private static final int NEWEST_VERSION = 5;
 
+  /** Added to the version of a repository whose writers use ballots: 2 to 5 become 6 to 9. */
+  private static final int BALLOTS = 4;
+
   private static final int FIRST_VERSION = 1;
   private static final String FORMAT = "lodestone-repository";
   private static final int MAX_BYTES = 64 << 10;
@@ -53,6 +56,7 @@ final class RepositoryRoot {
   }
 
   private final ObjectStore store;
+  private volatile boolean ballotsRecorded;
 
   RepositoryRoot(ObjectStore store) {
     this.store = store;
@@ -80,10 +84,15 @@ final class RepositoryRoot {
     }
   }
 
+  /** Whether the object asked for ballots when it was last read. */
+  boolean asksForBallots() {
+    return ballotsRecorded;
+  }
+
   /** Creates the object if it is missing or damaged, with {@code least} as its lowest version. */
   void createOrRepair(int least) throws IOException {
     try {
-      int unused = storedVersion();
+      recordBallots(storedVersion());
     } catch (MissingObjectException e) {
       if (!IdempotentCreate.create(store, NAME, bytes(joined(versionInUse(), least)))) {
         int unused = storedVersion();
@@ -96,6 +105,13 @@ final class RepositoryRoot {
     }
   }
 
+  private void recordBallots(int version) throws IOException {
+    if (store.usesBallots() && !ballotsRecorded) {
+      store.overwrite(NAME, bytes(version));
+    }
+  }
+
+  /** The version of the contents, which is the same with ballots and without. */
   int version() throws IOException {
     try {
       return storedVersion();
@@ -120,16 +136,18 @@ final class RepositoryRoot {
   /**
    * Fails if the store ignores conditions. To find out, requests the creation of an object that
    * exists, with its present content. A store that does not refuse this would let two writers share
-   * one log.
+   * one log. Ballots need no conditions; their use is recorded for all other writers.
    */
   void requireConditions() throws IOException {
-    if (IdempotentCreate.replaces(store, NAME, read())) {
+    if (store.usesBallots()) {
+      recordBallots(version());
+    } else if (IdempotentCreate.replaces(store, NAME, read())) {
       throw new LodestoneException(
           store.location()
               + " ignores conditions: it replaced an object that it was to create only if there was"
               + " none",
-          "use another store, a newer version of its server or, with Alibaba OSS and Tencent COS, a"
-              + " bucket that has never kept versions: here two agents could write to the same log");
+          "here two agents could write to the same log: add conditional-writes=false to the address"
+              + " to keep them apart by ballots, which take more requests; or use another store");
     }
   }
 
@@ -147,7 +165,7 @@ final class RepositoryRoot {
     }
     if (!root.format().equals(FORMAT)
         || root.version() < FIRST_VERSION
-        || root.version() > NEWEST_VERSION) {
+        || root.version() > NEWEST_VERSION + BALLOTS) {
       throw new UnsupportedFormatException(
           store.location()
               + " holds a "
@@ -157,10 +175,12 @@ final class RepositoryRoot {
               + "; this program knows "
               + FORMAT
               + " up to version "
-              + NEWEST_VERSION,
+              + (NEWEST_VERSION + BALLOTS),
           "use the program that wrote it, or a newer one");
     }
-    return root.version();
+    boolean ballots = root.version() > NEWEST_VERSION;
+    ballotsRecorded = ballots;
+    return ballots ? root.version() - BALLOTS : root.version();
   }
 
   /** The version that the newest base of each lineage needs. */
@@ -201,7 +221,9 @@ final class RepositoryRoot {
     }
   }
 
-  private static ByteString bytes(int version) {
-    return HeaderJson.write(new Root(FORMAT, version));
+  private ByteString bytes(int version) {
+    boolean ballots = ballotsRecorded || store.usesBallots();
+    return HeaderJson.write(
+        new Root(FORMAT, ballots ? Math.max(version, SPAN_VERSION) + BALLOTS : version));
   }
 }

@@ -1,5 +1,6 @@
 package io.lodestone.repository;
 
+import io.lodestone.repository.objects.UnconditionalStore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -37,7 +38,11 @@ import org.junit.jupiter.api.Test;
 final class PausedWriterTest {
   private static final int LIVES = Integer.getInteger("lodestone.pauses.lives", 10);
   private static final long FIRST_SEED = Long.getLong("lodestone.pauses.seed", 1);
-  private static final int TURNS = 3_000;
+
+  /** The store ignores conditions, and all writers use ballots. */
+  private static final boolean BALLOTS = Boolean.getBoolean("lodestone.pauses.ballots");
+
+  private static final int TURNS = BALLOTS ? 15_000 : 3_000;
   private static final int BASE_EVERY = 40;
   private static final String SOURCE = "agent-of-the-source";
   private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
@@ -120,13 +125,22 @@ final class PausedWriterTest {
           if (turns.running() < 5) {
             boolean copied =
                 writers != Writers.AGENTS && (turn < takeover || random.nextInt(4) == 0);
-            turns.begin(store, copied ? nextOfCopy(turn) : next(turn));
+            begin(turns, copied ? nextOfCopy(turn) : next(turn));
           }
           turns.next();
         }
         turns.finish();
       }
       assertThat(Repository.open(store).verify(Progress.NONE).problems()).isEmpty();
+    }
+
+    private void begin(Turns turns, Turns.Work work) {
+      if (BALLOTS) {
+        long seed = random.nextLong();
+        turns.begin(store, through -> work.run(UnconditionalStore.withBallots(through, seed)));
+      } else {
+        turns.begin(store, work);
+      }
     }
 
     private Turns.Work next(int number) {

@@ -10,6 +10,7 @@ import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.FileObjectStore;
 import io.lodestone.repository.objects.ForwardingStore;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.objects.UnconditionalStore;
 import io.lodestone.revisions.StreamItem;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -120,19 +121,6 @@ final class TakeoverTimeoutTest {
         .hasMessageStartingWith(store.location() + " ignores conditions");
     assertThat(Histories.lastSeq(store)).isEqualTo(last);
     assertThat(Histories.read(store)).isEqualTo(ITEMS);
-  }
-
-  /** As a server that does not know {@code If-None-Match}: what is there is replaced. */
-  private static final class UnconditionalStore extends ForwardingStore {
-    UnconditionalStore(ObjectStore store) {
-      super(store);
-    }
-
-    @Override
-    public boolean create(String name, ByteString bytes) throws IOException {
-      overwrite(name, bytes);
-      return true;
-    }
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.lodestone.repository.lineage;
 
+import io.lodestone.repository.objects.BallotStore;
+import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.Mark;
 import io.lodestone.repository.TakeoverTimeout;
@@ -44,10 +46,18 @@ public final class LineageDrop {
 
   /** Returns the number of objects that were deleted. */
   public static long delete(EntryLog log) throws IOException {
+    ObjectStore store = log.store();
+    String root = log.names().root();
+    // A proposal that stayed would become an entry of the next lineage with this name.
+    long votes = store.usesBallots() ? delete(store, BallotStore.votesAbout(root)) : 0;
+    return votes + delete(store, root);
+  }
+
+  private static long delete(ObjectStore store, String prefix) throws IOException {
     long deleted = 0;
-    Iterator<StoredObject> objects = log.store().list(log.names().root(), "");
+    Iterator<StoredObject> objects = store.list(prefix, "");
     while (objects.hasNext()) {
-      log.store().delete(objects.next().name());
+      store.delete(objects.next().name());
       deleted++;
     }
     return deleted;

@@ -23,6 +23,7 @@ import java.util.regex.Pattern;
  * @param dialect how the service is asked to create an object only if its name is free
  * @param caFile PEM file with the certificates that may have signed the server's; empty for those
  *     of the JDK
+ * @param conditionalWrites false if the user has chosen ballots instead
  */
 record BucketAddress(
     String bucket,
@@ -31,10 +32,11 @@ record BucketAddress(
     Optional<String> region,
     boolean pathStyle,
     S3Dialect dialect,
-    Optional<Path> caFile) {
+    Optional<Path> caFile,
+    boolean conditionalWrites) {
   private static final Set<String> S3_OPTIONS =
-      Set.of("endpoint", "region", "path-style", "dialect", "cacert");
-  private static final Set<String> MINIO_OPTIONS = Set.of("tls", "region", "dialect", "cacert");
+      Set.of("endpoint", "region", "path-style", "dialect", "cacert", "conditional-writes");
+  private static final Set<String> MINIO_OPTIONS = Set.of("tls", "region", "dialect", "cacert", "conditional-writes");
 
   /** The end of the names of S3's directory buckets (S3 Express One Zone). */
   private static final String DIRECTORY_BUCKET = "--x-s3";
@@ -78,7 +80,8 @@ record BucketAddress(
         options.text("region"),
         options.isOn("path-style", endpoint.isPresent() && !inHost),
         dialect,
-        options.path("cacert"));
+        options.path("cacert"),
+options.isOn("conditional-writes", true));
   }
 
   /**
@@ -110,7 +113,8 @@ record BucketAddress(
         options.text("region"),
         !(dialect.wantsBucketInHost() && dialect.isAt(endpoint)),
         dialect,
-        options.path("cacert"));
+        options.path("cacert"),
+options.isOn("conditional-writes", true));
   }
 
   private static URI endpoint(String text, String value) {

@@ -56,6 +56,11 @@ public abstract class ForwardingStore implements ObjectStore {
   }
 
   @Override
+  public boolean usesBallots() {
+    return store.usesBallots();
+  }
+
+  @Override
   public void close() {
     store.close();
   }

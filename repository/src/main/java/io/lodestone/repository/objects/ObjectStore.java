@@ -53,6 +53,11 @@ public interface ObjectStore extends AutoCloseable {
   /** Deletes the object; deleting an object that does not exist is no failure. */
   void delete(String name) throws IOException;
 
+  /** Whether {@link #create} decides by ballots, and not by a conditional write. */
+  default boolean usesBallots() {
+    return false;
+  }
+
   @Override
   void close();
 }

@@ -84,14 +84,19 @@ public final class ObjectStores {
     String address = text.strip();
     check(address);
     if (address.startsWith(S3)) {
-      return new ResumingStore(
-          new S3ObjectStore(BucketAddress.ofS3(address), credentials, PAGE_KEYS));
+      BucketAddress bucket = BucketAddress.ofS3(address);
+      return completed(bucket, new S3ObjectStore(bucket, credentials, PAGE_KEYS));
     }
     if (address.startsWith(MINIO)) {
-      return new ResumingStore(
-          new MinioObjectStore(BucketAddress.ofMinio(address), credentials, PAGE_KEYS));
+      BucketAddress bucket = BucketAddress.ofMinio(address);
+      return completed(bucket, new MinioObjectStore(bucket, credentials, PAGE_KEYS));
     }
     return new FileObjectStore(localPath(address));
+  }
+
+  private static ObjectStore completed(BucketAddress bucket, ObjectStore client) {
+    ObjectStore resuming = new ResumingStore(client);
+    return bucket.conditionalWrites() ? resuming : new BallotStore(resuming);
   }
 
   /** The folder that the address names, if it is on this machine. */

@@ -10,7 +10,19 @@ import io.lodestone.api.LodestoneException;
 public final class RefusedStoreException extends LodestoneException {
   private static final long serialVersionUID = 1L;
 
+  private final boolean notImplemented;
+
   public RefusedStoreException(String message, String hint, Throwable cause) {
+    this(message, hint, cause, false);
+  }
+
+  RefusedStoreException(String message, String hint, Throwable cause, boolean notImplemented) {
     super(message, hint, cause);
+    this.notImplemented = notImplemented;
+  }
+
+  /** Whether the server lacks a feature that the request has used. */
+  boolean isNotImplemented() {
+    return notImplemented;
   }
 }

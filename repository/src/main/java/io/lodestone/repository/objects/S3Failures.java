@@ -103,7 +103,7 @@ final class S3Failures {
     String message = ("cannot " + action + ": the server answered " + status + " " + code).strip();
     return isTransient(status, code)
         ? new UnreachableStoreException(message, hintToWait(code), cause, status == SERVER_ERROR)
-        : new RefusedStoreException(message, hint(code, status), cause);
+        : new RefusedStoreException(message, hint(code, status), cause, code.equals("NotImplemented"));
   }
 
   /**
@@ -180,9 +180,9 @@ final class S3Failures {
           "the object was moved to an archive: have it restored there, and exempt this prefix from"
               + " the bucket's lifecycle rule";
       case "NotImplemented" ->
-          "this server lacks conditional writes (If-None-Match), without which two writers cannot"
-              + " be kept apart; use another store, or dialect=oss in the address if it is Alibaba's"
-              + " under another name";
+          "this server lacks conditional writes (If-None-Match), which keep two writers apart;"
+              + " add conditional-writes=false to the address to use ballots instead, or dialect=oss"
+              + " if it is Alibaba's under another name";
       default ->
           status == 403
               ? "check the keys, and that they may list, read, write and delete in this bucket"

@@ -51,6 +51,11 @@ final class ImitatedService implements AutoCloseable {
     versioned = true;
   }
 
+  /** An address that names no dialect. */
+  String address() {
+    return "s3://" + BUCKET + "/prod?endpoint=http://127.0.0.1:" + server.getAddress().getPort();
+  }
+
   ObjectStore open(String client) {
     String place = "127.0.0.1:" + server.getAddress().getPort();
     String name = dialect.name().toLowerCase(Locale.ROOT);
