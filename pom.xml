@@ -269,6 +269,22 @@
         <version>4.6.2</version>
       </dependency>
       <dependency>
+        <groupId>com.azure</groupId>
+        <artifactId>azure-storage-blob</artifactId>
+        <version>12.35.0</version>
+      </dependency>
+      <dependency>
+        <!-- The one that azure-storage-blob is made for. -->
+        <groupId>com.azure</groupId>
+        <artifactId>azure-core</artifactId>
+        <version>1.58.1</version>
+      </dependency>
+      <dependency>
+        <groupId>com.azure</groupId>
+        <artifactId>azure-core-http-jdk-httpclient</artifactId>
+        <version>1.1.4</version>
+      </dependency>
+      <dependency>
         <groupId>io.minio</groupId>
         <artifactId>minio</artifactId>
         <version>9.0.4</version>

@@ -1,15 +1,15 @@
 package io.lodestone.repository;
 
-import java.io.IOException;
-import io.lodestone.repository.VerifyReport.Progress;
-import io.lodestone.revisions.StreamItem;
-import io.lodestone.repository.format.WriterIdentity;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lodestone.repository.VerifyReport.Progress;
+import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.revisions.StreamItem;
 import io.lodestone.sandbox.GarageServer;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
@@ -47,7 +47,6 @@ final class GarageRepositoryTest {
   void close() {
     store.close();
   }
-
 
   @Test
   void twoAgentsThatKeepTakingOverLeaveOneCompleteHistory() throws Exception {

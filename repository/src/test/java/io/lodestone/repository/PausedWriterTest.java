@@ -1,6 +1,5 @@
 package io.lodestone.repository;
 
-import io.lodestone.repository.objects.UnconditionalStore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -11,6 +10,7 @@ import io.lodestone.repository.VerifyReport.Progress;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.objects.UnconditionalStore;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.BaseStart;

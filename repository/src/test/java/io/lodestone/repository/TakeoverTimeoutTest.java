@@ -3,16 +3,13 @@ package io.lodestone.repository;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.VerifyReport.Progress;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.FileObjectStore;
-import io.lodestone.repository.objects.ForwardingStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.UnconditionalStore;
 import io.lodestone.revisions.StreamItem;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;

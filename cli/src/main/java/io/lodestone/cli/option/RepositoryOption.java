@@ -15,8 +15,9 @@ import picocli.CommandLine.Spec;
 public final class RepositoryOption {
   public static final String HELP =
       "where backups are kept: file:/path, s3://bucket/prefix?endpoint=URL&region=NAME&path-style=true,"
-          + " or minio://host:port/bucket/prefix?tls=false; cacert=FILE names a CA of your own; credentials are"
-          + " read from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY";
+          + " minio://host:port/bucket/prefix?tls=false, or azure://container/prefix?account=NAME; cacert=FILE"
+          + " names a CA of your own; credentials are read from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY,"
+          + " or from AZURE_STORAGE_KEY";
 
   @Option(
       names = "--repository",

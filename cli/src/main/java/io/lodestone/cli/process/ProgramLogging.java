@@ -64,6 +64,8 @@ public final class ProgramLogging extends ContextAwareBase implements Configurat
         .setLevel(Level.ERROR);
     // The console reports a port in use, and a request that fails, in its own words.
     logging.getLogger("io.javalin").setLevel(Level.OFF);
+    // Azure's client logs every failed attempt. What remains after its retries is reported by us.
+    logging.getLogger("com.azure").setLevel(Level.OFF);
     CHANNELS.setLevel(java.util.logging.Level.SEVERE);
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }

@@ -1,13 +1,13 @@
 package io.lodestone.repository.lineage;
 
-import io.lodestone.repository.objects.BallotStore;
-import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.Mark;
 import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.WriterStatus;
 import io.lodestone.repository.notes.Marks;
+import io.lodestone.repository.objects.BallotStore;
+import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.StoredObject;
 import io.lodestone.repository.remedy.LineageRemedy;
 import java.io.IOException;

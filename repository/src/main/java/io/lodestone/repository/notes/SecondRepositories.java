@@ -131,7 +131,8 @@ public final class SecondRepositories implements AutoCloseable {
     String here = original.location();
     if (ObjectStores.isRemote(here)
         && ObjectStores.isRemote(address)
-        && !server(address).equals(server(here))) {
+        && (!server(address).equals(server(here))
+            || ObjectStores.namesOtherAccount(address, here))) {
       throw new LodestoneException("it is on another server", "name it");
     }
     return opened.computeIfAbsent(address, ObjectStores::open);

@@ -162,7 +162,8 @@ public final class BallotStore extends ForwardingStore {
   }
 
   /** Gives running writers some seconds to finish. Returns the abandoned votes that remain. */
-  private List<Vote> awaitAbandoned(String name, BallotBox box, List<Vote> first) throws IOException {
+  private List<Vote> awaitAbandoned(String name, BallotBox box, List<Vote> first)
+      throws IOException {
     Instant limit = clock.instant().minus(ABANDONED_AFTER);
     List<Vote> votes = first;
     for (int look = 0; look < LOOKS_BEFORE_REFUSAL; look++) {
@@ -172,9 +173,9 @@ public final class BallotStore extends ForwardingStore {
       pause(firstPause.multipliedBy(LONGEST_PAUSE_FACTOR));
       votes = box.votes();
     }
-      throw new RefusedStoreException(
-          "cannot delete " + name + " in " + location() + ": a writer has not finished with it",
-          "run this again later; the ballots of a writer that has died are given up after a day",
-          null);
+    throw new RefusedStoreException(
+        "cannot delete " + name + " in " + location() + ": a writer has not finished with it",
+        "run this again later; the ballots of a writer that has died are given up after a day",
+        null);
   }
 }

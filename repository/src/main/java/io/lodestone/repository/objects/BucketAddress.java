@@ -36,7 +36,8 @@ record BucketAddress(
     boolean conditionalWrites) {
   private static final Set<String> S3_OPTIONS =
       Set.of("endpoint", "region", "path-style", "dialect", "cacert", "conditional-writes");
-  private static final Set<String> MINIO_OPTIONS = Set.of("tls", "region", "dialect", "cacert", "conditional-writes");
+  private static final Set<String> MINIO_OPTIONS =
+      Set.of("tls", "region", "dialect", "cacert", "conditional-writes");
 
   /** The end of the names of S3's directory buckets (S3 Express One Zone). */
   private static final String DIRECTORY_BUCKET = "--x-s3";
@@ -81,7 +82,7 @@ record BucketAddress(
         options.isOn("path-style", endpoint.isPresent() && !inHost),
         dialect,
         options.path("cacert"),
-options.isOn("conditional-writes", true));
+        options.isOn("conditional-writes", true));
   }
 
   /**
@@ -114,10 +115,10 @@ options.isOn("conditional-writes", true));
         !(dialect.wantsBucketInHost() && dialect.isAt(endpoint)),
         dialect,
         options.path("cacert"),
-options.isOn("conditional-writes", true));
+        options.isOn("conditional-writes", true));
   }
 
-  private static URI endpoint(String text, String value) {
+  static URI endpoint(String text, String value) {
     try {
       URI endpoint = new URI(value);
       String scheme = String.valueOf(endpoint.getScheme()).toLowerCase(Locale.ROOT);
@@ -132,7 +133,7 @@ options.isOn("conditional-writes", true));
   }
 
   /** Accepts all names of folders, except those that clients or servers would read differently. */
-  private static String prefix(String text, String path) {
+  static String prefix(String text, String path) {
     String trimmed = path.replaceAll("^/+|/+$", "");
     if (trimmed.isEmpty()) {
       return "";
@@ -155,7 +156,7 @@ options.isOn("conditional-writes", true));
    * {@code scheme://authority/path?options}. Not parsed by {@link URI}, since that refuses blanks,
    * which names of folders may have.
    */
-  private record Parts(String authority, String path, String options) {
+  record Parts(String authority, String path, String options) {
     static Parts of(String text) {
       if (text.contains("#")) {
         throw bad(text, "it has a '#', which ends an address; write %23 if a name has one");
@@ -180,16 +181,23 @@ options.isOn("conditional-writes", true));
     }
   }
 
-  private static AddressOptions options(String text, Parts parts, Set<String> known) {
+  static AddressOptions options(String text, Parts parts, Set<String> known) {
     return AddressOptions.parse(parts.options, known, value -> Parts.decoded(text, value));
   }
 
   /** {@link #prefix} as it has to be written in an address. */
   String writtenPrefix() {
+    return written(prefix);
+  }
+
+  static String written(String prefix) {
     return prefix.replace("%", "%25").replace("#", "%23").replace("?", "%3F");
   }
 
   private static LodestoneException bad(String text, String reason) {
+    if (text.strip().startsWith(ObjectStores.AZURE)) {
+      return AzureAddress.bad(text, reason);
+    }
     return new LodestoneException(
         "cannot read the repository address " + RedactedAddresses.address(text) + ": " + reason,
         "use /path, s3://bucket/prefix?endpoint=https://host:port or"

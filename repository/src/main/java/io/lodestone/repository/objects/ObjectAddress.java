@@ -40,11 +40,10 @@ public record ObjectAddress(String folder, String name) {
   /** Like {@link #parse}; empty if the address can only be that of a bucket or a folder. */
   public static Optional<ObjectAddress> find(String address) {
     String text = address.strip();
-    BucketAddress bucket =
-        text.startsWith("s3://") ? BucketAddress.ofS3(text) : BucketAddress.ofMinio(text);
+    String prefix = prefix(text);
     String place = withoutOptions(text);
     int slash = place.lastIndexOf('/');
-    if (bucket.prefix().isEmpty() || place.endsWith("/")) {
+    if (prefix.isEmpty() || place.endsWith("/")) {
       return Optional.empty();
     }
     String name = URLDecoder.decode(place.substring(slash + 1).replace("+", "%2B"), UTF_8);
@@ -52,6 +51,16 @@ public record ObjectAddress(String folder, String name) {
     return Optional.of(name)
         .filter(ObjectNames::isLegal)
         .map(legal -> new ObjectAddress(folder, legal));
+  }
+
+  private static String prefix(String address) {
+    if (address.startsWith(ObjectStores.AZURE)) {
+      return AzureAddress.parse(address).prefix();
+    }
+    return (address.startsWith("s3://")
+            ? BucketAddress.ofS3(address)
+            : BucketAddress.ofMinio(address))
+        .prefix();
   }
 
   private static String withoutOptions(String address) {

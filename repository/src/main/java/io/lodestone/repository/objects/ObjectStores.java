@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Opens a store from an address:
@@ -16,11 +17,14 @@ import java.util.regex.Pattern;
  * /path  or  file:/path  or  file:///path
  * s3://bucket/prefix?endpoint=https://host:port&region=eu-central-1&path-style=true
  * minio://host:port/bucket/prefix?tls=false
+ * azure://container/prefix?account=NAME
  * }</pre>
  *
  * <p>Opening does not talk to the store yet.
  */
 public final class ObjectStores {
+  static final String AZURE = "azure://";
+
   private static final String S3 = "s3://";
   private static final String MINIO = "minio://";
   private static final String FILE = "file:";
@@ -31,10 +35,10 @@ public final class ObjectStores {
    * scheme before credentials.
    */
   private static final Pattern ALMOST_REMOTE =
-      Pattern.compile("(?i)(s3|minio|https?):|(s3|minio)//|[^/.:][^/:]*:.*@");
+      Pattern.compile("(?i)(s3|minio|azure|https?):|(s3|minio|azure)//|[^/.:][^/:]*:.*@");
 
   private static final Pattern MISTYPED =
-      Pattern.compile("(?i)(s3|minio)(?:a|n)?(?::/*|//+)([^/].*)");
+      Pattern.compile("(?i)(s3|minio|azure)(?:a|n)?(?::/*|//+)([^/].*)");
 
   private ObjectStores() {}
 
@@ -54,6 +58,8 @@ public final class ObjectStores {
       BucketAddress unused = BucketAddress.ofS3(address);
     } else if (address.startsWith(MINIO)) {
       BucketAddress unused = BucketAddress.ofMinio(address);
+    } else if (address.startsWith(AZURE)) {
+      AzureAddress unused = AzureAddress.parse(address);
     } else if (address.isEmpty()
         || (address.contains("://") && !address.startsWith(FILE + "///"))
         || ALMOST_REMOTE.matcher(address).lookingAt()) {
@@ -71,12 +77,13 @@ public final class ObjectStores {
     boolean harmless = RedactedAddresses.address(address).equals(address);
     return mistyped.matches() && harmless
         ? "did you mean " + mistyped.group(1).toLowerCase(Locale.ROOT) + "://" + mistyped.group(2)
-        : "use a path, s3://bucket/prefix or minio://host:port/bucket/prefix";
+        : "use a path, s3://bucket/prefix, minio://host:port/bucket/prefix or"
+            + " azure://container/prefix";
   }
 
   /** Whether the store at this address is reached over a network. */
   public static boolean isRemote(String address) {
-    return address.strip().startsWith(S3) || address.strip().startsWith(MINIO);
+    return Stream.of(S3, MINIO, AZURE).anyMatch(address.strip()::startsWith);
   }
 
   /** Takes these credentials, or else those in the environment. */
@@ -91,12 +98,34 @@ public final class ObjectStores {
       BucketAddress bucket = BucketAddress.ofMinio(address);
       return completed(bucket, new MinioObjectStore(bucket, credentials, PAGE_KEYS));
     }
+    if (address.startsWith(AZURE)) {
+      AzureAddress container = AzureAddress.parse(address);
+      AzureAccount account = AzureAccount.of(container, credentials, System.getenv());
+      return new ResumingStore(new AzureObjectStore(container, account, PAGE_KEYS));
+    }
     return new FileObjectStore(localPath(address));
   }
 
   private static ObjectStore completed(BucketAddress bucket, ObjectStore client) {
     ObjectStore resuming = new ResumingStore(client);
     return bucket.conditionalWrites() ? resuming : new BallotStore(resuming);
+  }
+
+  /**
+   * Whether opening {@code address} would send Azure's credentials to an account or endpoint that
+   * it names, and that {@code known} does not.
+   */
+  public static boolean namesOtherAccount(String address, String known) {
+    if (!address.strip().startsWith(AZURE)) {
+      return false;
+    }
+    AzureAddress named = AzureAddress.parse(address);
+    Optional<AzureAddress> here =
+        Optional.of(known).filter(any -> any.startsWith(AZURE)).map(AzureAddress::parse);
+    return (named.account().isPresent()
+            && !named.account().equals(here.flatMap(AzureAddress::account)))
+        || (named.endpoint().isPresent()
+            && !named.endpoint().equals(here.flatMap(AzureAddress::endpoint)));
   }
 
   /** The folder that the address names, if it is on this machine. */

@@ -103,7 +103,8 @@ final class S3Failures {
     String message = ("cannot " + action + ": the server answered " + status + " " + code).strip();
     return isTransient(status, code)
         ? new UnreachableStoreException(message, hintToWait(code), cause, status == SERVER_ERROR)
-        : new RefusedStoreException(message, hint(code, status), cause, code.equals("NotImplemented"));
+        : new RefusedStoreException(
+            message, hint(code, status), cause, code.equals("NotImplemented"));
   }
 
   /**

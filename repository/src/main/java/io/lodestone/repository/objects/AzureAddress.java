@@ -1,0 +1,60 @@
+package io.lodestone.repository.objects;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.api.RedactedAddresses;
+import io.lodestone.repository.objects.BucketAddress.Parts;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * The address of a repository in a container of Azure Blob Storage.
+ *
+ * @param prefix put before every object's name: empty, or ending with a slash
+ * @param account the storage account; empty if the credentials name it
+ * @param endpoint the account's URL; empty for that in Azure's public cloud
+ * @param caFile PEM file with the certificates that may have signed the server's
+ */
+record AzureAddress(
+    String container,
+    String prefix,
+    Optional<String> account,
+    Optional<URI> endpoint,
+    Optional<Path> caFile) {
+  static final Pattern ACCOUNT = Pattern.compile("[a-z0-9]{3,24}");
+
+  private static final Set<String> OPTIONS = Set.of("account", "endpoint", "cacert");
+  private static final Pattern CONTAINER = Pattern.compile("(?=.{3,63}$)[a-z0-9]+(-[a-z0-9]+)*");
+
+  /** Parses {@code azure://container/prefix?account=NAME&endpoint=URL&cacert=FILE}. */
+  static AzureAddress parse(String text) {
+    Parts parts = Parts.of(text);
+    AddressOptions options = BucketAddress.options(text, parts, OPTIONS);
+    if (!CONTAINER.matcher(parts.authority()).matches()) {
+      throw bad(text, "a container's name has 3 to 63 small letters, digits and hyphens");
+    }
+    Optional<String> account = options.text("account");
+    if (account.isPresent() && !ACCOUNT.matcher(account.get()).matches()) {
+      throw bad(text, "an account's name has 3 to 24 small letters and digits");
+    }
+    Optional<URI> endpoint = options.text("endpoint").map(url -> BucketAddress.endpoint(text, url));
+    if (endpoint.filter(url -> url.getRawQuery() != null || url.getHost() == null).isPresent()) {
+      throw bad(text, "its endpoint must look like https://host:port, without a signature");
+    }
+    return new AzureAddress(
+        parts.authority(),
+        BucketAddress.prefix(text, parts.path()),
+        account,
+        endpoint,
+        options.path("cacert"));
+  }
+
+  static LodestoneException bad(String text, String reason) {
+    return new LodestoneException(
+        "cannot read the repository address " + RedactedAddresses.address(text) + ": " + reason,
+        "use azure://container/prefix?account=NAME; the key or signature stands in"
+            + " AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN, never in the address");
+  }
+}

@@ -1,0 +1,60 @@
+package io.lodestone.repository.objects;
+
+import com.azure.core.http.HttpHeaderName;
+import com.azure.core.http.HttpResponse;
+import io.lodestone.api.LodestoneException;
+import java.util.Objects;
+
+/**
+ * Turns error responses of Azure Blob Storage into exceptions with a hint. Only status and error
+ * code are passed on: the body of a refusal can repeat parts of a signature.
+ */
+final class AzureFailures {
+  private static final HttpHeaderName CODE = HttpHeaderName.fromString("x-ms-error-code");
+
+  private AzureFailures() {}
+
+  static String code(HttpResponse response) {
+    return Objects.requireNonNullElse(response.getHeaderValue(CODE), "");
+  }
+
+  /** Whether the container exists, and the blob does not. */
+  static boolean isMissing(HttpResponse response) {
+    return response.getStatusCode() == 404 && code(response).equals("BlobNotFound");
+  }
+
+  static boolean isAlreadyExists(HttpResponse response) {
+    return code(response).equals("BlobAlreadyExists") || code(response).equals("ConditionNotMet");
+  }
+
+  static LodestoneException refused(String action, HttpResponse response) {
+    int status = response.getStatusCode();
+    String code = code(response);
+    String message = ("cannot " + action + ": the server answered " + status + " " + code).strip();
+    boolean passes =
+        status >= 500
+            || status < 300
+            || status == 408
+            || status == 429
+            || code.equals("Md5Mismatch");
+    return passes
+        ? new UnreachableStoreException(message, "wait, and try again", null, status == 500)
+        : new RefusedStoreException(message, hint(status, code), null);
+  }
+
+  private static String hint(int status, String code) {
+    return switch (code) {
+      case "ContainerNotFound" -> "create the container, or correct its name";
+      case "BlobArchived" ->
+          "the blob was moved to the archive tier: rehydrate it, and exempt this prefix from the"
+              + " account's lifecycle rule";
+      case "BlobImmutableDueToPolicy", "BlobImmutableDueToLegalHold" ->
+          "the container forbids changes; use immutability of versions instead";
+      default ->
+          status == 401 || status == 403
+              ? "check the account, its key and this machine's clock; a signature must not have"
+                  + " expired, and needs the permissions rcwdl"
+              : "look the code up in the documentation of Azure Blob Storage";
+    };
+  }
+}
