@@ -14,7 +14,6 @@ import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.sandbox.FreePorts;
-import io.lodestone.sandbox.S3Server;
 import io.lodestone.testkit.FlakyHttpProxy;
 import io.lodestone.testkit.FlakyTcpProxy;
 import io.lodestone.testkit.SmallDisk;
@@ -48,7 +47,7 @@ final class OperatedCluster implements AutoCloseable {
   private final OperatedProcess replica;
   private final ManagedChannel replicaChannel;
   private final Optional<SmallDisk> disk;
-  private final Optional<S3Server> s3;
+  private final Optional<OperatedBucket> bucket;
   private final FlakyHttpProxy s3Proxy;
 
   private OperatedCluster(Path folder, SourceMembers members, boolean inObjectStore, long seed)
@@ -64,10 +63,10 @@ final class OperatedCluster implements AutoCloseable {
     s3Proxy = new FlakyHttpProxy(seed);
     if (inObjectStore) {
       disk = Optional.empty();
-      s3 = Optional.of(S3Server.start(Files.createDirectory(folder.resolve("s3"))));
+      bucket = Optional.of(OperatedBucket.start(Files.createDirectory(folder.resolve("s3"))));
     } else {
       disk = Optional.of(SmallDisk.make(Files.createDirectory(folder.resolve("disk")), DISK_MIB));
-      s3 = Optional.empty();
+      bucket = Optional.empty();
     }
     for (String name : List.of("one", "two")) {
       writeSettings(name, RETENTION);
@@ -105,7 +104,7 @@ final class OperatedCluster implements AutoCloseable {
    * Starts everything, and may return before it answers.
    *
    * @param kind of the members, as {@link SourceMembers#start} has it
-   * @param inObjectStore keeps backups by S3; otherwise as files
+   * @param inObjectStore keeps backups in an {@link OperatedBucket}; otherwise as files
    */
   static OperatedCluster start(Path folder, String kind, boolean inObjectStore, long seed)
       throws Exception {
@@ -134,7 +133,7 @@ final class OperatedCluster implements AutoCloseable {
     options.addAll(List.of("-Xmx" + heapMib + "m", "-Xshare:auto", "-XX:+ExitOnOutOfMemoryError"));
     options.addAll(List.of("-Dsun.net.inetaddr.ttl=1", "-Dnetworkaddress.cache.ttl=1"));
     options.add("-Djdk.net.hosts.file=" + hosts);
-    if (s3.isPresent()) {
+    if (bucket.isPresent()) {
       options.addAll(List.of("-Dhttp.proxyHost=127.0.0.1", "-Dhttp.nonProxyHosts="));
       options.add("-Dhttp.proxyPort=" + s3Proxy.port());
     }
@@ -202,11 +201,11 @@ final class OperatedCluster implements AutoCloseable {
   }
 
   private String repositorySettings() throws IOException {
-    if (s3.isEmpty()) {
+    if (bucket.isEmpty()) {
       return address();
     }
-    Path access = Files.writeString(folder.resolve("access"), s3.get().accessKey());
-    Path secret = Files.writeString(folder.resolve("secret"), s3.get().secretKey());
+    Path access = Files.writeString(folder.resolve("access"), bucket.get().accessKey());
+    Path secret = Files.writeString(folder.resolve("secret"), bucket.get().secretKey());
     return "{address: '"
         + address()
         + "', access-key-file: "
@@ -217,7 +216,8 @@ final class OperatedCluster implements AutoCloseable {
   }
 
   private String address() {
-    return s3.map(server -> "s3://" + server.bucket() + "/prod?endpoint=" + server.endpoint())
+    return bucket
+        .map(OperatedBucket::address)
         .orElseGet(() -> disk.orElseThrow().root().resolve("backups").toString());
   }
 
@@ -228,9 +228,10 @@ final class OperatedCluster implements AutoCloseable {
 
   /** The objects of the repository, by the same way. */
   ObjectStore store() {
-    return s3.isPresent()
+    return bucket.isPresent()
         ? ObjectStores.open(
-            address(), new ObjectStoreCredentials(s3.get().accessKey(), s3.get().secretKey()))
+            address(),
+            new ObjectStoreCredentials(bucket.get().accessKey(), bucket.get().secretKey()))
         : ObjectStores.open(address());
   }
 
@@ -238,9 +239,9 @@ final class OperatedCluster implements AutoCloseable {
    * The object store takes only a new secret key from now on, which is put into the agents' file.
    */
   void rotateSecrets(String secret) throws IOException, InterruptedException {
-    if (s3.isPresent()) {
-      s3.get().rotateSecretKey(secret);
-      Files.writeString(folder.resolve("secret"), secret);
+    if (bucket.isPresent()) {
+      bucket.get().rotateSecretKey(secret);
+      Files.writeString(folder.resolve("secret"), bucket.get().secretKey());
     }
   }
 
@@ -344,8 +345,8 @@ final class OperatedCluster implements AutoCloseable {
       link.close();
     }
     s3Proxy.close();
-    if (s3.isPresent()) {
-      s3.get().close();
+    if (bucket.isPresent()) {
+      bucket.get().close();
     }
     if (disk.isPresent()) {
       disk.get().close();

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code -Dlodestone.days.seed=N} repeats the choices of one day; with {@code
  * -Dlodestone.days.for=2h} one day follows the other, each with the next seed. {@code
  * -Dlodestone.days.events=N} happen in a day, and {@code -Dlodestone.days.keys=N} are deleted in
- * one revision. The seed also says what the members are, and where backups are kept.
+ * one revision. The seed also says what the members are, and where backups are kept, unless {@code
+ * -Dlodestone.days.store=garage} or {@code azurite} does.
  */
 @Tag("slow")
 @Tag("once")
@@ -52,7 +53,7 @@ final class OperatorsDaysTest {
   private void pass(long seed) throws Exception {
     Random random = new Random(seed);
     String kind = KINDS.get((int) Math.floorMod(seed, (long) KINDS.size()));
-    boolean inObjectStore = random.nextBoolean();
+    boolean inObjectStore = random.nextBoolean() || OperatedBucket.NAMED.isPresent();
     System.out.printf(
         "day %d: members of %s, backups %s%n",
         seed, kind, inObjectStore ? "in an object store" : "on a disk");

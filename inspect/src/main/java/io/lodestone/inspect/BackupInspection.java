@@ -15,7 +15,7 @@ import java.util.Optional;
 
 /**
  * Reports the {@link BackupVerdict} on a cluster's backup, whether the backup and its last drill
- * are recent enough, and whether it has gaps.
+ * are recent enough, whether it has gaps, and whether its bucket keeps and locks versions.
  */
 public final class BackupInspection implements Inspection {
   private final Repository repository;
@@ -78,6 +78,9 @@ public final class BackupInspection implements Inspection {
                             + ", "
                             + match.at())));
     seen.add(proof(verdict.proved()));
+    repository
+        .protection()
+        .ifPresent(bucket -> seen.add(InspectionFinding.fine("bucket", bucket.describe())));
     return seen;
   }
 

@@ -28,6 +28,7 @@ import io.lodestone.repository.notes.SecondRepositories;
 import io.lodestone.repository.notes.SnapshotComparisons;
 import io.lodestone.repository.notes.SourceHashes;
 import io.lodestone.repository.objects.BallotStore;
+import io.lodestone.repository.objects.BucketProtection;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ReadCachingStore;
 import io.lodestone.repository.point.RecoveryPointIndex;
@@ -168,6 +169,11 @@ public final class Repository implements AutoCloseable {
         cipher,
         copies,
         warnings);
+  }
+
+  /** Whether the bucket keeps versions and locks them; empty if the store is no S3 bucket. */
+  public Optional<BucketProtection> protection() throws IOException {
+    return store.protection();
   }
 
   /** All lineages, by cluster and timeline. Costs one request for each. */

@@ -70,11 +70,16 @@ public enum S3Product {
               settings.secretKey(),
               "MINIO_BROWSER",
               "off",
+              "MINIO_KMS_SECRET_KEY",
+              KMS_KEY + ":" + "A".repeat(43) + "=",
               "MINIO_UPDATE",
               "off");
       return ChildProcess.start(command, environment, settings.log());
     }
   };
+
+  /** The name of the one key with which MinIO encrypts objects if a request asks for it. */
+  public static final String KMS_KEY = "test-key";
 
   private static final String WARNINGS =
       """

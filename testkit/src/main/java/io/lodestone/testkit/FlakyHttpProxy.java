@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -50,6 +51,10 @@ public final class FlakyHttpProxy implements AutoCloseable {
 
   private volatile double trouble;
   private volatile boolean isCut;
+  private volatile Consumer<Exchange> observer = any -> {};
+
+  /** A request that was answered. Its bytes and those of its response include the headers. */
+  public record Exchange(String method, URI uri, long sentBytes, long receivedBytes) {}
 
   /** The faults that a request can meet. */
   public enum Fault {
@@ -134,6 +139,13 @@ public final class FlakyHttpProxy implements AutoCloseable {
     isCut = false;
   }
 
+  /**
+   * Tells {@code next} of every request that meets no fault from now on, on that request's thread.
+   */
+  public void observe(Consumer<Exchange> next) {
+    observer = next;
+  }
+
   /** How often each fault has happened. */
   public synchronized Map<Fault, Integer> happened() {
     return new EnumMap<>(happened);
@@ -187,7 +199,10 @@ public final class FlakyHttpProxy implements AutoCloseable {
 
   private void serve(Request request, Socket client) throws IOException {
     long begun = System.nanoTime();
-    client.getOutputStream().write(ask(request, request.forServer()));
+    byte[] sent = request.forServer();
+    byte[] answer = ask(request, sent);
+    observer.accept(new Exchange(request.method(), request.uri(), sent.length, answer.length));
+    client.getOutputStream().write(answer);
     Duration took = Duration.ofNanos(System.nanoTime() - begun);
     slowest.merge(request.method(), took, (one, other) -> one.compareTo(other) < 0 ? other : one);
   }

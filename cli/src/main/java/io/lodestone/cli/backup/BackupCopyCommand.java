@@ -7,6 +7,7 @@ import io.lodestone.cli.option.CompressionOption;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.option.KeysetOption;
 import io.lodestone.cli.option.LineageOption;
+import io.lodestone.cli.option.RepositoryAsOfOption;
 import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.ProgressDisplay;
@@ -78,6 +79,7 @@ public final class BackupCopyCommand implements Callable<Integer> {
   private boolean all;
 
   @Mixin private final LineageOption lineage = new LineageOption();
+  @Mixin private final RepositoryAsOfOption asOf = new RepositoryAsOfOption();
   @Mixin private final KeysetOption keyset = new KeysetOption();
   @Mixin private final CompressionOption compression = new CompressionOption();
   @Mixin private final OutputOption output = new OutputOption();
@@ -94,7 +96,7 @@ public final class BackupCopyCommand implements Callable<Integer> {
     }
     ContentCipher cipher = keyset.cipher();
     try (Repository source =
-            RepositoryOrSnapshot.at(from)
+            RepositoryOrSnapshot.at(asOf.applyTo(from))
                 .withKeyset(cipher)
                 .open()
                 .warningTo(RepositoryOption.warningsOf(command));

@@ -25,6 +25,7 @@ public final class RepositoryOrSnapshotOption {
       description = HELP)
   private String address = "";
 
+  @Mixin private final RepositoryAsOfOption asOf = new RepositoryAsOfOption();
   @Mixin private final KeysetOption keyset = new KeysetOption();
   @Mixin private final SnapshotArchiveOptions archives = new SnapshotArchiveOptions();
 
@@ -34,7 +35,7 @@ public final class RepositoryOrSnapshotOption {
 
   /** Opens the repository or the snapshot. Fails with a hint if there is neither. */
   public Repository open() throws IOException {
-    return opener(address)
+    return opener(asOf.applyTo(address))
         .withKeyset(keyset.cipher())
         .openToRead()
         .warningTo(RepositoryOption.warningsOf(command));
@@ -51,7 +52,7 @@ public final class RepositoryOrSnapshotOption {
 
   /** Returns the source of a restore, which opens it. */
   BackupRepository toSource() throws IOException {
-    return RestoreSource.repository(address)
+    return RestoreSource.repository(asOf.applyTo(address))
         .withKeyset(keyset.cipher())
         .withArchives(archives::applyTo);
   }

@@ -3,6 +3,7 @@ package io.lodestone.cli.recover;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.option.KeysetOption;
 import io.lodestone.cli.option.PointInTime;
+import io.lodestone.cli.option.RepositoryAsOfOption;
 import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.option.SnapshotArchiveOptions;
 import io.lodestone.cli.output.OutputOption;
@@ -113,6 +114,7 @@ public final class RecoverCommand implements Callable<Integer> {
   private boolean serve;
 
   @Mixin private final MachineOptions machines = new MachineOptions();
+  @Mixin private final RepositoryAsOfOption asOf = new RepositoryAsOfOption();
   @Mixin private final KeysetOption keyset = new KeysetOption();
   @Mixin private final SnapshotArchiveOptions archives = new SnapshotArchiveOptions();
   @Mixin private final OutputOption output = new OutputOption();
@@ -148,10 +150,15 @@ public final class RecoverCommand implements Callable<Integer> {
           command.commandLine(),
           "--repository, --from-snapshot-file and --from-survivor exclude each other");
     }
+    Optional<String> misuse = asOf.misuse(repository);
+    if (misuse.isPresent()) {
+      throw new ParameterException(command.commandLine(), misuse.get());
+    }
     if (repository.isPresent()) {
-      return ObjectStores.folder(repository.get()).filter(Files::isRegularFile).isPresent()
-          ? RecoverySource.snapshot(archives.at(repository.get()))
-          : RecoverySource.repository(repository.get(), keyset.cipher(), lineage);
+      String address = asOf.applyTo(repository.get());
+      return ObjectStores.folder(address).filter(Files::isRegularFile).isPresent()
+          ? RecoverySource.snapshot(archives.at(address))
+          : RecoverySource.repository(address, keyset.cipher(), lineage);
     }
     return snapshot
         .map(archives::at)

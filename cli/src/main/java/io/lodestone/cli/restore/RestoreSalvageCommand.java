@@ -5,6 +5,7 @@ import io.lodestone.api.ShellWords;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.option.KeysetOption;
 import io.lodestone.cli.option.LineageOption;
+import io.lodestone.cli.option.RepositoryAsOfOption;
 import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.option.SnapshotArchiveOptions;
 import io.lodestone.cli.output.OutputOption;
@@ -28,6 +29,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -74,12 +76,17 @@ public final class RestoreSalvageCommand implements Callable<Integer> {
   private Optional<String> repository = Optional.empty();
 
   @Mixin private final LineageOption lineage = new LineageOption();
+  @Mixin private final RepositoryAsOfOption asOf = new RepositoryAsOfOption();
   @Mixin private final KeysetOption keyset = new KeysetOption();
   @Mixin private final SnapshotArchiveOptions archives = new SnapshotArchiveOptions();
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    Optional<String> misuse = asOf.misuse(repository);
+    if (misuse.isPresent()) {
+      throw new ParameterException(command.commandLine(), misuse.get());
+    }
     SnapshotSalvage salvage = SnapshotSalvage.spillingTo(archives.unpackDirectory());
     for (String input : inputs) {
       if (!ObjectStores.isRemote(input) && Files.isDirectory(FilePaths.parse(input))) {
@@ -91,7 +98,9 @@ public final class RestoreSalvageCommand implements Callable<Integer> {
     if (repository.isPresent()) {
       salvage.backup(
           Restore.from(
-              lineage.in(RestoreSource.repository(repository.get()).withKeyset(keyset.cipher()))));
+              lineage.in(
+                  RestoreSource.repository(asOf.applyTo(repository.get()))
+                      .withKeyset(keyset.cipher()))));
     }
     Path doubts = Path.of(outputFile + ".doubts");
     SalvageReport report = salvage.writeTo(outputFile, doubts);

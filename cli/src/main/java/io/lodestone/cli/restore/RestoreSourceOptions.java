@@ -3,6 +3,7 @@ package io.lodestone.cli.restore;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.option.KeysetOption;
 import io.lodestone.cli.option.LineageOption;
+import io.lodestone.cli.option.RepositoryAsOfOption;
 import io.lodestone.cli.option.RepositoryOrSnapshotOption;
 import io.lodestone.cli.option.RestorePointOptions;
 import io.lodestone.cli.option.SecondRepositoryOption;
@@ -92,6 +93,9 @@ public final class RestoreSourceOptions {
   private final RestorePointOptions point = new RestorePointOptions();
 
   @ArgGroup(validate = false)
+  private final RepositoryAsOfOption asOf = new RepositoryAsOfOption();
+
+  @ArgGroup(validate = false)
   private final SecondRepositoryOption second = new SecondRepositoryOption();
 
   @Option(
@@ -125,7 +129,7 @@ public final class RestoreSourceOptions {
     if (point.isTime() && repository.isEmpty() && gardener.isEmpty()) {
       return Optional.of("--to-time goes with --repository or --from-gardener");
     }
-    return point.misuse();
+    return asOf.misuse(repository).or(point::misuse);
   }
 
   boolean canBeSalvaged() {
@@ -147,7 +151,7 @@ public final class RestoreSourceOptions {
       throws IOException {
     BackupRepository backup =
         lineage
-            .in(RestoreSource.repository(address).withKeyset(keyset.cipher()))
+            .in(RestoreSource.repository(asOf.applyTo(address)).withKeyset(keyset.cipher()))
             .withArchives(archives::applyTo)
             .readingAhead(parallel);
     BackupRepository checked = skipHashCheck ? backup.withoutSnapshotHashCheck() : backup;

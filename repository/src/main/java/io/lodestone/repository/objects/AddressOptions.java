@@ -4,6 +4,9 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.settings.Booleans;
 import io.lodestone.settings.FilePaths;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -58,6 +61,22 @@ final class AddressOptions {
 
   Optional<Path> path(String name) {
     return text(name).map(FilePaths::parse);
+  }
+
+  /** A time in ISO 8601, with its zone, that is not in the future. */
+  Optional<Instant> pastTime(String name) {
+    Optional<Instant> time;
+    try {
+      time = text(name).map(value -> OffsetDateTime.parse(value).toInstant());
+    } catch (DateTimeParseException e) {
+      throw unusable(name, "is no time", "write it like 2026-03-02T06:00:00Z");
+    }
+    if (time.filter(Instant.now()::isBefore).isPresent()) {
+      throw new LodestoneException(
+          "cannot read the bucket as it was at " + time.get() + ", which is in the future",
+          "give a time before the damage, and check its time zone");
+    }
+    return time;
   }
 
   /** Whether an option is on. Its name without a value means yes. */

@@ -8,6 +8,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLDecoder;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -24,6 +25,7 @@ import java.util.regex.Pattern;
  * @param caFile PEM file with the certificates that may have signed the server's; empty for those
  *     of the JDK
  * @param conditionalWrites false if the user has chosen ballots instead
+ * @param asOf the time at which a versioned bucket is read; empty for the present
  */
 record BucketAddress(
     String bucket,
@@ -33,11 +35,30 @@ record BucketAddress(
     boolean pathStyle,
     S3Dialect dialect,
     Optional<Path> caFile,
-    boolean conditionalWrites) {
+    boolean conditionalWrites,
+    Optional<ServerSideEncryption> encryption,
+    Optional<Instant> asOf) {
   private static final Set<String> S3_OPTIONS =
-      Set.of("endpoint", "region", "path-style", "dialect", "cacert", "conditional-writes");
+      Set.of(
+          "endpoint",
+          "region",
+          "path-style",
+          "dialect",
+          "cacert",
+          "conditional-writes",
+          "sse",
+          "sse-kms-key-id",
+          "as-of");
   private static final Set<String> MINIO_OPTIONS =
-      Set.of("tls", "region", "dialect", "cacert", "conditional-writes");
+      Set.of(
+          "tls",
+          "region",
+          "dialect",
+          "cacert",
+          "conditional-writes",
+          "sse",
+          "sse-kms-key-id",
+          "as-of");
 
   /** The end of the names of S3's directory buckets (S3 Express One Zone). */
   private static final String DIRECTORY_BUCKET = "--x-s3";
@@ -82,7 +103,9 @@ record BucketAddress(
         options.isOn("path-style", endpoint.isPresent() && !inHost),
         dialect,
         options.path("cacert"),
-        options.isOn("conditional-writes", true));
+        options.isOn("conditional-writes", true),
+        ServerSideEncryption.of(options),
+        options.pastTime("as-of"));
   }
 
   /**
@@ -115,7 +138,9 @@ record BucketAddress(
         !(dialect.wantsBucketInHost() && dialect.isAt(endpoint)),
         dialect,
         options.path("cacert"),
-        options.isOn("conditional-writes", true));
+        options.isOn("conditional-writes", true),
+        ServerSideEncryption.of(options),
+        options.pastTime("as-of"));
   }
 
   static URI endpoint(String text, String value) {

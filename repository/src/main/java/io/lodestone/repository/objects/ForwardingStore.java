@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Iterator;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -58,6 +59,11 @@ public abstract class ForwardingStore implements ObjectStore {
   @Override
   public boolean usesBallots() {
     return store.usesBallots();
+  }
+
+  @Override
+  public Optional<BucketProtection> protection() throws IOException {
+    return store.protection();
   }
 
   @Override

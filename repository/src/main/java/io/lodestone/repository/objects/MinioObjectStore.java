@@ -3,10 +3,14 @@ package io.lodestone.repository.objects;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.concurrent.Backoff;
+import io.lodestone.repository.objects.BucketProtection.State;
+import io.lodestone.tls.ReloadingSecret;
 import io.lodestone.tls.ReloadingTrustManager;
 import io.minio.BucketArgs;
 import io.minio.BucketExistsArgs;
+import io.minio.GetBucketVersioningArgs;
 import io.minio.GetObjectArgs;
+import io.minio.GetObjectLockConfigurationArgs;
 import io.minio.Http;
 import io.minio.ListObjectsArgs;
 import io.minio.MinioClient;
@@ -24,6 +28,7 @@ import io.minio.errors.ErrorResponseException;
 import io.minio.errors.MinioException;
 import io.minio.errors.ServerException;
 import io.minio.messages.Item;
+import io.minio.messages.ObjectLockConfiguration;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,12 +38,14 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.ProviderException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -170,7 +177,9 @@ public final class MinioObjectStore implements ObjectStore {
       throws MinioException {
     PutObjectArgs.Builder request = PutObjectArgs.builder();
     place(request, name);
-    request.extraHeaders(new Http.Headers(headers));
+    Map<String, String> all = new HashMap<>(headers);
+    address.encryption().ifPresent(encryption -> all.putAll(encryption.headers()));
+    request.extraHeaders(new Http.Headers(all));
     request.data(bytes.toByteArray(), bytes.size());
     client.putObject(request.build());
   }
@@ -296,6 +305,63 @@ public final class MinioObjectStore implements ObjectStore {
           client.removeObject(request.build());
           return true;
         });
+  }
+
+  @Override
+  public Optional<BucketProtection> protection() throws IOException {
+    State versions = versions();
+    try {
+      return Optional.of(attempt("read the lock's settings", () -> withLock(versions)));
+    } catch (RefusedStoreException e) {
+      return Optional.of(new BucketProtection(versions, State.UNKNOWN, Optional.empty()));
+    }
+  }
+
+  private State versions() throws IOException {
+    GetBucketVersioningArgs request =
+        GetBucketVersioningArgs.builder().bucket(address.bucket()).build();
+    try {
+      return State.ofVersioning(
+          attempt("ask for versioning", () -> client.getBucketVersioning(request)).status().name());
+    } catch (RefusedStoreException e) {
+      return State.UNKNOWN;
+    }
+  }
+
+  private BucketProtection withLock(State versions) throws MinioException {
+    try {
+      ObjectLockConfiguration lock =
+          client.getObjectLockConfiguration(
+              GetObjectLockConfigurationArgs.builder().bucket(address.bucket()).build());
+      return new BucketProtection(
+          versions,
+          State.ON,
+          Optional.ofNullable(lock.duration())
+              .map(
+                  time ->
+                      BucketProtection.retention(
+                          lock.mode().name(), time.duration(), time.unit().name())));
+    } catch (ErrorResponseException e) {
+      // The client renames S3's code.
+      if (Set.of(BucketProtection.NO_LOCK, "NoSuchObjectLockConfiguration")
+          .contains(e.errorResponse().code())) {
+        return new BucketProtection(versions, State.OFF, Optional.empty());
+      }
+      throw e;
+    }
+  }
+
+  /** The keys in MinIO's or Amazon's variables, for the other client. */
+  static ObjectStoreCredentials keysOfEnvironment() {
+    try {
+      Credentials found = provider(Optional.empty()).fetch();
+      return new ObjectStoreCredentials(
+          ReloadingSecret.fixed(found.accessKey()),
+          ReloadingSecret.fixed(found.secretKey()),
+          Optional.ofNullable(found.sessionToken()).map(ReloadingSecret::fixed));
+    } catch (ProviderException e) {
+      throw S3Failures.noCredentials("read the bucket's versions", S3Failures.SET_KEYS, e);
+    }
   }
 
   @Override

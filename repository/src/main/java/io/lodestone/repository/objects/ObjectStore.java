@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Iterator;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -56,6 +57,11 @@ public interface ObjectStore extends AutoCloseable {
   /** Whether {@link #create} decides by ballots, and not by a conditional write. */
   default boolean usesBallots() {
     return false;
+  }
+
+  /** Asks an S3 bucket whether it keeps versions and locks them; empty for other stores. */
+  default Optional<BucketProtection> protection() throws IOException {
+    return Optional.empty();
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.RedactedAddresses;
 import io.lodestone.settings.FilePaths;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -81,6 +82,22 @@ public final class ObjectStores {
             + " azure://container/prefix";
   }
 
+  /**
+   * The address of a versioned S3 bucket as it was at a time. It can only be read. Fails for every
+   * other kind of store.
+   */
+  public static String asOf(String text, Instant time) {
+    String address = text.strip();
+    if (!address.startsWith(S3) && !address.startsWith(MINIO)) {
+      throw new LodestoneException(
+          RedactedAddresses.address(address) + " cannot be read as it was at another time",
+          "that takes an S3 bucket with versions; bring other stores back by their own tools");
+    }
+    String past = address + (address.contains("?") ? "&" : "?") + "as-of=" + time;
+    check(past);
+    return past;
+  }
+
   /** Whether the store at this address is reached over a network. */
   public static boolean isRemote(String address) {
     return Stream.of(S3, MINIO, AZURE).anyMatch(address.strip()::startsWith);
@@ -92,11 +109,15 @@ public final class ObjectStores {
     check(address);
     if (address.startsWith(S3)) {
       BucketAddress bucket = BucketAddress.ofS3(address);
-      return completed(bucket, new S3ObjectStore(bucket, credentials, PAGE_KEYS));
+      return bucket.asOf().isPresent()
+          ? past(bucket, credentials)
+          : completed(bucket, new S3ObjectStore(bucket, credentials, PAGE_KEYS));
     }
     if (address.startsWith(MINIO)) {
       BucketAddress bucket = BucketAddress.ofMinio(address);
-      return completed(bucket, new MinioObjectStore(bucket, credentials, PAGE_KEYS));
+      return bucket.asOf().isPresent()
+          ? past(bucket, credentials.or(() -> Optional.of(MinioObjectStore.keysOfEnvironment())))
+          : completed(bucket, new MinioObjectStore(bucket, credentials, PAGE_KEYS));
     }
     if (address.startsWith(AZURE)) {
       AzureAddress container = AzureAddress.parse(address);
@@ -104,6 +125,11 @@ public final class ObjectStores {
       return new ResumingStore(new AzureObjectStore(container, account, PAGE_KEYS));
     }
     return new FileObjectStore(localPath(address));
+  }
+
+  private static ObjectStore past(
+      BucketAddress bucket, Optional<ObjectStoreCredentials> credentials) {
+    return new ResumingStore(new PastBucket(bucket, credentials, PAGE_KEYS));
   }
 
   private static ObjectStore completed(BucketAddress bucket, ObjectStore client) {

@@ -183,7 +183,8 @@ final class S3Failures {
       case "NotImplemented" ->
           "this server lacks conditional writes (If-None-Match), which keep two writers apart;"
               + " add conditional-writes=false to the address to use ballots instead, or dialect=oss"
-              + " if it is Alibaba's under another name";
+              + " if it is Alibaba's under another name. With sse in the address, it may"
+              + " lack a key service instead";
       default ->
           status == 403
               ? "check the keys, and that they may list, read, write and delete in this bucket"

@@ -213,6 +213,11 @@ public final class S3ObjectStore implements ObjectStore {
 
   @Override
   public InputStream read(String name, long offset, long length) {
+    return read(name, Optional.empty(), offset, length);
+  }
+
+  /** Reads a version of an object, or else the current one. */
+  InputStream read(String name, Optional<String> version, long offset, long length) {
     if (length == 0) {
       return new ByteArrayInputStream(new byte[0]);
     }
@@ -220,7 +225,13 @@ public final class S3ObjectStore implements ObjectStore {
     try {
       ResponseInputStream<GetObjectResponse> answer =
           inItsRegion(
-              s3 -> s3.getObject(r -> r.bucket(address.bucket()).key(key(name)).range(range)));
+              s3 ->
+                  s3.getObject(
+                      r ->
+                          r.bucket(address.bucket())
+                              .key(key(name))
+                              .versionId(version.orElse(null))
+                              .range(range)));
       return checkedStream(answer);
     } catch (S3Exception e) {
       if (isMissing(e)) {
@@ -320,12 +331,20 @@ public final class S3ObjectStore implements ObjectStore {
   }
 
   @Override
+  public Optional<BucketProtection> protection() {
+    return Optional.of(S3Protection.of(this, address.bucket()));
+  }
+
+  @Override
   public void close() {
     made.forEach(S3Client::close);
   }
 
   private PutObjectRequest.Builder put(String name, ByteString bytes) {
+    Optional<ServerSideEncryption> encryption = address.encryption();
     return PutObjectRequest.builder()
+        .serverSideEncryption(encryption.map(ServerSideEncryption::algorithm).orElse(null))
+        .ssekmsKeyId(encryption.flatMap(ServerSideEncryption::kmsKeyId).orElse(null))
         .bucket(address.bucket())
         .key(key(name))
         .contentType(CONTENT_TYPE)
@@ -408,7 +427,7 @@ public final class S3ObjectStore implements ObjectStore {
     }
   }
 
-  private <T> T call(String action, Function<S3Client, T> request) {
+  <T> T call(String action, Function<S3Client, T> request) {
     try {
       return inItsRegion(request);
     } catch (SdkException e) {
@@ -438,7 +457,7 @@ public final class S3ObjectStore implements ObjectStore {
         : S3Failures.unreachable(where, "write the endpoint with http://", e);
   }
 
-  private static String code(AwsServiceException e) {
+  static String code(AwsServiceException e) {
     return e.awsErrorDetails() == null || e.awsErrorDetails().errorCode() == null
         ? ""
         : e.awsErrorDetails().errorCode();

@@ -1,0 +1,144 @@
+package io.lodestone.repository.objects;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.Iterators;
+import com.google.protobuf.ByteString;
+import io.lodestone.repository.objects.BucketProtection.State;
+import io.lodestone.repository.objects.VersionListing.Version;
+import java.io.InputStream;
+import java.time.Instant;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.OptionalLong;
+import software.amazon.awssdk.services.s3.model.ListObjectVersionsRequest;
+
+/**
+ * A versioned S3 bucket as it was at a time, by the server's clock. Later versions and delete
+ * markers are ignored. Read-only. Thread-safe.
+ */
+final class PastBucket implements ObjectStore {
+  private static final int REMEMBERED_VERSIONS = 10_000;
+
+  private final BucketAddress address;
+  private final S3ObjectStore bucket;
+  private final Instant time;
+  private final int pageKeys;
+  private final Cache<String, Version> known =
+      CacheBuilder.newBuilder().maximumSize(REMEMBERED_VERSIONS).build();
+  private volatile boolean checked;
+
+  /**
+   * @param pageKeys how many versions to list by one request
+   */
+  PastBucket(BucketAddress address, Optional<ObjectStoreCredentials> credentials, int pageKeys) {
+    this.address = address;
+    this.time = address.asOf().orElseThrow();
+    this.bucket = new S3ObjectStore(address, credentials, pageKeys);
+    this.pageKeys = pageKeys;
+  }
+
+  @Override
+  public String location() {
+    return bucket.location() + (address.endpoint().isPresent() ? "&" : "?") + "as-of=" + time;
+  }
+
+  @Override
+  public InputStream read(String name, long offset, long length) {
+    Version version = find(name).orElseThrow(() -> new MissingObjectException(location(), name));
+    return bucket.read(name, Optional.of(version.id()), offset, length);
+  }
+
+  @Override
+  public OptionalLong size(String name) {
+    return find(name)
+        .map(version -> OptionalLong.of(version.sizeBytes()))
+        .orElse(OptionalLong.empty());
+  }
+
+  @Override
+  public Iterator<StoredObject> list(String prefix, String startAfter) {
+    Iterator<StoredObject> objects =
+        Iterators.transform(
+            Iterators.filter(versions(prefix, startAfter), version -> !version.isMarker()),
+            version -> {
+              known.put(version.key(), version);
+              return new StoredObject(
+                  version.key().substring(address.prefix().length()), version.sizeBytes());
+            });
+    return new OrderedListing(objects, location(), startAfter);
+  }
+
+  /** A name is the first of all that begin with it. */
+  private Optional<Version> find(String name) {
+    String key = address.prefix() + ObjectNames.checked(name);
+    Optional<Version> found =
+        Optional.ofNullable(known.getIfPresent(key))
+            .or(() -> Optional.ofNullable(Iterators.getNext(versions(name, ""), null)))
+            .filter(version -> version.key().equals(key));
+    found.ifPresent(version -> known.put(key, version));
+    return found.filter(version -> !version.isMarker());
+  }
+
+  private Iterator<Version> versions(String prefix, String startAfter) {
+    requireVersions();
+    ListObjectVersionsRequest first =
+        ListObjectVersionsRequest.builder()
+            .bucket(address.bucket())
+            .prefix(address.prefix() + prefix)
+            .keyMarker(startAfter.isEmpty() ? null : address.prefix() + startAfter)
+            .maxKeys(pageKeys)
+            .build();
+    return new VersionListing(
+        request ->
+            bucket.call("list the versions of " + prefix, s3 -> s3.listObjectVersions(request)),
+        first,
+        time);
+  }
+
+  /** Without versions, the listing would show a part of the present and pass for the past. */
+  private void requireVersions() {
+    if (checked) {
+      return;
+    }
+    if (S3Protection.versions(bucket, address.bucket()) == State.OFF) {
+      throw new RefusedStoreException(
+          "cannot read " + location() + ": the bucket keeps no versions",
+          "read it as it is now, or use a second repository; versions help only if they were on before the damage",
+          null);
+    }
+    checked = true;
+  }
+
+  @Override
+  public Optional<BucketProtection> protection() {
+    return bucket.protection();
+  }
+
+  @Override
+  public boolean create(String name, ByteString bytes) {
+    throw readOnly();
+  }
+
+  @Override
+  public void overwrite(String name, ByteString bytes) {
+    throw readOnly();
+  }
+
+  @Override
+  public void delete(String name) {
+    throw readOnly();
+  }
+
+  private RefusedStoreException readOnly() {
+    return new RefusedStoreException(
+        "the bucket as it was at " + time + " cannot be changed",
+        "to go on with these backups, copy them into a new repository",
+        null);
+  }
+
+  @Override
+  public void close() {
+    bucket.close();
+  }
+}

@@ -1,0 +1,52 @@
+package io.lodestone.repository.objects;
+
+import io.lodestone.api.LodestoneException;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * How an S3 server is asked to encrypt the objects that it stores.
+ *
+ * @param algorithm {@code AES256} (SSE-S3) or {@code aws:kms} (SSE-KMS)
+ * @param kmsKeyId empty for the server's default key
+ */
+record ServerSideEncryption(String algorithm, Optional<String> kmsKeyId) {
+  private static final String KMS = "aws:kms";
+
+  /** Reads {@code sse=s3|kms} and {@code sse-kms-key-id=ID}, which implies {@code kms}. */
+  static Optional<ServerSideEncryption> of(AddressOptions options) {
+    Optional<String> key = options.text("sse-kms-key-id");
+    Optional<String> algorithm =
+        options.text("sse").map(ServerSideEncryption::algorithm).or(() -> key.map(any -> KMS));
+    if (key.isPresent() && !algorithm.orElseThrow().equals(KMS)) {
+      throw new LodestoneException(
+          "option sse-kms-key-id of the repository address does not go with sse=s3",
+          "write sse=kms, or leave the key out");
+    }
+    if (key.filter(id -> !id.matches("[!-~]+")).isPresent()) {
+      throw new LodestoneException(
+          "option sse-kms-key-id of the repository address has a character that no key has",
+          "give the key's id, alias or ARN");
+    }
+    return algorithm.map(named -> new ServerSideEncryption(named, key));
+  }
+
+  private static String algorithm(String written) {
+    return switch (written.toLowerCase(Locale.ROOT)) {
+      case "s3", "aes256" -> "AES256";
+      case "kms", KMS -> KMS;
+      default ->
+          throw new LodestoneException(
+              "option sse of the repository address is not known", "use s3 or kms");
+    };
+  }
+
+  Map<String, String> headers() {
+    Map<String, String> headers = new HashMap<>();
+    headers.put("x-amz-server-side-encryption", algorithm);
+    kmsKeyId.ifPresent(id -> headers.put("x-amz-server-side-encryption-aws-kms-key-id", id));
+    return headers;
+  }
+}
