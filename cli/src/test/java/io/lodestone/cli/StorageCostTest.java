@@ -35,7 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @EnabledIfSystemProperty(named = "lodestone.cost.minutes", matches = "[0-9]+")
 final class StorageCostTest {
-  private static final List<String> STORES = List.of("s3proxy", "azurite", "garage");
+  private static final List<String> STORES =
+      List.of(System.getProperty("lodestone.cost.stores", "s3proxy,azurite,garage").split(",", -1));
   private static final List<String> CLUSTERS = List.of("quiet", "busy");
   private static final List<String> REQUESTS = List.of("PUT", "LIST", "GET", "DELETE");
   private static final int WRITES_PER_SECOND = 50;

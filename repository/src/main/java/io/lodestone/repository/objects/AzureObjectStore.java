@@ -12,6 +12,7 @@ import com.azure.storage.blob.models.BlobRequestConditions;
 import com.azure.storage.blob.models.ListBlobsOptions;
 import com.azure.storage.blob.options.BlockBlobSimpleUploadOptions;
 import com.azure.storage.blob.specialized.BlockBlobClient;
+import com.google.common.base.Throwables;
 import com.google.common.collect.AbstractIterator;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
@@ -212,6 +213,9 @@ final class AzureObjectStore implements ObjectStore {
     } catch (LodestoneException e) {
       throw e;
     } catch (RuntimeException e) {
+      if (Throwables.getCausalChain(e).stream().anyMatch(InterruptedException.class::isInstance)) {
+        Thread.currentThread().interrupt(); // the SDK has cleared the flag
+      }
       // The SDK has no common class for failed connections, timeouts and truncated responses.
       throw S3Failures.unreachable(
           action + " in " + location(), "write the endpoint with http://", e);
