@@ -242,6 +242,8 @@ final class ArchitectureTest {
     noClasses()
         .that()
         .resideOutsideOfPackage("io.lodestone.repository.objects..")
+        .and()
+        .doNotHaveSimpleName("AwsKmsKey")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("software.amazon..", "io.minio..", "okhttp3..")

@@ -13,10 +13,14 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /**
  * Implements {@code backup keygen}, which makes the keyset that encrypts backups, or adds a new key
@@ -29,15 +33,20 @@ import picocli.CommandLine.Option;
       "Writes a new keyset for --keyset, readable for its owner only.",
       "With --rotate adds a key to one, which then encrypts what is new. Older keys stay: what they have encrypted",
       "needs them.",
+      "With --wrap, AWS KMS, Vault or OpenBao encrypts the file, and is asked whenever a command reads it.",
       "Keep a copy apart from the repository: without it, nobody can restore."
     },
     footerHeading = "%nExamples:%n",
     footer = {
       "  lodestone backup keygen --file /etc/lodestone/keyset.json",
-      "  lodestone backup keygen --rotate --file /etc/lodestone/keyset.json"
+      "  lodestone backup keygen --rotate --file /etc/lodestone/keyset.json",
+      "  lodestone backup keygen --file keyset.json --wrap hcvault://vault:8200/transit/keys/backup",
+      "  lodestone backup keygen --from keyset.json --file wrapped.json \\",
+      "      --wrap aws-kms://arn:aws:kms:eu-central-1:111122223333:alias/backup"
     })
 public final class BackupKeygenCommand implements Callable<Integer> {
   private static final String OWNER_ONLY = "rw-------";
+  private static final String NONE = "none";
 
   @Mixin private final OutputOption output = new OutputOption();
 
@@ -47,32 +56,57 @@ public final class BackupKeygenCommand implements Callable<Integer> {
   @Option(names = "--rotate", description = "add a key to the existing keyset")
   private boolean rotate;
 
+  @Option(
+      names = "--from",
+      paramLabel = "ADDRESS",
+      description = "write the keys of this keyset instead of a new one; needs --wrap")
+  private Optional<String> from = Optional.empty();
+
+  @Option(
+      names = "--wrap",
+      paramLabel = "KEY",
+      description =
+          "the key that encrypts the file: aws-kms://ARN, hcvault://HOST:PORT/MOUNT/keys/NAME, or none; default: with --rotate the file's own, else none")
+  private Optional<String> wrap = Optional.empty();
+
+  @Spec private CommandSpec command;
+
   @Override
   public Integer call() throws IOException {
-    Keyset keyset =
-        rotate
-            ? Keysets.open("file:" + file.toAbsolutePath(), name -> null).rotated()
-            : Keyset.generate();
-    write(keyset);
+    if (from.isPresent() && (rotate || wrap.isEmpty())) {
+      throw new ParameterException(
+          command.commandLine(),
+          rotate
+              ? "give either --from or --rotate"
+              : "--from needs --wrap KEY, or --wrap none for a copy in the clear");
+    }
+    if (!rotate && Files.exists(file)) {
+      throw exists();
+    }
+    Optional<String> address = rotate ? Optional.of("file:" + file.toAbsolutePath()) : from;
+    Keyset before =
+        address.isPresent() ? Keysets.open(address.get(), System::getenv) : Keyset.generate();
+    Keyset keyset = rotate ? before.rotated() : before;
+    Optional<String> wrappedBy = wrap.or(before::wrappedBy).filter(key -> !key.equals(NONE));
+    write(
+        wrappedBy.map(key -> keyset.toWrappedJson(key, System::getenv)).orElseGet(keyset::toJson));
     output.print(
         new Report()
             .fact("file", file)
             .fact("newestKey", keyset.newest().orElseThrow().keyId())
-            .fact("keys", keyset.keyIds().size()));
+            .fact("keys", keyset.keyIds().size())
+            .fact("wrappedBy", wrappedBy.orElse(NONE)));
     return ExitCodes.DONE;
   }
 
   /** Writes a temporary file first, so that a crash leaves the existing keys intact. */
-  private void write(Keyset keyset) throws IOException {
-    if (!rotate && Files.exists(file)) {
-      throw exists();
-    }
+  private void write(String json) throws IOException {
     Path temporary = Path.of(file.toAbsolutePath() + ".new");
     Files.deleteIfExists(temporary);
     Files.createFile(
         temporary,
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(OWNER_ONLY)));
-    Files.writeString(temporary, keyset.toJson() + "\n", StandardOpenOption.SYNC);
+    Files.writeString(temporary, json + "\n", StandardOpenOption.SYNC);
     if (rotate) {
       Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
       return;

@@ -16,7 +16,7 @@ public final class KeysetOption {
       names = "--keyset",
       paramLabel = "ADDRESS",
       description =
-          "the keys that contents are encrypted with: /path or file:/path of a keyset in Tink's JSON, or env:NAME"
+          "the keys that contents are encrypted with: /path or file:/path of a keyset, plain or wrapped, or env:NAME"
               + " for a variable that holds it; default: the address in LODESTONE_KEYSET, else none")
   private Optional<String> address;
 

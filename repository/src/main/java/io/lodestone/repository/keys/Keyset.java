@@ -29,11 +29,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Encrypts and decrypts the contents of a repository with a keyset of Google Tink. The primary key
  * encrypts new contents. The other keys still decrypt what they once encrypted. A keyset that was
- * read from a file follows that file, so that a rotation needs no restart. Thread-safe.
+ * read from a file follows that file, so that a rotation needs no restart. A wrapped keyset is
+ * unwrapped by its key service once, and again only if its file changes. Thread-safe.
  */
 public final class Keyset implements ContentCipher {
   private static final String HINT =
@@ -52,10 +54,11 @@ public final class Keyset implements ContentCipher {
   private final ThreadLocal<Optional<Keys>> announced = ThreadLocal.withInitial(Optional::empty);
 
   /** One version of the keyset. */
-  private record Keys(KeysetHandle handle, StreamingAead aead) {
-    static Keys of(KeysetHandle handle) throws GeneralSecurityException {
+  private record Keys(KeysetHandle handle, StreamingAead aead, Optional<String> wrappedBy) {
+    static Keys of(KeysetHandle handle, Optional<String> wrappedBy)
+        throws GeneralSecurityException {
       return new Keys(
-          handle, handle.getPrimitive(RegistryConfiguration.get(), StreamingAead.class));
+          handle, handle.getPrimitive(RegistryConfiguration.get(), StreamingAead.class), wrappedBy);
     }
 
     long primaryId() {
@@ -97,19 +100,24 @@ public final class Keyset implements ContentCipher {
       var entry =
           KeysetHandle.generateEntryFromParameters(
               PredefinedStreamingAeadParameters.AES256_GCM_HKDF_1MB);
-      return fixed(Keys.of(keys.addEntry(entry.withRandomId().makePrimary()).build()));
+      return fixed(
+          Keys.of(keys.addEntry(entry.withRandomId().makePrimary()).build(), Optional.empty()));
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this Java platform cannot make an AES key", e);
     }
   }
 
   /**
-   * Reads a keyset in Tink's JSON.
+   * Reads a keyset in Tink's JSON, or a wrapped one.
    *
    * @param origin where it came from, for messages
    */
   public static Keyset parse(String json, String origin) {
-    return fixed(parseKeys(json, origin));
+    return parse(json, origin, System::getenv);
+  }
+
+  static Keyset parse(String json, String origin, UnaryOperator<String> environment) {
+    return fixed(parseKeys(json, origin, environment));
   }
 
   /**
@@ -119,11 +127,18 @@ public final class Keyset implements ContentCipher {
    *
    * @param json reads the file
    */
-  static Keyset following(Path file, Supplier<String> json, String origin) {
+  static Keyset following(
+      Path file, Supplier<String> json, String origin, UnaryOperator<String> environment) {
+    BackgroundUnwrapping<Keys> unwrapping =
+        new BackgroundUnwrapping<>(text -> parseKeys(text, origin, environment));
     AtomicReference<Optional<Keys>> accepted = new AtomicReference<>(Optional.empty());
     Supplier<Keys> reader =
         () -> {
-          Keys next = parseKeys(json.get(), origin);
+          String text = json.get();
+          Keys next =
+              accepted.get().isPresent() && WrappedKeyset.isWrapped(text)
+                  ? unwrapping.keysOf(text)
+                  : parseKeys(text, origin, environment);
           accepted.get().ifPresent(before -> requireSuccessor(before, next, origin));
           accepted.set(Optional.of(next));
           return next;
@@ -140,11 +155,19 @@ public final class Keyset implements ContentCipher {
     }
   }
 
-  private static Keys parseKeys(String json, String origin) {
-    requireJson(json, origin);
+  private static Keys parseKeys(String json, String origin, UnaryOperator<String> environment) {
+    JsonNode document = requireJson(json, origin);
     try {
       StreamingAeadConfig.register();
-      return Keys.of(TinkJsonProtoKeysetFormat.parseKeyset(json, InsecureSecretKeyAccess.get()));
+      return WrappedKeyset.isWrapped(json)
+          ? Keys.of(
+              WrappedKeyset.unwrap(document, origin, environment),
+              Optional.of(WrappedKeyset.address(document)))
+          : Keys.of(
+              TinkJsonProtoKeysetFormat.parseKeyset(json, InsecureSecretKeyAccess.get()),
+              Optional.empty());
+    } catch (LodestoneException e) {
+      throw e;
     } catch (GeneralSecurityException | RuntimeException e) {
       // Tink does not catch the exceptions of its JSON parser.
       throw new LodestoneException(
@@ -157,13 +180,13 @@ public final class Keyset implements ContentCipher {
    * Fails if {@code json} is not JSON. The message names only the position of the mistake, since
    * the content is secret.
    */
-  private static void requireJson(String json, String origin) {
+  private static JsonNode requireJson(String json, String origin) {
     if (json.isBlank()) {
       throw new LodestoneException(origin + " is empty, and no keyset", HINT)
           .remediedBy(RepositoryRemedy.MAKE_KEYSET);
     }
     try {
-      JsonNode unused = JSON.readTree(json);
+      return JSON.readTree(json);
     } catch (JsonProcessingException e) {
       throw new LodestoneException(
               origin + " is not JSON (line " + e.getLocation().getLineNr() + ")", HINT)
@@ -179,6 +202,27 @@ public final class Keyset implements ContentCipher {
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("a keyset that was read cannot be written", e);
     }
+  }
+
+  /**
+   * The keyset as a key service has encrypted it, with that key's address. It was unwrapped again
+   * and compared when this returns, so these credentials can also read it.
+   *
+   * @param address {@code aws-kms://ARN} or {@code hcvault://HOST:PORT/MOUNT/keys/NAME}
+   * @param environment gives a variable's value, null if it is not set
+   */
+  public String toWrappedJson(String address, UnaryOperator<String> environment) {
+    KeysetHandle keys = current.get().handle();
+    String json = WrappedKeyset.wrap(keys, address, environment);
+    if (!parseKeys(json, "the new keyset", environment).handle().equalsKeyset(keys)) {
+      throw new IllegalStateException("a wrapped keyset was unwrapped to other keys");
+    }
+    return json;
+  }
+
+  /** The address of the key that this keyset was wrapped by when it was read; empty if by none. */
+  public Optional<String> wrappedBy() {
+    return current.get().wrappedBy();
   }
 
   /** The ids of all keys that can decrypt, in the order of the keyset. */

@@ -6,6 +6,7 @@ import io.lodestone.settings.FilePaths;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.settings.TextFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -17,7 +18,7 @@ import java.util.function.UnaryOperator;
 /**
  * Opens a keyset from an address: {@code /path} or {@code file:/path} for a file, {@code env:NAME}
  * for the environment variable that holds the keyset, or an address that a {@link KeysetProvider}
- * knows.
+ * knows. Any of them may hold a wrapped keyset, which names its key service itself.
  */
 public final class Keysets {
   private Keysets() {}
@@ -33,22 +34,36 @@ public final class Keysets {
           "a keyset stands where its address belongs",
           "name the file that holds it, or the variable: env:NAME");
     }
+    if (address.startsWith("aws-kms:") || address.startsWith("hcvault:")) {
+      throw new InvalidConfigException(
+          "a wrapping key stands where the keyset belongs",
+          "name the file with the keyset that this key has wrapped");
+    }
     int colon = address.indexOf(':');
     String scheme = colon > 0 ? address.substring(0, colon) : "file";
     String reference = address.substring(colon + 1);
     if (scheme.equals("file") && Files.isRegularFile(file(reference))) {
       Path file = file(reference);
-      return Keyset.following(file, () -> text(file), address);
+      return Keyset.following(file, () -> text(file), address, environment);
     }
     List<String> known = new ArrayList<>();
     for (KeysetProvider provider : providers(environment)) {
       if (provider.scheme().equals(scheme)) {
-        return Keyset.parse(provider.read(reference), address);
+        return Keyset.parse(provider.read(reference), address, environment);
       }
       known.add(provider.scheme());
     }
     throw new InvalidConfigException(
         "no kind of keyset has the address '" + address + "'", "known are " + known);
+  }
+
+  /**
+   * Whether reading a keyset with this content, in any encoding, may contact a key service with the
+   * credentials of this process.
+   */
+  public static boolean isWrapped(byte[] content) {
+    return WrappedKeyset.isWrapped(
+        new String(content, StandardCharsets.ISO_8859_1).replace("\0", ""));
   }
 
   private static Path file(String reference) {
