@@ -51,6 +51,15 @@ workers:
   affinity: {}
   priorityClassName: ""
 
+# Lets a repository do without credentialsSecret, and have a keyset that a key service has wrapped. Backups run in the
+# operator: whoever may create resources in one of these namespaces can use all its rights to buckets and keys.
+workloadIdentity:
+  namespaces: [] # empty for none
+  operatorAccountAnnotations: {} # for example eks.amazonaws.com/role-arn
+  # For the Jobs in those namespaces, one of:
+  jobAccountAnnotations: {} # each Job gets an account with these
+  jobServiceAccount: "" # an account that you have made in each
+
 # A cluster of `lodestone store` behind the Service RELEASE-store. An operator must serve its namespace.
 store:
   enabled: false

@@ -131,6 +131,8 @@ spec:
                   credentialsSecret:
                     description: A Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY,
                       and with ca.crt if the object store has a private authority.
+                      Without it, the identity of the pod is used, if the chart allows
+                      that for this namespace.
                     pattern: ^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$
                     type: string
                   keysetSecret:
@@ -141,7 +143,6 @@ spec:
                     type: string
                 required:
                 - address
-                - credentialsSecret
                 type: object
               toRevision:
                 description: The state at this revision. Without it and toTime, the

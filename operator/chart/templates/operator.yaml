@@ -33,6 +33,20 @@ spec:
             {{- with .Values.operator.namespaces }}
             - --namespaces={{ join "," . }}
             {{- end }}
+            {{- with .Values.workloadIdentity }}
+            {{- if and .jobServiceAccount .jobAccountAnnotations }}
+            {{- fail "set either workloadIdentity.jobServiceAccount or .jobAccountAnnotations" }}
+            {{- end }}
+            {{- with .namespaces }}
+            - --identity-namespaces={{ join "," . }}
+            {{- end }}
+            {{- with .jobServiceAccount }}
+            - --job-service-account={{ . }}
+            {{- end }}
+            {{- range $key, $value := .jobAccountAnnotations }}
+            - {{ print "--job-account-annotation=" $key "=" $value | quote }}
+            {{- end }}
+            {{- end }}
           ports: [{name: metrics, containerPort: 9379}]
           # The port opens once all resources are watched. /health tells of backups, and is no reason for a restart.
           readinessProbe: {tcpSocket: {port: metrics}, periodSeconds: 2}

@@ -2,6 +2,9 @@
 apiVersion: v1
 kind: ServiceAccount
 metadata: {{- include "lodestone.metadata" (list . "operator") | nindent 2 }}
+{{- with (.Values.workloadIdentity | default dict).operatorAccountAnnotations }}
+  annotations: {{ toJson . }}
+{{- end }}
 {{- $name := include "lodestone.roleName" . }}
 {{- range $namespace := .Values.operator.namespaces | default (list "") }}
 {{- if not (include "lodestone.isGone" (list $ $namespace)) }}

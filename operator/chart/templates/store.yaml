@@ -122,7 +122,9 @@ spec:
   {{- end }}
 {{- with .Values.store.backup }}
 {{- if .enabled }}
-{{- if not (and .repository.address .repository.credentialsSecret) }}
+{{- $identity := has $.Release.Namespace (($.Values.workloadIdentity | default dict).namespaces | default list) }}
+{{- if not .repository.credentialsSecret }}{{ $_ := unset .repository "credentialsSecret" }}{{ end }}
+{{- if not (and .repository.address (or .repository.credentialsSecret $identity)) }}
 {{- fail "the store is backed up by default: set store.backup.repository.address and .credentialsSecret, or store.backup.enabled=false" }}
 {{- end }}
 ---

@@ -80,7 +80,8 @@ public final class LodestoneOperator {
         BackupSupervisor backups =
             BackupSupervisor.start(identity, options.spoolDirectory(), metrics)) {
       OperatorContext context =
-          new OperatorContext(client, identity, pods, secrets.path(), background);
+          new OperatorContext(
+              client, identity, pods, secrets.path(), background, options.workloadIdentity());
       serve(
           new Controllers(
               client, options.namespaces(), () -> reconcilers(context, backups), this::fail),

@@ -1,5 +1,6 @@
 package io.lodestone.operator;
 
+import io.lodestone.operator.access.WorkloadIdentity;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -19,8 +20,19 @@ public record OperatorOptions(
     Path podTemplate,
     Optional<InetSocketAddress> listen,
     Path spoolDirectory,
-    Path secretsDirectory) {
+    Path secretsDirectory,
+    WorkloadIdentity workloadIdentity) {
   public OperatorOptions {
     namespaces = Set.copyOf(namespaces);
+  }
+
+  /** Options by which no namespace may use the operator's identity. */
+  public OperatorOptions(
+      Set<String> namespaces,
+      Path podTemplate,
+      Optional<InetSocketAddress> listen,
+      Path spoolDirectory,
+      Path secretsDirectory) {
+    this(namespaces, podTemplate, listen, spoolDirectory, secretsDirectory, WorkloadIdentity.NONE);
   }
 }

@@ -3,6 +3,7 @@ package io.lodestone.operator;
 import static org.awaitility.Awaitility.await;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.operator.access.WorkloadIdentity;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
@@ -15,10 +16,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 
 /**
@@ -95,10 +99,20 @@ final class ControlPlane implements AutoCloseable {
 
   /** Starts the operator that the chart has installed. The caller closes it. */
   ChildProcess startOperator(String... namespaces) throws IOException, InterruptedException {
+    return startOperator(Map.of(), namespaces);
+  }
+
+  /** The same with more variables, as a cloud's admission webhook adds them. */
+  ChildProcess startOperator(Map<String, String> variables, String... namespaces)
+      throws IOException, InterruptedException {
     Path own = Files.createTempDirectory(folder, "operator");
     Files.writeString(
         own.resolve("pod.yaml"),
         kubectl("get configmap/lodestone-operator -o jsonpath={.data.pod\\.yaml}"));
+    Files.writeString(
+        own.resolve("args"),
+        kubectl(
+            "get deployment/lodestone-operator -o go-template={{range.spec.template.spec.containers}}{{range.args}}{{.}}{{println}}{{end}}{{end}}"));
     Path kubeconfig =
         Files.writeString(
             own.resolve("kubeconfig"),
@@ -108,12 +122,15 @@ final class ControlPlane implements AutoCloseable {
     arguments.addAll(List.of(namespaces));
     // The names of pods must not be looked up outside.
     Path hosts = Files.writeString(own.resolve("hosts"), "127.0.0.1 localhost");
+    Map<String, String> environment = new HashMap<>(variables);
+    environment.putAll(
+        Map.of("KUBECONFIG", kubeconfig.toString(), "AWS_EC2_METADATA_DISABLED", "true"));
     return ChildProcess.start(
         JavaProgram.command(
             OperatorProgram.class,
             List.of("-Djdk.net.hosts.file=" + hosts),
             arguments.toArray(String[]::new)),
-        Map.of("KUBECONFIG", kubeconfig.toString(), "AWS_EC2_METADATA_DISABLED", "true"),
+        environment,
         own.resolve("log"));
   }
 
@@ -123,7 +140,7 @@ final class ControlPlane implements AutoCloseable {
     etcd.close();
   }
 
-  /** Takes a folder with {@code pod.yaml}, and the namespaces. */
+  /** Takes a folder with {@code pod.yaml} and the chart's {@code args}, and the namespaces. */
   static final class OperatorProgram {
     private OperatorProgram() {}
 
@@ -132,8 +149,30 @@ final class ControlPlane implements AutoCloseable {
       Set<String> namespaces = Set.copyOf(List.of(arguments).subList(1, arguments.length));
       new LodestoneOperator(
               new OperatorOptions(
-                  namespaces, folder.resolve("pod.yaml"), Optional.empty(), folder, folder))
+                  namespaces,
+                  folder.resolve("pod.yaml"),
+                  Optional.empty(),
+                  folder,
+                  folder,
+                  identity(Files.readAllLines(folder.resolve("args")))))
           .run();
+    }
+
+    private static WorkloadIdentity identity(List<String> args) {
+      return new WorkloadIdentity(
+          values(args, "--identity-namespaces=")
+              .flatMap(list -> Stream.of(list.split(",")))
+              .collect(Collectors.toSet()),
+          values(args, "--job-service-account=").findFirst(),
+          values(args, "--job-account-annotation=")
+              .map(pair -> pair.split("=", 2))
+              .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1])));
+    }
+
+    private static Stream<String> values(List<String> args, String flag) {
+      return args.stream()
+          .filter(arg -> arg.startsWith(flag))
+          .map(arg -> arg.substring(flag.length()));
     }
   }
 }

@@ -97,6 +97,26 @@ final class LodestoneOperatorTest {
   }
 
   @Test
+  void aNamespaceCannotBorrowTheIdentityOfTheOperator() throws Exception {
+    String address =
+        "address: 's3://none/none?region=us-east-1&endpoint=" + objects.endpoint() + "'";
+    cluster.kubectl(
+        "create secret generic wrapped -n shop --from-literal=keyset.json={\"wrappedBy\":\"\"}");
+    declare("EtcdBackup", "bare", "cluster: own, repository: {" + address + "}");
+    declare(
+        "EtcdBackup",
+        "wrapped",
+        "cluster: own, repository: {credentialsSecret: backups, keysetSecret: wrapped, "
+            + address
+            + "}");
+
+    assertThat(awaitReason("etcdbackup/bare", "WorkloadIdentityNotAllowed"))
+        .contains("no credentialsSecret", "workloadIdentity.namespaces");
+    assertThat(awaitReason("etcdbackup/wrapped", "WorkloadIdentityNotAllowed")).contains("wrapped");
+    cluster.kubectl("delete -n shop etcdbackup/bare etcdbackup/wrapped");
+  }
+
+  @Test
   void theTableOfBackupsShowsTheAgeOfTheirStatus() {
     eventually()
         .untilAsserted(

@@ -5,10 +5,13 @@ import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.cli.process.Program;
 import io.lodestone.operator.LodestoneOperator;
 import io.lodestone.operator.OperatorOptions;
+import io.lodestone.operator.access.WorkloadIdentity;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -75,6 +78,28 @@ public final class OperatorCommand implements Callable<Integer> {
       description = "where the values of Secrets are kept, best in memory; default: --spool-dir")
   private Optional<Path> secretsDirectory = Optional.empty();
 
+  @Option(
+      names = "--identity-namespaces",
+      split = ",",
+      preprocessor = CommaList.class,
+      paramLabel = "NAME",
+      description =
+          "these namespaces may use this pod's cloud identity for buckets and wrapped keysets; default: none")
+  private List<String> identityNamespaces = List.of();
+
+  @Option(
+      names = "--job-service-account",
+      paramLabel = "NAME",
+      description =
+          "the existing account of the Jobs in those namespaces; default: one for each Job")
+  private Optional<String> jobAccount = Optional.empty();
+
+  @Option(
+      names = "--job-account-annotation",
+      paramLabel = "KEY=VALUE",
+      description = "an annotation for the account of each Job in those namespaces")
+  private Map<String, String> jobAccountAnnotations = new LinkedHashMap<>();
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     Path template =
@@ -90,7 +115,9 @@ public final class OperatorCommand implements Callable<Integer> {
                 template,
                 listen,
                 spoolDirectory,
-                secretsDirectory.orElse(spoolDirectory)));
+                secretsDirectory.orElse(spoolDirectory),
+                new WorkloadIdentity(
+                    Set.copyOf(identityNamespaces), jobAccount, jobAccountAnnotations)));
     program.shutdown().onStop(operator::stop);
     operator.run();
     return ExitCodes.DONE;

@@ -12,11 +12,13 @@ import io.lodestone.operator.crd.ClusterResource;
 import io.lodestone.operator.crd.ConditionException;
 import io.lodestone.operator.crd.EtcdClusterSpec;
 import io.lodestone.operator.crd.RepositorySpec;
+import io.lodestone.repository.keys.Keysets;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.settings.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,17 +32,21 @@ import java.util.stream.Stream;
  * ConditionException}. Thread-safe.
  */
 public final class References {
+  private static final String KEYSET = "keyset.json";
   private static final String KUBEADM_URLS = "kubeadm.kubernetes.io/etcd.advertise-client-urls";
   private static final Pattern OWN_AUTHORITY = Pattern.compile("(?i)[?&]\\s*cacert\\s*=");
 
   private final KubernetesClient client;
   private final String namespace;
   private final SecretFiles secrets;
+  private final WorkloadIdentity identity;
 
   /**
    * @param secretsDirectory gets a folder for each namespace
    */
-  public References(KubernetesClient client, String namespace, Path secretsDirectory) {
+  public References(
+      KubernetesClient client, String namespace, Path secretsDirectory, WorkloadIdentity identity) {
+    this.identity = identity;
     this.client = client;
     this.namespace = namespace;
     this.secrets = new SecretFiles(secretsDirectory.resolve(namespace));
@@ -109,19 +115,32 @@ public final class References {
           "the repository's address names a file of the operator",
           "use s3:// or minio://, and put an authority into the credentials' Secret as ca.crt");
     }
-    Secret credentials = require(Secret.class, spec.credentialsSecret());
     Map<String, SecretEntry> files = new HashMap<>();
-    files.put("access-key-file", secrets.require(credentials, "AWS_ACCESS_KEY_ID"));
-    files.put("secret-key-file", secrets.require(credentials, "AWS_SECRET_ACCESS_KEY"));
-    secrets
-        .find(credentials, "ca.crt")
-        .ifPresent(entry -> files.put(AccessSettings.AUTHORITY, entry));
+    if (spec.credentialsSecret().isPresent()) {
+      Secret credentials = require(Secret.class, spec.credentialsSecret().get());
+      files.put("access-key-file", secrets.require(credentials, "AWS_ACCESS_KEY_ID"));
+      files.put("secret-key-file", secrets.require(credentials, "AWS_SECRET_ACCESS_KEY"));
+      secrets
+          .find(credentials, "ca.crt")
+          .ifPresent(entry -> files.put(AccessSettings.AUTHORITY, entry));
+    } else {
+      identity.require(namespace, "the repository has no credentialsSecret", "name a Secret");
+    }
     if (spec.keysetSecret().isPresent()) {
-      files.put(
-          "keyset",
-          secrets.require(require(Secret.class, spec.keysetSecret().get()), "keyset.json"));
+      files.put("keyset", keyset(require(Secret.class, spec.keysetSecret().get())));
     }
     return new AccessSettings(Map.of("address", spec.address().strip()), files);
+  }
+
+  /**
+   * A wrapped keyset names a key service, which gets the operator's token. The check comes before
+   * the file is written, since a running backup follows that file.
+   */
+  private SecretEntry keyset(Secret secret) throws IOException {
+    if (Keysets.isWrapped(Base64.getDecoder().decode(secret.getData().getOrDefault(KEYSET, "")))) {
+      identity.require(namespace, "the keyset is wrapped by a key service", "use a plain keyset");
+    }
+    return secrets.require(secret, KEYSET);
   }
 
   private List<String> endpoints(ClusterResource cluster) {

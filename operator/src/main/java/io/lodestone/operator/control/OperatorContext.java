@@ -2,6 +2,7 @@ package io.lodestone.operator.control;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.lodestone.operator.access.References;
+import io.lodestone.operator.access.WorkloadIdentity;
 import io.lodestone.operator.crd.LodestoneResource;
 import java.nio.file.Path;
 import java.util.concurrent.ExecutorService;
@@ -17,8 +18,9 @@ public record OperatorContext(
     String identity,
     PodTemplates pods,
     Path secretsDirectory,
-    ExecutorService background) {
+    ExecutorService background,
+    WorkloadIdentity workloadIdentity) {
   public References references(LodestoneResource<?, ?> resource) {
-    return new References(client, resource.namespace(), secretsDirectory);
+    return new References(client, resource.namespace(), secretsDirectory, workloadIdentity);
   }
 }

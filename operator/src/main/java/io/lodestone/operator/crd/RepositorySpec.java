@@ -20,10 +20,10 @@ public record RepositorySpec(
         String address,
     @JsonPropertyDescription(
             "A Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and with ca.crt if the"
-                + " object store has a private authority.")
-        @Required
+                + " object store has a private authority. Without it, the identity of the pod is used, if the chart"
+                + " allows that for this namespace.")
         @Pattern(LodestoneResource.OBJECT_NAME)
-        String credentialsSecret,
+        Optional<String> credentialsSecret,
     @JsonPropertyDescription(
             "A Secret with keyset.json from 'lodestone backup keygen', which encrypts the backup."
                 + " Keep a copy outside of this cluster.")

@@ -2,6 +2,7 @@ package io.lodestone.operator.job;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.ServiceAccountBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
@@ -11,6 +12,7 @@ import io.fabric8.kubernetes.api.model.rbac.PolicyRuleBuilder;
 import io.fabric8.kubernetes.api.model.rbac.RoleBindingBuilder;
 import io.fabric8.kubernetes.api.model.rbac.RoleBuilder;
 import io.lodestone.operator.access.AccessSettings;
+import io.lodestone.operator.access.WorkloadIdentity;
 import io.lodestone.operator.control.OperatorContext;
 import io.lodestone.operator.control.OwnedObjects;
 import io.lodestone.operator.crd.Assessment;
@@ -25,7 +27,8 @@ import java.util.stream.Stream;
 /**
  * The operator's side of one Job, as it was when this was made. The Job's name follows from its
  * resource, so any number of operators start one worker. The worker has an account of its own,
- * which may touch only the objects that its task names. Confined to one reconciliation.
+ * which may touch only the objects that its task names, unless {@link WorkloadIdentity} names an
+ * account for all Jobs. Confined to one reconciliation.
  */
 public final class WorkerJob {
   /** A finished pod keeps its claim from being deleted, so it stays only briefly. */
@@ -121,7 +124,7 @@ public final class WorkerJob {
                 List.of("operator", "worker", kind, "--job", name),
                 owned.labels(),
                 access.stream().flatMap(settings -> settings.files().values().stream()).toList());
-    pod.getSpec().setServiceAccountName(name);
+    pod.getSpec().setServiceAccountName(identity().jobAccount().orElse(name));
     pod.getSpec().setRestartPolicy("OnFailure");
     return pod;
   }
@@ -133,7 +136,7 @@ public final class WorkerJob {
    */
   public void ensure(Object task, PodTemplateSpec pod, List<PolicyRule> rules) {
     if (job.isEmpty()) {
-      authorize(rules);
+      authorize(pod, rules);
       operator
           .client()
           .resource(
@@ -158,13 +161,28 @@ public final class WorkerJob {
     if (!channel
         .read(job.orElseThrow(), JobChannel.TASK, task.getClass())
         .equals(Optional.of(task))) {
-      authorize(rules);
+      authorize(job.orElseThrow().getSpec().getTemplate(), rules);
       channel.write(JobChannel.TASK, task);
     }
   }
 
-  private void authorize(List<PolicyRule> rules) {
-    owned.create(new ServiceAccountBuilder().withMetadata(owned.metadata(name)).build());
+  private WorkloadIdentity identity() {
+    return operator.workloadIdentity().in(owned.owner().namespace());
+  }
+
+  private void authorize(PodTemplateSpec pod, List<PolicyRule> rules) {
+    String account = pod.getSpec().getServiceAccountName();
+    if (identity().jobAccount().filter(account::equals).isPresent()) {
+      ServiceAccount unused =
+          operator.references(owned.owner()).require(ServiceAccount.class, account);
+    } else if (account.equals(name)) {
+      owned.create(
+          new ServiceAccountBuilder()
+              .withNewMetadataLike(owned.metadata(name))
+              .addToAnnotations(identity().jobAccountAnnotations())
+              .endMetadata()
+              .build());
+    }
     owned.apply(
         new RoleBuilder()
             .withMetadata(owned.metadata(name))
@@ -175,7 +193,7 @@ public final class WorkerJob {
         new RoleBindingBuilder()
             .withMetadata(owned.metadata(name))
             .withNewRoleRef("rbac.authorization.k8s.io", "Role", name)
-            .addNewSubject("", "ServiceAccount", name, owned.owner().namespace())
+            .addNewSubject("", "ServiceAccount", account, owned.owner().namespace())
             .build());
   }
 
