@@ -23,6 +23,7 @@ import java.util.Optional;
  * @param copyTo the second repository; present if {@link ScheduledTask#COPY} is scheduled
  * @param keep what {@link ScheduledTask#EXPIRE} keeps; present if that task is scheduled
  * @param quotaBytes the members' {@code --quota-backend-bytes}, for {@link ScheduledTask#INSPECT}
+ * @param reclaimPercent the share of the quota at which {@link ScheduledTask#RECLAIM} acts
  * @param files the files of this machine that are kept beside the data
  * @param deletions what counts as a mass deletion; empty if none is looked for
  */
@@ -38,6 +39,7 @@ public record ClusterSettings(
     Map<ScheduledTask, Schedule> schedules,
     Optional<RetentionPolicy> keep,
     long quotaBytes,
+    int reclaimPercent,
     FileSelection files,
     NotifySettings notifications,
     Optional<DeletionPolicy> deletions) {

@@ -40,6 +40,8 @@ final class ClusterSettingsReader {
   /** The default of etcd's {@code --quota-backend-bytes}. */
   private static final long QUOTA_BYTES = 2L << 30;
 
+  private static final int RECLAIM_PERCENT = 80;
+
   /** Retention deletes whole bases with their logs, so it needs new ones. */
   private static final Map<ScheduledTask, String> NEEDED_BY_KEEP =
       Map.of(
@@ -70,6 +72,7 @@ final class ClusterSettingsReader {
     Optional<RetentionPolicy> keep =
         group.values("keep", RetentionPolicy::parse).stream().reduce(RetentionPolicy::and);
     long quotaBytes = group.value("quota-bytes", SettingValues::size).orElse(QUOTA_BYTES);
+    int reclaimPercent = group.value("reclaim-above", SettingValues::percent).orElse(RECLAIM_PERCENT);
     FileSelection files =
         group.list("keep-files", FileSelection::parse).stream()
             .reduce(FileSelection.NONE, FileSelection::and);
@@ -99,8 +102,7 @@ final class ClusterSettingsReader {
                 copyTo,
                 schedules,
                 keep,
-                quotaBytes,
-                files,
+                quotaBytes, reclaimPercent, files,
                 notifications,
                 deletions));
   }
@@ -262,6 +264,9 @@ final class ClusterSettingsReader {
         schedule(group, task.label(), zone).ifPresent(found -> schedules.put(task, found));
       }
     }
+    if (cluster.has("reclaim-above") && !group.has(ScheduledTask.RECLAIM.label())) {
+      schedules.put(ScheduledTask.RECLAIM, Schedule.of("every 1m", zone));
+    }
     if (cluster.has("keep") && !group.has(ScheduledTask.EXPIRE.label())) {
       NEEDED_BY_KEEP.forEach(
           (task, when) -> {
@@ -319,7 +324,7 @@ final class ClusterSettingsReader {
   }
 
   private static void checkPrefix(SettingsGroup group, Map<ScheduledTask, Schedule> schedules) {
-    for (ScheduledTask task : List.of(ScheduledTask.DRILL, ScheduledTask.DEFRAGMENT)) {
+    for (ScheduledTask task : List.of(ScheduledTask.DRILL, ScheduledTask.DEFRAGMENT, ScheduledTask.RECLAIM)) {
       if (group.has("prefix") && schedules.containsKey(task)) {
         group.mistake(
             "prefix",

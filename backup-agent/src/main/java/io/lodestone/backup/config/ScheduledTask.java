@@ -20,6 +20,8 @@ public enum ScheduledTask {
   COPY,
   /** Defragmenting the source member by member, which frees the disk space of deleted rows. */
   DEFRAGMENT,
+  /** Compacting, defragmenting and disarming the source, if a member is near its quota. */
+  RECLAIM,
   /** Inspecting the source's health, alarms and consistency. Every agent does that. */
   INSPECT;
 

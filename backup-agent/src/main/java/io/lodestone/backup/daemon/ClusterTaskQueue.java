@@ -40,10 +40,7 @@ final class ClusterTaskQueue implements AutoCloseable {
 
   private boolean performIfWriting(ScheduledTask task) throws IOException, InterruptedException {
     Optional<Turn> now = turn;
-    if (now.isPresent()) {
-      work.perform(task, now.get().clusterId, now.get().backup);
-    }
-    return now.isPresent();
+    return now.isPresent() && work.perform(task, now.get().clusterId, now.get().backup);
   }
 
   /** Waits a while for the running task to end, then interrupts it. Its next run does the rest. */

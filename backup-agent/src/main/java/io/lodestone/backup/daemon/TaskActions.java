@@ -50,6 +50,7 @@ final class TaskActions {
   private final Path workDirectory;
   private final ClusterMetrics metrics;
   private final Clock clock;
+  private final ThresholdReclaim reclaim;
 
   /**
    * @param holder names this agent to agents that find the copy
@@ -69,17 +70,23 @@ final class TaskActions {
     this.workDirectory = workDirectory;
     this.metrics = metrics;
     this.clock = clock;
+    this.reclaim = new ThresholdReclaim(plan, door, clock);
   }
 
   /**
    * Runs a task to its end. Fails with a reason and a hint if that is not possible.
    *
    * @param backup writes the backup log of {@code clusterId}
+   * @return false if the task had nothing to do
    */
-  void perform(ScheduledTask task, long clusterId, Backup backup)
+  boolean perform(ScheduledTask task, long clusterId, Backup backup)
       throws IOException, InterruptedException {
+    if (task == ScheduledTask.RECLAIM) {
+      return reclaim.run();
+    }
     try {
       run(task, clusterId, backup);
+      return true;
     } finally {
       if (task != ScheduledTask.BASE && task != ScheduledTask.DEFRAGMENT) {
         backup.requestAudit(); // The task may have found damage, or have refuted it.
@@ -98,7 +105,7 @@ final class TaskActions {
       case DRILL -> drill(clusterId);
       case COPY -> copy(clusterId);
       case DEFRAGMENT -> defragment();
-      case INSPECT -> throw new IllegalArgumentException("ScheduledInspections runs this task");
+      case RECLAIM, INSPECT -> throw new IllegalArgumentException("another class runs " + task);
     }
   }
 

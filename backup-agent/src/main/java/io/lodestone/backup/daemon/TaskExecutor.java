@@ -29,7 +29,7 @@ final class TaskExecutor implements AutoCloseable {
 
   /** The work of one task. */
   interface Action {
-    /** Returns false if the task was not run, since another agent is responsible by now. */
+    /** Returns false if the task had nothing to do, or another agent is responsible by now. */
     boolean run() throws IOException, InterruptedException;
   }
 

@@ -1,0 +1,78 @@
+package io.lodestone.backup.daemon;
+
+import io.lodestone.concurrent.Backoff;
+import java.time.Clock;
+import io.lodestone.backup.config.ClusterSettings;
+import java.time.Duration;
+import java.io.IOException;
+import java.time.Instant;
+import io.lodestone.api.LodestoneException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.NullMarked;
+import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.inspect.space.Reclaim;
+import io.lodestone.inspect.space.ReclaimResult;
+import io.lodestone.repository.Repository;
+
+/**
+ * Runs the task {@code reclaim} whenever a member has reached a share of its quota. Each run halts
+ * the members in turn, so runs that follow each other are kept further and further apart. Confined
+ * to the thread of the tasks.
+ */
+@NullMarked
+final class ThresholdReclaim {
+  private static final Logger LOG = LoggerFactory.getLogger(ThresholdReclaim.class);
+  private static final Duration FIRST_PAUSE = Duration.ofMinutes(5);
+  private static final Duration LONGEST_PAUSE = Duration.ofHours(6);
+
+  private final ClusterSettings plan;
+  private final RepositoryOpener door;
+  private final Clock clock;
+  private final Backoff pauses = Backoff.doubling(FIRST_PAUSE, LONGEST_PAUSE);
+  private Instant pausedUntil = Instant.EPOCH;
+  private boolean failing;
+
+  ThresholdReclaim(ClusterSettings plan, RepositoryOpener door, Clock clock) {
+    this.plan = plan;
+    this.door = door;
+    this.clock = clock;
+  }
+
+  /** Returns whether there is a success to record: space was reclaimed, or a failure is over. */
+  boolean run() throws IOException, InterruptedException {
+    boolean hasFailed = failing;
+    failing = true;
+    Reclaim reclaim = Reclaim.of(plan.source()).withFallbackQuota(plan.quotaBytes());
+    Instant now = clock.instant();
+    if (!reclaim.isAbove(plan.reclaimPercent())) {
+      failing = false;
+      if (now.isAfter(pausedUntil.plus(LONGEST_PAUSE))) {
+        pauses.reset();
+      }
+      return hasFailed;
+    }
+    if (now.isBefore(pausedUntil)) {
+      failing = hasFailed;
+      return false;
+    }
+    pausedUntil = now.plus(pauses.next());
+    reclaim(reclaim);
+    failing = false;
+    return true;
+  }
+
+  private void reclaim(Reclaim cluster) throws IOException, InterruptedException {
+    try (ObjectStore store = door.open()) {
+      Reclaim reclaim = cluster.backedUpIn(Repository.open(store, plan.repository().cipher()));
+      ReclaimResult result =
+          reclaim.run(
+              reclaim.plan(), step -> LOG.atInfo().addKeyValue("cluster", plan.name()).log(step));
+      if (result.isAbove(plan.reclaimPercent())) {
+        throw new LodestoneException(
+            "a member still has " + plan.reclaimPercent() + " % of its quota: " + result.summary(),
+            "delete keys, or raise the quota or the threshold");
+      }
+    }
+  }
+}
