@@ -1,5 +1,8 @@
 package io.lodestone.cli.ctl;
 
+import java.util.function.Function;
+import io.lodestone.repository.objects.ObjectStoreCredentials;
+import java.util.Optional;
 import io.lodestone.cli.option.KeysetOption;
 import io.lodestone.cli.option.PointInTime;
 import io.lodestone.cli.option.SnapshotArchiveOptions;
@@ -18,11 +21,25 @@ import java.time.Clock;
 
 /** Opens repositories and reads moments for {@code ctl}, by the options of {@code backup get}. */
 public final class CtlBackups implements BackupOpener {
+  private final Function<String, Optional<ObjectStoreCredentials>> credentials;
+
+  /** Takes the credentials of the environment. */
+  public CtlBackups() {
+    this(address -> Optional.empty());
+  }
+
+  /**
+   * @param credentials those for an address, if they are not the environment's
+   */
+  CtlBackups(Function<String, Optional<ObjectStoreCredentials>> credentials) {
+    this.credentials = credentials;
+  }
+
   @Override
   public History open(Location location) throws IOException {
     ContentCipher cipher = new KeysetOption(location.keyset()).cipher();
-    Repository repository =
-        RepositoryOrSnapshot.at(location.repository())
+    RepositoryOrSnapshot opener = RepositoryOrSnapshot.at(location.repository());
+    Repository repository = credentials.apply(location.repository()).map(opener::withCredentials).orElse(opener)
             .withKeyset(cipher)
             .withArchives(new SnapshotArchiveOptions()::applyTo)
             .openToRead();

@@ -54,18 +54,15 @@ public final class CtlCommand implements Callable<Integer> {
       System.setProperty(ProgramLogging.LEVEL, "ERROR");
     }
     ProcessHost host = new ProcessHost(Hints::of);
+    SettingsDefaults settings = new SettingsDefaults(SettingsLocation.here());
     List<ByteString> bytes = new ArrayList<>();
     int refused =
         FailureReport.exitCodeOf(
             () -> {
-              if (System.getenv(SettingsDefaults.CLUSTER_VARIABLE) != null) {
-                new SettingsDefaults(SettingsLocation.here())
-                    .flagsForCtl(arguments)
-                    .forEach(flag -> bytes.add(ByteString.copyFromUtf8(flag)));
-              }
+              settings.flagsForCtl(arguments).forEach(flag -> bytes.add(ByteString.copyFromUtf8(flag)));
               bytes.addAll(ProcessHost.bytesOf(arguments));
             },
             host);
-    return refused != 0 ? refused : Ctl.run(bytes, host, new CtlBackups());
+    return refused != 0 ? refused : Ctl.run(bytes, host, new CtlBackups(settings::credentialsFor));
   }
 }

@@ -1,5 +1,6 @@
 package io.lodestone.cli.inspect;
 
+import io.lodestone.cli.process.Program;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
@@ -269,7 +270,7 @@ public final class InspectCommand implements Callable<Integer> {
     }
     String first =
         OF_BACKUPS.stream().filter(wanted::contains).findFirst().orElse(OF_BACKUPS.get(0));
-    ObjectStore store = ObjectStores.open(repository.get());
+    ObjectStore store = ObjectStores.open(repository.get(), Program.of(command).credentialsFor(repository.get()));
     try (Repository opened = Repository.open(store, keyset.cipher())) {
       List<Lineage> newest = newestLineages(opened, connection);
       for (Lineage lineage : newest) {

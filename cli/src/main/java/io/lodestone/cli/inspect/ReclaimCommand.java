@@ -1,5 +1,7 @@
 package io.lodestone.cli.inspect;
 
+import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.cli.process.Program;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.Converters;
@@ -144,8 +146,8 @@ public final class ReclaimCommand implements Callable<Integer> {
     if (repository.isEmpty() || ignoreBackup) {
       return reclaim.plan();
     }
-    try (Repository opened =
-        Repository.open(ObjectStores.open(repository.get()), keyset.cipher())) {
+    ObjectStore store = ObjectStores.open(repository.get(), Program.of(command).credentialsFor(repository.get()));
+    try (Repository opened = Repository.open(store, keyset.cipher())) {
       return reclaim.backedUpIn(opened).plan();
     }
   }

@@ -1,5 +1,6 @@
 package io.lodestone.cli.migrate;
 
+import io.lodestone.cli.process.Program;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.KeysetOption;
 import io.lodestone.cli.option.LineageOption;
@@ -71,7 +72,7 @@ public final class MigrateColdCommand implements Callable<Integer> {
     if (misuse.isPresent()) {
       throw new ParameterException(command.commandLine(), misuse.get());
     }
-    Restore restore = source.toRestore(lineage, keyset).reportingTo(new RestoreDisplay(command));
+    Restore restore = source.toRestore(Program.of(command), lineage, keyset).reportingTo(new RestoreDisplay(command));
     Moved moved;
     try (MigrationProgress progress = new MigrationProgress()) {
       moved =

@@ -1,5 +1,6 @@
 package io.lodestone.cli.option;
 
+import io.lodestone.cli.process.Program;
 import io.lodestone.api.KeyText;
 import io.lodestone.repository.Repository;
 import io.lodestone.restore.archive.RepositoryOrSnapshot;
@@ -38,7 +39,8 @@ public final class RepositoryOption {
   }
 
   private RepositoryOrSnapshot opener() throws IOException {
-    return RepositoryOrSnapshot.at(uri).withKeyset(keyset.cipher());
+    RepositoryOrSnapshot opener = RepositoryOrSnapshot.at(uri).withKeyset(keyset.cipher());
+    return Program.of(command).credentialsFor(uri).map(opener::withCredentials).orElse(opener);
   }
 
   /** Prints a repository's warnings on the command's standard error. */

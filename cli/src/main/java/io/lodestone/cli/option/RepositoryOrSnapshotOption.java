@@ -1,5 +1,8 @@
 package io.lodestone.cli.option;
 
+import io.lodestone.repository.objects.ObjectStoreCredentials;
+import java.util.Optional;
+import io.lodestone.cli.process.Program;
 import io.lodestone.repository.Repository;
 import io.lodestone.restore.BackupRepository;
 import io.lodestone.restore.RestoreSource;
@@ -35,8 +38,9 @@ public final class RepositoryOrSnapshotOption {
 
   /** Opens the repository or the snapshot. Fails with a hint if there is neither. */
   public Repository open() throws IOException {
-    return opener(asOf.applyTo(address))
-        .withKeyset(keyset.cipher())
+    RepositoryOrSnapshot opener = opener(asOf.applyTo(address));
+    return credentials().map(opener::withCredentials).orElse(opener)
+.withKeyset(keyset.cipher())
         .openToRead()
         .warningTo(RepositoryOption.warningsOf(command));
   }
@@ -52,8 +56,13 @@ public final class RepositoryOrSnapshotOption {
 
   /** Returns the source of a restore, which opens it. */
   BackupRepository toSource() throws IOException {
-    return RestoreSource.repository(asOf.applyTo(address))
+    BackupRepository source = RestoreSource.repository(asOf.applyTo(address))
         .withKeyset(keyset.cipher())
         .withArchives(archives::applyTo);
+    return credentials().map(source::withCredentials).orElse(source);
+  }
+
+  private Optional<ObjectStoreCredentials> credentials() {
+    return Program.of(command).credentialsFor(address);
   }
 }

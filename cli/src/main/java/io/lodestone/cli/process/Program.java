@@ -11,7 +11,8 @@ import picocli.CommandLine.Model.CommandSpec;
 public interface Program {
   /** Returns the program that runs {@code command}. */
   static Program of(CommandSpec command) {
-    return (Program) command.root().userObject();
+    // Within a nested mixin, the spec is the outer mixin's, which knows no parent.
+    return (Program) command.commandLine().getCommandSpec().root().userObject();
   }
 
   /** Returns the signal by which the running command learns that it has to stop. */

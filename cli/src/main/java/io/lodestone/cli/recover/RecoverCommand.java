@@ -1,5 +1,6 @@
 package io.lodestone.cli.recover;
 
+import io.lodestone.cli.process.Program;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.option.KeysetOption;
 import io.lodestone.cli.option.PointInTime;
@@ -158,7 +159,7 @@ public final class RecoverCommand implements Callable<Integer> {
       String address = asOf.applyTo(repository.get());
       return ObjectStores.folder(address).filter(Files::isRegularFile).isPresent()
           ? RecoverySource.snapshot(archives.at(address))
-          : RecoverySource.repository(address, keyset.cipher(), lineage);
+          : RecoverySource.repository(address, Program.of(command).credentialsFor(repository.get()), keyset.cipher(), lineage);
     }
     return snapshot
         .map(archives::at)

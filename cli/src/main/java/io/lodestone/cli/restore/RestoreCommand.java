@@ -1,5 +1,6 @@
 package io.lodestone.cli.restore;
 
+import io.lodestone.cli.process.Program;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.Remedy;
@@ -87,7 +88,7 @@ public final class RestoreCommand implements Callable<Integer> {
     }
     RestoreResult result;
     try (Display display = new Display()) {
-      Restore restore = source.toRestore(lineage, keyset).reportingTo(display);
+      Restore restore = source.toRestore(Program.of(command), lineage, keyset).reportingTo(display);
       result =
           target.lacksMembers() ? runForRecordedMembers(restore) : target.applyTo(restore).run();
     } catch (CorruptDataException | TruncatedDataException e) {

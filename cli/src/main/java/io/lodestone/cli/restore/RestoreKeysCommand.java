@@ -1,5 +1,6 @@
 package io.lodestone.cli.restore;
 
+import io.lodestone.cli.process.Program;
 import com.google.protobuf.ByteString;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.KeysetOption;
@@ -142,7 +143,7 @@ public final class RestoreKeysCommand implements Callable<Integer> {
   private PartialRestore restore(Display display) throws IOException {
     PartialRestore restore =
         source
-            .toRestore(lineage, keyset)
+            .toRestore(Program.of(command), lineage, keyset)
             .reportingTo(display)
             .keys(new KeySelection(keys, prefixes, renames))
             .into(cluster.toClientOptions())

@@ -1,5 +1,7 @@
 package io.lodestone.cli.restore;
 
+import io.lodestone.restore.BackupRepository;
+import io.lodestone.cli.process.Program;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.ShellWords;
 import io.lodestone.cli.option.Converters;
@@ -96,11 +98,11 @@ public final class RestoreSalvageCommand implements Callable<Integer> {
       }
     }
     if (repository.isPresent()) {
+      BackupRepository backup =
+          lineage.in(RestoreSource.repository(asOf.applyTo(repository.get())).withKeyset(keyset.cipher()));
       salvage.backup(
           Restore.from(
-              lineage.in(
-                  RestoreSource.repository(asOf.applyTo(repository.get()))
-                      .withKeyset(keyset.cipher()))));
+              Program.of(command).credentialsFor(repository.get()).map(backup::withCredentials).orElse(backup)));
     }
     Path doubts = Path.of(outputFile + ".doubts");
     SalvageReport report = salvage.writeTo(outputFile, doubts);

@@ -1,5 +1,6 @@
 package io.lodestone.cli.restore;
 
+import io.lodestone.cli.process.Program;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.option.KeysetOption;
 import io.lodestone.cli.option.LineageOption;
@@ -141,13 +142,16 @@ public final class RestoreSourceOptions {
   }
 
   /** Returns a restore of the chosen source and point. There must be no {@link #misuse}. */
-  public Restore toRestore(LineageOption lineage, KeysetOption keyset) throws IOException {
-    RestoreSource source =
-        repository.isPresent() ? repository(repository.get(), lineage, keyset) : otherSource();
+  public Restore toRestore(Program program, LineageOption lineage, KeysetOption keyset) throws IOException {
+    if (repository.isEmpty()) {
+      return Restore.from(otherSource()).at(point.target());
+    }
+    BackupRepository backup = repository(repository.get(), lineage, keyset);
+    RestoreSource source = program.credentialsFor(repository.get()).map(backup::withCredentials).orElse(backup);
     return Restore.from(source).at(point.target());
   }
 
-  private RestoreSource repository(String address, LineageOption lineage, KeysetOption keyset)
+  private BackupRepository repository(String address, LineageOption lineage, KeysetOption keyset)
       throws IOException {
     BackupRepository backup =
         lineage

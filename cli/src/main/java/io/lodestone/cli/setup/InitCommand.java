@@ -1,5 +1,6 @@
 package io.lodestone.cli.setup;
 
+import io.lodestone.backup.config.RepositorySettings;
 import static io.lodestone.backup.setup.BackupSetup.UrlReceiver.PING;
 import static io.lodestone.backup.setup.BackupSetup.UrlReceiver.SLACK;
 import static io.lodestone.backup.setup.BackupSetup.UrlReceiver.WEBHOOK;
@@ -206,7 +207,10 @@ public final class InitCommand implements Callable<Integer> {
     slack.ifPresent(url -> UsageErrors.in("--slack", () -> setup.notifying(SLACK, url)));
     ping.ifPresent(url -> UsageErrors.in("--ping", () -> setup.notifying(PING, url)));
     program.ifPresent(setup::notifying);
-    if (ObjectStores.isRemote(address)) {
+    if (address.strip().startsWith("azure:")) {
+      credentials(location, "AZURE_STORAGE_ACCOUNT", "AZURE_STORAGE_KEY")
+.or(() -> credentials(location, "AZURE_STORAGE_ACCOUNT", "AZURE_STORAGE_SAS_TOKEN")).ifPresent(setup::withCredentials);
+    } else if (ObjectStores.isRemote(address)) {
       lastingCredentials(location).ifPresent(setup::withCredentials);
     }
     return setup;
@@ -238,13 +242,13 @@ public final class InitCommand implements Callable<Integer> {
           "warning: these credentials run out, so they are not kept; give the agent a role or keys");
       return Optional.empty();
     }
+    return credentials(location, "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY");
+  }
+
+  private static Optional<ObjectStoreCredentials> credentials(SettingsLocation location, String access, String secret) {
     return location
-        .variable("AWS_ACCESS_KEY_ID")
-        .flatMap(
-            access ->
-                location
-                    .variable("AWS_SECRET_ACCESS_KEY")
-                    .map(secret -> new ObjectStoreCredentials(access, secret)));
+        .variable(access)
+        .flatMap(id -> location.variable(secret).map(key -> new ObjectStoreCredentials(id, key)));
   }
 
   private void print(Path file, BackupSetup.Result result, boolean isFound) {
@@ -268,6 +272,10 @@ public final class InitCommand implements Callable<Integer> {
     }
     if (!isFound) {
       say("other commands find these settings with " + SettingsLocation.VARIABLE + "=" + file);
+    }
+    RepositorySettings stored = result.settings().repository();
+    if (ObjectStores.isRemote(stored.address()) && stored.credentials().isEmpty()) {
+      say("the agent needs credentials of its own: a role, or variables in " + file.resolveSibling("agent.env"));
     }
     if (!service) {
       say("backups go on only while the agent runs: lodestone backup agent");

@@ -30,7 +30,7 @@ import picocli.CommandLine.Model.OptionSpec;
  * a line that is complete means the same whatever files there are. Confined to one thread.
  */
 public final class SettingsDefaults {
-  public static final String CLUSTER_VARIABLE = "LODESTONE_CLUSTER";
+  private static final String CLUSTER_VARIABLE = "LODESTONE_CLUSTER";
 
   private static final String REPOSITORY_VARIABLE = "LODESTONE_REPOSITORY";
   private static final String CLUSTER = "--cluster";
@@ -201,6 +201,10 @@ public final class SettingsDefaults {
    * --cluster} is etcdctl's. None if the line or etcdctl's variables name endpoints.
    */
   public List<String> flagsForCtl(List<String> arguments) {
+    Optional<String> name = location.variable(CLUSTER_VARIABLE);
+    if (name.isEmpty()) {
+      return List.of();
+    }
     Map<String, String> given = new HashMap<>();
     arguments.stream()
         .takeWhile(word -> !word.equals("--"))
@@ -209,8 +213,7 @@ public final class SettingsDefaults {
         .filter(variable -> variable.startsWith("ETCDCTL_"))
         .map(variable -> variable.replace("ETCDCTL_", "--").replace('_', '-'))
         .forEach(flag -> given.put(flag.toLowerCase(Locale.ROOT), flag));
-    Optional<String> name = location.variable(CLUSTER_VARIABLE);
-    if (name.isEmpty() || given.containsKey(ENDPOINTS) || given.containsKey("--discovery-srv")) {
+    if (given.containsKey(ENDPOINTS) || given.containsKey("--discovery-srv")) {
       return List.of();
     }
     NamedCluster named = NamedCluster.read(location.require(), name, location.environment());

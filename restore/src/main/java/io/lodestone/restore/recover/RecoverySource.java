@@ -1,5 +1,6 @@
 package io.lodestone.restore.recover;
 
+import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.RecoveryMoment;
 import io.lodestone.repository.RecoveryTarget;
@@ -34,7 +35,13 @@ public abstract class RecoverySource implements AutoCloseable {
    */
   public static RecoverySource repository(
       String address, ContentCipher keyset, Optional<String> lineage) {
-    return new RepositoryRecoverySource(address, keyset, lineage);
+    return repository(address, Optional.empty(), keyset, lineage);
+  }
+
+  /** The same with these credentials, if there are any. */
+  public static RecoverySource repository(
+      String address, Optional<ObjectStoreCredentials> credentials, ContentCipher keyset, Optional<String> lineage) {
+    return new RepositoryRecoverySource(address, credentials, keyset, lineage);
   }
 
   /** A snapshot, bare or in an archive. */

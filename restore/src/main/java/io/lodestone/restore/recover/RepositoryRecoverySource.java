@@ -1,5 +1,6 @@
 package io.lodestone.restore.recover;
 
+import io.lodestone.repository.objects.ObjectStoreCredentials;
 import com.google.common.collect.Comparators;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.RedactedAddresses;
@@ -37,13 +38,15 @@ import java.util.Optional;
 /** A repository, as the source of a recovery. Confined to one thread. */
 final class RepositoryRecoverySource extends RecoverySource {
   private final String address;
+  private final Optional<ObjectStoreCredentials> credentials;
   private final ContentCipher keyset;
   private Optional<String> lineage;
   private Optional<Repository> opened = Optional.empty();
   private RecoveryListener listener = new RecoveryListener() {};
 
-  RepositoryRecoverySource(String address, ContentCipher keyset, Optional<String> lineage) {
+  RepositoryRecoverySource(String address, Optional<ObjectStoreCredentials> credentials, ContentCipher keyset, Optional<String> lineage) {
     this.address = address;
+    this.credentials = credentials;
     this.keyset = keyset;
     this.lineage = lineage;
   }
@@ -60,7 +63,7 @@ final class RepositoryRecoverySource extends RecoverySource {
 
   private Repository repository() throws IOException {
     if (opened.isEmpty()) {
-      ObjectStore store = ObjectStores.open(address);
+      ObjectStore store = ObjectStores.open(address, credentials);
       try {
         opened = Optional.of(Repository.open(store, keyset).warningTo(listener::warning));
       } finally {
@@ -134,9 +137,8 @@ final class RepositoryRecoverySource extends RecoverySource {
   }
 
   private BackupRepository backup(RecoveryPlan.Point point) {
-    return RestoreSource.repository(address)
-        .withKeyset(keyset)
-        .withLineage(point.lineage().orElseThrow());
+    BackupRepository backup = RestoreSource.repository(address).withKeyset(keyset).withLineage(point.lineage().orElseThrow());
+    return credentials.map(backup::withCredentials).orElse(backup);
   }
 
   @Override
