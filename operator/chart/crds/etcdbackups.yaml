@@ -62,6 +62,10 @@ spec:
                 description: The EtcdCluster to back up.
                 pattern: ^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$
                 type: string
+              compareSnapshots:
+                description: 'Whether each new base is compared with the backup before
+                  it. Default: true.'
+                type: boolean
               compressionLevel:
                 description: 'The level of zstd. Default: 1.'
                 maximum: 19.0
@@ -114,8 +118,15 @@ spec:
                   Default: 10s.'
                 type: string
               keep:
-                description: 'What schedules.expire keeps, for example: any point
-                  for 48 h, daily for 30 d. Without it, everything is kept.'
+                description: 'What is kept, for example: any point for 48 h, daily
+                  for 30 d. The rest is deleted at 04:00, or as schedules.expire says.
+                  Without it, everything is kept.'
+                type: string
+              massDeletions:
+                description: With never, the revision before a mass deletion is not
+                  marked. By default it is kept for seven days, and the operator's
+                  log names it.
+                pattern: ^never$
                 type: string
               parallelUploads:
                 description: 'How many parts of a base are uploaded at a time; each
@@ -130,6 +141,11 @@ spec:
               quotaBytes:
                 description: 'The members'' --quota-backend-bytes, for schedules.inspect.
                   Default: 2 GiB.'
+                type: string
+              reclaimAbove:
+                description: Compact, defragment and disarm the cluster when a member
+                  has reached this share of its quota, as in 80%. Each member serves
+                  nothing for a while.
                 type: string
               repository:
                 description: Where the backup is kept.
@@ -159,8 +175,8 @@ spec:
                 type: object
               schedules:
                 default: {}
-                description: When tasks run. Each is a cron expression with seconds
-                  first and ? for one of the two days, or never.
+                description: 'When tasks run: ''daily at 02:30'', ''every 6h'', a
+                  cron expression, or never.'
                 properties:
                   base:
                     default: 0 30 2 * * ?
@@ -211,8 +227,8 @@ spec:
             type: object
             x-kubernetes-validations:
             - message: keep and schedules.expire only work together
-              rule: has(self.keep) == (has(self.schedules.expire) && self.schedules.expire
-                != 'never')
+              rule: '!has(self.schedules.expire) || has(self.keep) == (self.schedules.expire
+                != ''never'')'
             - message: copyTo and schedules.copy only work together
               rule: has(self.copyTo) == (has(self.schedules.copy) && self.schedules.copy
                 != 'never')

@@ -24,6 +24,7 @@ import java.util.Optional;
  * @param keep what {@link ScheduledTask#EXPIRE} keeps; present if that task is scheduled
  * @param quotaBytes the members' {@code --quota-backend-bytes}, for {@link ScheduledTask#INSPECT}
  * @param reclaimPercent the share of the quota at which {@link ScheduledTask#RECLAIM} acts
+ * @param comparesSnapshots whether each new snapshot is compared with the backup before it
  * @param files the files of this machine that are kept beside the data
  * @param deletions what counts as a mass deletion; empty if none is looked for
  */
@@ -40,6 +41,7 @@ public record ClusterSettings(
     Optional<RetentionPolicy> keep,
     long quotaBytes,
     int reclaimPercent,
+    boolean comparesSnapshots,
     FileSelection files,
     NotifySettings notifications,
     Optional<DeletionPolicy> deletions) {

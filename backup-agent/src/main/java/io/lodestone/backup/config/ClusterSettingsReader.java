@@ -73,6 +73,7 @@ final class ClusterSettingsReader {
         group.values("keep", RetentionPolicy::parse).stream().reduce(RetentionPolicy::and);
     long quotaBytes = group.value("quota-bytes", SettingValues::size).orElse(QUOTA_BYTES);
     int reclaimPercent = group.value("reclaim-above", SettingValues::percent).orElse(RECLAIM_PERCENT);
+    boolean compares = group.value("compare-snapshots", Booleans::required).orElse(true);
     FileSelection files =
         group.list("keep-files", FileSelection::parse).stream()
             .reduce(FileSelection.NONE, FileSelection::and);
@@ -102,7 +103,7 @@ final class ClusterSettingsReader {
                 copyTo,
                 schedules,
                 keep,
-                quotaBytes, reclaimPercent, files,
+                quotaBytes, reclaimPercent, compares, files,
                 notifications,
                 deletions));
   }

@@ -281,6 +281,9 @@ final class ClusterWorker {
               .ignoreLease(lease.id())
               .withoutRetries();
       plan.prefix().ifPresent(backup::prefix);
+      if (!plan.comparesSnapshots()) {
+        backup.withoutSnapshotComparison();
+      }
       if (takeover.equals(TakeoverTimeout.FORCED)) {
         backup.takeOver();
       }

@@ -81,6 +81,11 @@ final class BackupOptions {
               + " write")
   private boolean takeOver;
 
+  @Option(
+      names = "--no-compare-snapshots",
+      description = "do not compare a new snapshot with the backup before it, which reads that backup")
+  private boolean uncompared;
+
   /**
    * @param ofCommand adds the options of the command to the shared ones
    */
@@ -118,6 +123,9 @@ final class BackupOptions {
           .ifPresent(backup::keepFiles);
       spoolDirectory.ifPresent(backup::spoolDirectory);
       agentId.ifPresent(backup::agentId);
+      if (uncompared) {
+        backup.withoutSnapshotComparison();
+      }
       if (takeOver) {
         backup.takeOver();
       }

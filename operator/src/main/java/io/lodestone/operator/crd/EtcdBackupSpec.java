@@ -15,7 +15,7 @@ import java.util.Optional;
 @JsonClassDescription(
     "The words and values are those of a cluster's section in agent.yaml, in camel case.")
 @ValidationRule(
-    value = "has(self.keep) == (has(self.schedules.expire) && self.schedules.expire != 'never')",
+    value = "!has(self.schedules.expire) || has(self.keep) == (self.schedules.expire != 'never')",
     message = "keep and schedules.expire only work together")
 @ValidationRule(
     value = "has(self.copyTo) == (has(self.schedules.copy) && self.schedules.copy != 'never')",
@@ -60,17 +60,27 @@ public record EtcdBackupSpec(
     @JsonPropertyDescription("A second repository, which schedules.copy brings up to date.")
         Optional<RepositorySpec> copyTo,
     @JsonPropertyDescription(
-            "What schedules.expire keeps, for example: any point for 48 h, daily for 30 d. Without"
-                + " it, everything is kept.")
+            "What is kept, for example: any point for 48 h, daily for 30 d. The rest is deleted at"
+                + " 04:00, or as schedules.expire says. Without it, everything is kept.")
         Optional<String> keep,
+    @JsonPropertyDescription(
+            "Compact, defragment and disarm the cluster when a member has reached this share of its"
+                + " quota, as in 80%. Each member serves nothing for a while.")
+        Optional<String> reclaimAbove,
+    @JsonPropertyDescription("Whether each new base is compared with the backup before it. Default: true.")
+        Optional<Boolean> compareSnapshots,
+    @JsonPropertyDescription(
+            "With never, the revision before a mass deletion is not marked. By default it is kept for"
+                + " seven days, and the operator's log names it.")
+        @Pattern("^never$")
+        Optional<String> massDeletions,
     @JsonPropertyDescription("The zone of the schedules. Default: UTC.") Optional<String> timeZone,
     @JsonPropertyDescription(
-            "When tasks run. Each is a cron expression with seconds first and ? for one of the two"
-                + " days, or never.")
+            "When tasks run: 'daily at 02:30', 'every 6h', a cron expression, or never.")
         @Default("{}")
         TaskSchedules schedules) {
 
-  /** The cron expression of each task. */
+  /** The schedule of each task. */
   public record TaskSchedules(
       @JsonPropertyDescription("Take a new base from the cluster.") @Default("0 30 2 * * ?")
           String base,

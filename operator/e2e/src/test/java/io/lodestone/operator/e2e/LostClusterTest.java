@@ -1,5 +1,12 @@
 package io.lodestone.operator.e2e;
 
+import java.nio.file.Files;
+import java.io.IOException;
+import java.nio.file.Path;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import java.util.stream.Stream;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -126,7 +133,7 @@ final class LostClusterTest {
 
   @Test
   @LongForm
-  void oneRestoreBringsBackAClusterThatLostItsQuorumOrItsData(TestNamespace here) {
+  void oneRestoreBringsBackAClusterThatLostItsQuorumOrItsData(TestNamespace here) throws IOException {
     here.kubectl("label", "namespace/" + here.name(), "pod-security.kubernetes.io/enforce-");
     here.declareEtcd("etcd", 3, 0);
     // As etcd's own image runs: as root, with its capabilities.
@@ -154,13 +161,15 @@ final class LostClusterTest {
         "cluster: etcd, backup: etcd, lineage: " + lineage + ", volumes: {replace: ifLost}";
 
     for (String member : List.of("etcd-1", "etcd-2")) {
-      inDataDirectory(here, member, "echo damaged | tee member/wal/*.wal");
+      try (Stream<Path> logs = Files.list(dataOf(here, member).resolve("member/wal"))) {
+ for (Path log : logs.toList()) { Files.writeString(log, "damaged"); }
+}
     }
     here.kubectl("delete", "pod/etcd-1", "pod/etcd-2");
     here.declare("EtcdRestore", "no-quorum", restore);
     assertRestored(here, "no-quorum", "etcd", revision, hash);
     String old = completed(here, "no-quorum").oldData.orElseThrow();
-    assertThat(inDataDirectory(here, "etcd-0", "ls " + old + "/member/snap")).contains("db");
+    assertThat(dataOf(here, "etcd-0").resolve(old).resolve("member/snap/db")).isNotEmptyFile();
 
     here.kubectl("scale", "statefulset/etcd", "--replicas=0");
     here.kubectl("delete", "pvc", "--all");
@@ -173,8 +182,11 @@ final class LostClusterTest {
     assertRestored(here, "no-data", "etcd", revision, hash);
   }
 
-  private static String inDataDirectory(TestNamespace here, String member, String script) {
-    return here.kubectl("exec", member, "--", "sh", "-c", "cd /data/$POD.etcd && " + script);
+  /** Where the node keeps a member's data directory. */
+  private static Path dataOf(TestNamespace here, String member) {
+    String volume = here.get(PersistentVolumeClaim.class, "data-" + member).getSpec().getVolumeName();
+    PersistentVolume bound = here.node().client().persistentVolumes().withName(volume).get();
+    return Path.of(bound.getSpec().getHostPath().getPath(), member + ".etcd");
   }
 
   @Test

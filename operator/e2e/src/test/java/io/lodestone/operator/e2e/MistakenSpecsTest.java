@@ -31,7 +31,7 @@ final class MistakenSpecsTest {
           EtcdCluster   | endpoints: [a], loginSecret: ../other/root              | spec.loginSecret
           EtcdBackup    | cluster: a                                              | spec.repository: Required
           EtcdBackup    | cluster: a, repository: {address: /tmp, credentialsSecret: b} | must begin with s3://
-          EtcdBackup    | cluster: a, keep: x, repository: {address: 's3://a', credentialsSecret: b} | only work together
+          EtcdBackup    | cluster: a, schedules: {expire: '@daily'}, repository: {address: 's3://a', credentialsSecret: b} | only work together
           EtcdRestore   | cluster: a                                              | one of backup and repository
           EtcdRestore   | cluster: a, backup: b, toRevision: 5, toTime: yesterday | exclude each other
           EtcdRestore   | cluster: a, backup: b, keys: {overwrite: true}          | give names or prefixes
