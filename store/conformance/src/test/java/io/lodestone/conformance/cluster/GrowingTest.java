@@ -28,6 +28,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -121,6 +122,7 @@ final class GrowingTest {
 
   @ParameterizedTest
   @EnumSource(Moment.class)
+  @EnabledIf("io.lodestone.conformance.cluster.Surroundings#killsBesidePowerLosses")
   void aMemberThatIsKilledWhileItGrowsLosesNothing(Moment moment) throws Exception {
     grow(moment, Surroundings.PLAIN);
   }

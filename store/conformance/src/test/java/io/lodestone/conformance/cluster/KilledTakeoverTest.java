@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -86,6 +87,7 @@ final class KilledTakeoverTest {
 
   @ParameterizedTest
   @EnumSource(Moment.class)
+  @EnabledIf("io.lodestone.conformance.cluster.Surroundings#killsBesidePowerLosses")
   void itBecomesTheLeadersEqual(Moment moment) throws Exception {
     takeOver(moment, Surroundings.PLAIN);
   }

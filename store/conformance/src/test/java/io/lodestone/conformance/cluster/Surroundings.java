@@ -45,6 +45,14 @@ record Surroundings(
         Optional.empty(), Optional.empty(), Optional.empty(), crashDisks(folder, size));
   }
 
+  /**
+   * Whether a test also kills members at the moments at which another cuts their power. A loss of
+   * power is the harder case, so that is left to the long form and to machines that cannot.
+   */
+  static boolean killsBesidePowerLosses() throws IOException, InterruptedException {
+    return Boolean.getBoolean("lodestone.cluster.kills") || !CrashDisk.isPossible();
+  }
+
   private static List<CrashDisk> crashDisks(Path folder, int size)
       throws IOException, InterruptedException {
     List<CrashDisk> disks = new ArrayList<>();
