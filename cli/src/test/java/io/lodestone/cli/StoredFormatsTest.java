@@ -132,12 +132,14 @@ final class StoredFormatsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3})
+  @ValueSource(ints = {1, 2, 3, 6, 7})
   void aRepository(int version) throws Exception {
     Path stored = unpack("repository-" + version + ".zip");
     String repository = stored.resolve("repository").toString();
     List<String> keys =
-        version < 3 ? List.of() : List.of("--keyset", stored.resolve("keys.json").toString());
+        version < 3 || version == 6
+            ? List.of()
+            : List.of("--keyset", stored.resolve("keys.json").toString());
     State expected = State.read(stored.resolve("state"));
 
     run(keys, "backup", "verify", "--repository", repository);
@@ -149,7 +151,7 @@ final class StoredFormatsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {2, 3, 4, 5})
+  @ValueSource(ints = {2, 3, 4, 5, 6, 7, 8, 9})
   void theKeysInARepository(int version) throws Exception {
     Path stored = unpack("repository-" + version + ".zip");
     List<String> keys = List.of("--keyset", stored.resolve("keys.json").toString());
