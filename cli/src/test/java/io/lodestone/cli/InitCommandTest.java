@@ -1,23 +1,23 @@
 package io.lodestone.cli;
 
-import io.lodestone.sandbox.S3Server;
-
-import io.lodestone.testkit.CertificateAuthority;
-import org.junit.jupiter.api.condition.EnabledIf;
-import io.lodestone.sandbox.EtcdRelease;
-import java.nio.file.Files;
-import io.lodestone.sandbox.FreePorts;
-import java.time.Instant;
-import io.lodestone.json.JsonMappers;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.util.List;
-import java.nio.file.Path;
-import io.lodestone.api.ShellWords;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lodestone.api.ShellWords;
+import io.lodestone.json.JsonMappers;
+import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.sandbox.FreePorts;
+import io.lodestone.sandbox.S3Server;
+import io.lodestone.testkit.CertificateAuthority;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A machine whose systemd runs etcd with TLS gets its backups by one command. */
 @Tag("slow")
@@ -42,7 +42,8 @@ final class InitCommandTest {
 
       String said =
           machine.run(
-              "AWS_ACCESS_KEY_ID=%s AWS_SECRET_ACCESS_KEY=%s".formatted(s3.accessKey(), s3.secretKey())
+              "AWS_ACCESS_KEY_ID=%s AWS_SECRET_ACCESS_KEY=%s"
+                      .formatted(s3.accessKey(), s3.secretKey())
                   + " JAVA_OPTS=-Dlodestone.launcher=/usr/local/bin/lodestone lodestone init "
                   + ShellWords.quote(repository)
                   + " --service --notify-command /usr/local/bin/tell 2>&1");
@@ -52,7 +53,8 @@ final class InitCommandTest {
           .doesNotContain(s3.secretKey());
       assertThat(machine.run("cat /var/lib/told")).contains("\"event\":\"test\"");
       assertThat(machine.run("cat /etc/lodestone/agent.yaml"))
-          .contains("keyset: /etc/lodestone/default.keyset.json", "keep-files: auto", "drill: daily")
+          .contains(
+              "keyset: /etc/lodestone/default.keyset.json", "keep-files: auto", "drill: daily")
           .doesNotContain(s3.secretKey());
       assertThat(machine.run("systemctl is-enabled lodestone-agent")).contains("enabled");
 
@@ -60,17 +62,26 @@ final class InitCommandTest {
       await().atMost(SystemdMachine.TIMEOUT).until(() -> isBackedUpAfter(machine, before));
       machine.run(etcdctl + " put /greeting changed");
       assertThat(machine.run("lodestone backup get /greeting --at " + before)).contains("hello");
-      assertThat(machine.run("lodestone recover --dry-run --replace-running 2>&1"))
-          .contains("using cluster default", "/var/lib/etcd");
-      machine.run("lodestone restore --output-file /var/lib/state.db");
+
       assertThat(machine.run("LODESTONE_CLUSTER=default lodestone ctl get /greeting"))
           .contains("changed");
+
+      machine.run("lodestone recover --yes --replace-running --at " + before);
+
+      assertThat(machine.run(etcdctl + " get /greeting")).contains("hello");
+      Instant recovered = Instant.now();
+      await("the agent backs the recovered cluster up")
+          .atMost(SystemdMachine.TIMEOUT)
+          .until(() -> isBackedUpAfter(machine, recovered));
     }
   }
 
   private static boolean isBackedUpAfter(SystemdMachine machine, Instant time) throws Exception {
-    JsonNode status = JsonMappers.plain().readTree(machine.run("lodestone status -o json"));
-    return Instant.parse(status.at("/clusters/0/restorableTo").asText()).isAfter(time);
+    JsonNode end =
+        JsonMappers.plain()
+            .readTree(machine.run("lodestone status -o json || true"))
+            .at("/clusters/0/restorableTo");
+    return end.isTextual() && Instant.parse(end.asText()).isAfter(time);
   }
 
   /** Returns the words of an etcdctl that reaches it. */
@@ -90,6 +101,10 @@ final class InitCommandTest {
             .formatted(url, ports.get(1), authority.caFile(), member.certificate(), member.key()));
     return "%s --endpoints %s --cacert %s --cert %s --key %s"
         .formatted(
-            EtcdRelease.of("3.5").etcdctl(), url, authority.caFile(), member.certificate(), member.key());
+            EtcdRelease.of("3.5").etcdctl(),
+            url,
+            authority.caFile(),
+            member.certificate(),
+            member.key());
   }
 }

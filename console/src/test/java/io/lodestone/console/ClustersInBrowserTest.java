@@ -184,7 +184,10 @@ final class ClustersInBrowserTest {
             .follow("Free space…")
             .sees("for good", "Then defragment")
             .picture("free-space");
-        visitor.confirm("Free space").sees("Shrank m", "accepts writes again").picture("free-space-done");
+        visitor
+            .confirm("Free space")
+            .sees("Shrank m", "accepts writes again")
+            .picture("free-space-done");
         assertThat(client.connection().endpoints())
             .allMatch(member -> client.connection().status(member).getDbSize() < 1 << 20);
 

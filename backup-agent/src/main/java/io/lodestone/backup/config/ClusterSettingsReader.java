@@ -72,7 +72,8 @@ final class ClusterSettingsReader {
     Optional<RetentionPolicy> keep =
         group.values("keep", RetentionPolicy::parse).stream().reduce(RetentionPolicy::and);
     long quotaBytes = group.value("quota-bytes", SettingValues::size).orElse(QUOTA_BYTES);
-    int reclaimPercent = group.value("reclaim-above", SettingValues::percent).orElse(RECLAIM_PERCENT);
+    int reclaimPercent =
+        group.value("reclaim-above", SettingValues::percent).orElse(RECLAIM_PERCENT);
     boolean compares = group.value("compare-snapshots", Booleans::required).orElse(true);
     FileSelection files =
         group.list("keep-files", FileSelection::parse).stream()
@@ -103,7 +104,10 @@ final class ClusterSettingsReader {
                 copyTo,
                 schedules,
                 keep,
-                quotaBytes, reclaimPercent, compares, files,
+                quotaBytes,
+                reclaimPercent,
+                compares,
+                files,
                 notifications,
                 deletions));
   }
@@ -325,7 +329,8 @@ final class ClusterSettingsReader {
   }
 
   private static void checkPrefix(SettingsGroup group, Map<ScheduledTask, Schedule> schedules) {
-    for (ScheduledTask task : List.of(ScheduledTask.DRILL, ScheduledTask.DEFRAGMENT, ScheduledTask.RECLAIM)) {
+    for (ScheduledTask task :
+        List.of(ScheduledTask.DRILL, ScheduledTask.DEFRAGMENT, ScheduledTask.RECLAIM)) {
       if (group.has("prefix") && schedules.containsKey(task)) {
         group.mistake(
             "prefix",

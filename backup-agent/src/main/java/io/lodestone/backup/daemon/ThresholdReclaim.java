@@ -1,19 +1,19 @@
 package io.lodestone.backup.daemon;
 
-import io.lodestone.concurrent.Backoff;
-import java.time.Clock;
-import io.lodestone.backup.config.ClusterSettings;
-import java.time.Duration;
-import java.io.IOException;
-import java.time.Instant;
 import io.lodestone.api.LodestoneException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.jspecify.annotations.NullMarked;
-import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.backup.config.ClusterSettings;
+import io.lodestone.concurrent.Backoff;
 import io.lodestone.inspect.space.Reclaim;
 import io.lodestone.inspect.space.ReclaimResult;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.objects.ObjectStore;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs the task {@code reclaim} whenever a member has reached a share of its quota. Each run halts

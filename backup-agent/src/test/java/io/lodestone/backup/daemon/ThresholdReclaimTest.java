@@ -1,22 +1,23 @@
 package io.lodestone.backup.daemon;
 
-import com.google.protobuf.ByteString;
-import io.lodestone.client.ClientOptions;
-import io.lodestone.sandbox.EtcdCluster;
-import io.lodestone.client.EtcdConnection;
-import io.lodestone.sandbox.EtcdRelease;
-import java.util.stream.IntStream;
-import io.lodestone.api.etcdserverpb.KVGrpc;
-import io.lodestone.repository.objects.ObjectStores;
-import java.nio.file.Path;
-import io.lodestone.api.etcdserverpb.PutRequest;
-import io.lodestone.repository.Repository;
-import io.lodestone.repository.RepositoryDescription;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.lodestone.api.etcdserverpb.KVGrpc;
+import io.lodestone.api.etcdserverpb.PutRequest;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositoryDescription;
+import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.sandbox.EtcdCluster;
+import io.lodestone.sandbox.EtcdRelease;
+import java.nio.file.Path;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 @Tag("once")
@@ -39,7 +40,8 @@ final class ThresholdReclaimTest {
               .setValue(ByteString.copyFrom(new byte[QUOTA / 32]))
               .build();
       assertThatThrownBy(
-              () -> IntStream.range(0, 1_000).forEach(i -> cluster.write(KVGrpc.getPutMethod(), put)))
+              () ->
+                  IntStream.range(0, 1_000).forEach(i -> cluster.write(KVGrpc.getPutMethod(), put)))
           .hasMessageContaining("database space exceeded");
       long full = cluster.revision();
 

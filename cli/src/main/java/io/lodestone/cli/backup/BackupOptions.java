@@ -83,7 +83,8 @@ final class BackupOptions {
 
   @Option(
       names = "--no-compare-snapshots",
-      description = "do not compare a new snapshot with the backup before it, which reads that backup")
+      description =
+          "do not compare a new snapshot with the backup before it, which reads that backup")
   private boolean uncompared;
 
   /**

@@ -1,8 +1,5 @@
 package io.lodestone.cli.ctl;
 
-import java.util.function.Function;
-import io.lodestone.repository.objects.ObjectStoreCredentials;
-import java.util.Optional;
 import io.lodestone.cli.option.KeysetOption;
 import io.lodestone.cli.option.PointInTime;
 import io.lodestone.cli.option.SnapshotArchiveOptions;
@@ -13,11 +10,14 @@ import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.format.ContentCipher;
+import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.restore.archive.RepositoryOrSnapshot;
 import io.lodestone.settings.Times;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.Optional;
+import java.util.function.Function;
 
 /** Opens repositories and reads moments for {@code ctl}, by the options of {@code backup get}. */
 public final class CtlBackups implements BackupOpener {
@@ -39,7 +39,11 @@ public final class CtlBackups implements BackupOpener {
   public History open(Location location) throws IOException {
     ContentCipher cipher = new KeysetOption(location.keyset()).cipher();
     RepositoryOrSnapshot opener = RepositoryOrSnapshot.at(location.repository());
-    Repository repository = credentials.apply(location.repository()).map(opener::withCredentials).orElse(opener)
+    Repository repository =
+        credentials
+            .apply(location.repository())
+            .map(opener::withCredentials)
+            .orElse(opener)
             .withKeyset(cipher)
             .withArchives(new SnapshotArchiveOptions()::applyTo)
             .openToRead();

@@ -59,7 +59,9 @@ public final class CtlCommand implements Callable<Integer> {
     int refused =
         FailureReport.exitCodeOf(
             () -> {
-              settings.flagsForCtl(arguments).forEach(flag -> bytes.add(ByteString.copyFromUtf8(flag)));
+              settings
+                  .flagsForCtl(arguments)
+                  .forEach(flag -> bytes.add(ByteString.copyFromUtf8(flag)));
               bytes.addAll(ProcessHost.bytesOf(arguments));
             },
             host);

@@ -1,6 +1,5 @@
 package io.lodestone.cli.inspect;
 
-import io.lodestone.cli.process.Program;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
@@ -14,6 +13,7 @@ import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Program;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
@@ -270,7 +270,8 @@ public final class InspectCommand implements Callable<Integer> {
     }
     String first =
         OF_BACKUPS.stream().filter(wanted::contains).findFirst().orElse(OF_BACKUPS.get(0));
-    ObjectStore store = ObjectStores.open(repository.get(), Program.of(command).credentialsFor(repository.get()));
+    ObjectStore store =
+        ObjectStores.open(repository.get(), Program.of(command).credentialsFor(repository.get()));
     try (Repository opened = Repository.open(store, keyset.cipher())) {
       List<Lineage> newest = newestLineages(opened, connection);
       for (Lineage lineage : newest) {

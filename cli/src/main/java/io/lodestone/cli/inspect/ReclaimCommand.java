@@ -1,7 +1,5 @@
 package io.lodestone.cli.inspect;
 
-import io.lodestone.repository.objects.ObjectStore;
-import io.lodestone.cli.process.Program;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.Converters;
@@ -11,11 +9,13 @@ import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.ProgressDisplay;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Program;
 import io.lodestone.inspect.space.MemberSpace;
 import io.lodestone.inspect.space.Reclaim;
 import io.lodestone.inspect.space.ReclaimPlan;
 import io.lodestone.inspect.space.ReclaimResult;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -146,7 +146,8 @@ public final class ReclaimCommand implements Callable<Integer> {
     if (repository.isEmpty() || ignoreBackup) {
       return reclaim.plan();
     }
-    ObjectStore store = ObjectStores.open(repository.get(), Program.of(command).credentialsFor(repository.get()));
+    ObjectStore store =
+        ObjectStores.open(repository.get(), Program.of(command).credentialsFor(repository.get()));
     try (Repository opened = Repository.open(store, keyset.cipher())) {
       return reclaim.backedUpIn(opened).plan();
     }

@@ -1,7 +1,7 @@
 package io.lodestone.cli.option;
 
-import io.lodestone.cli.process.Program;
 import io.lodestone.api.KeyText;
+import io.lodestone.cli.process.Program;
 import io.lodestone.repository.Repository;
 import io.lodestone.restore.archive.RepositoryOrSnapshot;
 import java.io.IOException;

@@ -1,13 +1,13 @@
 package io.lodestone.cli.option;
 
-import io.lodestone.repository.objects.ObjectStoreCredentials;
-import java.util.Optional;
 import io.lodestone.cli.process.Program;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.restore.BackupRepository;
 import io.lodestone.restore.RestoreSource;
 import io.lodestone.restore.archive.RepositoryOrSnapshot;
 import java.io.IOException;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -39,8 +39,10 @@ public final class RepositoryOrSnapshotOption {
   /** Opens the repository or the snapshot. Fails with a hint if there is neither. */
   public Repository open() throws IOException {
     RepositoryOrSnapshot opener = opener(asOf.applyTo(address));
-    return credentials().map(opener::withCredentials).orElse(opener)
-.withKeyset(keyset.cipher())
+    return credentials()
+        .map(opener::withCredentials)
+        .orElse(opener)
+        .withKeyset(keyset.cipher())
         .openToRead()
         .warningTo(RepositoryOption.warningsOf(command));
   }
@@ -56,9 +58,10 @@ public final class RepositoryOrSnapshotOption {
 
   /** Returns the source of a restore, which opens it. */
   BackupRepository toSource() throws IOException {
-    BackupRepository source = RestoreSource.repository(asOf.applyTo(address))
-        .withKeyset(keyset.cipher())
-        .withArchives(archives::applyTo);
+    BackupRepository source =
+        RestoreSource.repository(asOf.applyTo(address))
+            .withKeyset(keyset.cipher())
+            .withArchives(archives::applyTo);
     return credentials().map(source::withCredentials).orElse(source);
   }
 

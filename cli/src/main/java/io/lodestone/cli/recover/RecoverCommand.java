@@ -1,6 +1,5 @@
 package io.lodestone.cli.recover;
 
-import io.lodestone.cli.process.Program;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.option.KeysetOption;
 import io.lodestone.cli.option.PointInTime;
@@ -11,6 +10,7 @@ import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.ProgressDisplay;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Program;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.recover.HashProof;
@@ -159,7 +159,11 @@ public final class RecoverCommand implements Callable<Integer> {
       String address = asOf.applyTo(repository.get());
       return ObjectStores.folder(address).filter(Files::isRegularFile).isPresent()
           ? RecoverySource.snapshot(archives.at(address))
-          : RecoverySource.repository(address, Program.of(command).credentialsFor(repository.get()), keyset.cipher(), lineage);
+          : RecoverySource.repository(
+              address,
+              Program.of(command).credentialsFor(repository.get()),
+              keyset.cipher(),
+              lineage);
     }
     return snapshot
         .map(archives::at)

@@ -1,6 +1,5 @@
 package io.lodestone.cli.restore;
 
-import io.lodestone.cli.process.Program;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.Remedy;
@@ -11,6 +10,7 @@ import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.ProgressDisplay;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Program;
 import io.lodestone.repository.LogTail;
 import io.lodestone.restore.BackupPoint;
 import io.lodestone.restore.PreparedRestore;

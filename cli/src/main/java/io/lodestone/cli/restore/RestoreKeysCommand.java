@@ -1,6 +1,5 @@
 package io.lodestone.cli.restore;
 
-import io.lodestone.cli.process.Program;
 import com.google.protobuf.ByteString;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.KeysetOption;
@@ -8,6 +7,7 @@ import io.lodestone.cli.option.LineageOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Program;
 import io.lodestone.restore.BackupPoint;
 import io.lodestone.restore.PartialRestore;
 import io.lodestone.restore.PartialRestoreResult;

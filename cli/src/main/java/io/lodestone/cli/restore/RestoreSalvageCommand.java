@@ -1,7 +1,5 @@
 package io.lodestone.cli.restore;
 
-import io.lodestone.restore.BackupRepository;
-import io.lodestone.cli.process.Program;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.ShellWords;
 import io.lodestone.cli.option.Converters;
@@ -13,8 +11,10 @@ import io.lodestone.cli.option.SnapshotArchiveOptions;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Program;
 import io.lodestone.etcdfile.salvage.SalvageReport;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.restore.BackupRepository;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreSource;
 import io.lodestone.restore.salvage.SnapshotSalvage;
@@ -99,10 +99,14 @@ public final class RestoreSalvageCommand implements Callable<Integer> {
     }
     if (repository.isPresent()) {
       BackupRepository backup =
-          lineage.in(RestoreSource.repository(asOf.applyTo(repository.get())).withKeyset(keyset.cipher()));
+          lineage.in(
+              RestoreSource.repository(asOf.applyTo(repository.get())).withKeyset(keyset.cipher()));
       salvage.backup(
           Restore.from(
-              Program.of(command).credentialsFor(repository.get()).map(backup::withCredentials).orElse(backup)));
+              Program.of(command)
+                  .credentialsFor(repository.get())
+                  .map(backup::withCredentials)
+                  .orElse(backup)));
     }
     Path doubts = Path.of(outputFile + ".doubts");
     SalvageReport report = salvage.writeTo(outputFile, doubts);

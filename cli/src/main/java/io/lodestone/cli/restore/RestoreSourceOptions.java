@@ -1,6 +1,5 @@
 package io.lodestone.cli.restore;
 
-import io.lodestone.cli.process.Program;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.option.KeysetOption;
 import io.lodestone.cli.option.LineageOption;
@@ -9,6 +8,7 @@ import io.lodestone.cli.option.RepositoryOrSnapshotOption;
 import io.lodestone.cli.option.RestorePointOptions;
 import io.lodestone.cli.option.SecondRepositoryOption;
 import io.lodestone.cli.option.SnapshotArchiveOptions;
+import io.lodestone.cli.process.Program;
 import io.lodestone.replica.ReplicaDirectorySource;
 import io.lodestone.repository.RepositoryCopySettings;
 import io.lodestone.restore.BackupRepository;
@@ -142,12 +142,14 @@ public final class RestoreSourceOptions {
   }
 
   /** Returns a restore of the chosen source and point. There must be no {@link #misuse}. */
-  public Restore toRestore(Program program, LineageOption lineage, KeysetOption keyset) throws IOException {
+  public Restore toRestore(Program program, LineageOption lineage, KeysetOption keyset)
+      throws IOException {
     if (repository.isEmpty()) {
       return Restore.from(otherSource()).at(point.target());
     }
     BackupRepository backup = repository(repository.get(), lineage, keyset);
-    RestoreSource source = program.credentialsFor(repository.get()).map(backup::withCredentials).orElse(backup);
+    RestoreSource source =
+        program.credentialsFor(repository.get()).map(backup::withCredentials).orElse(backup);
     return Restore.from(source).at(point.target());
   }
 

@@ -1,12 +1,12 @@
 package io.lodestone.cli.setup;
 
-import io.lodestone.backup.config.RepositorySettings;
 import static io.lodestone.backup.setup.BackupSetup.UrlReceiver.PING;
 import static io.lodestone.backup.setup.BackupSetup.UrlReceiver.SLACK;
 import static io.lodestone.backup.setup.BackupSetup.UrlReceiver.WEBHOOK;
 
 import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.backup.config.RepositorySettings;
 import io.lodestone.backup.config.SettingsLocation;
 import io.lodestone.backup.setup.AgentService;
 import io.lodestone.backup.setup.BackupSetup;
@@ -209,7 +209,8 @@ public final class InitCommand implements Callable<Integer> {
     program.ifPresent(setup::notifying);
     if (address.strip().startsWith("azure:")) {
       credentials(location, "AZURE_STORAGE_ACCOUNT", "AZURE_STORAGE_KEY")
-.or(() -> credentials(location, "AZURE_STORAGE_ACCOUNT", "AZURE_STORAGE_SAS_TOKEN")).ifPresent(setup::withCredentials);
+          .or(() -> credentials(location, "AZURE_STORAGE_ACCOUNT", "AZURE_STORAGE_SAS_TOKEN"))
+          .ifPresent(setup::withCredentials);
     } else if (ObjectStores.isRemote(address)) {
       lastingCredentials(location).ifPresent(setup::withCredentials);
     }
@@ -245,7 +246,8 @@ public final class InitCommand implements Callable<Integer> {
     return credentials(location, "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY");
   }
 
-  private static Optional<ObjectStoreCredentials> credentials(SettingsLocation location, String access, String secret) {
+  private static Optional<ObjectStoreCredentials> credentials(
+      SettingsLocation location, String access, String secret) {
     return location
         .variable(access)
         .flatMap(id -> location.variable(secret).map(key -> new ObjectStoreCredentials(id, key)));
@@ -275,7 +277,9 @@ public final class InitCommand implements Callable<Integer> {
     }
     RepositorySettings stored = result.settings().repository();
     if (ObjectStores.isRemote(stored.address()) && stored.credentials().isEmpty()) {
-      say("the agent needs credentials of its own: a role, or variables in " + file.resolveSibling("agent.env"));
+      say(
+          "the agent needs credentials of its own: a role, or variables in "
+              + file.resolveSibling("agent.env"));
     }
     if (!service) {
       say("backups go on only while the agent runs: lodestone backup agent");

@@ -67,7 +67,8 @@ public record EtcdBackupSpec(
             "Compact, defragment and disarm the cluster when a member has reached this share of its"
                 + " quota, as in 80%. Each member serves nothing for a while.")
         Optional<String> reclaimAbove,
-    @JsonPropertyDescription("Whether each new base is compared with the backup before it. Default: true.")
+    @JsonPropertyDescription(
+            "Whether each new base is compared with the backup before it. Default: true.")
         Optional<Boolean> compareSnapshots,
     @JsonPropertyDescription(
             "With never, the revision before a mass deletion is not marked. By default it is kept for"

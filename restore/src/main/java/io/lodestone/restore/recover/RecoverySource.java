@@ -1,11 +1,11 @@
 package io.lodestone.restore.recover;
 
-import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.RecoveryMoment;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.repository.format.ContentCipher;
+import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.recovery.RecoveryRecords;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.archive.SnapshotArchive;
@@ -40,7 +40,10 @@ public abstract class RecoverySource implements AutoCloseable {
 
   /** The same with these credentials, if there are any. */
   public static RecoverySource repository(
-      String address, Optional<ObjectStoreCredentials> credentials, ContentCipher keyset, Optional<String> lineage) {
+      String address,
+      Optional<ObjectStoreCredentials> credentials,
+      ContentCipher keyset,
+      Optional<String> lineage) {
     return new RepositoryRecoverySource(address, credentials, keyset, lineage);
   }
 

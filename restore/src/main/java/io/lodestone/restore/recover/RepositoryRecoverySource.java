@@ -1,6 +1,5 @@
 package io.lodestone.restore.recover;
 
-import io.lodestone.repository.objects.ObjectStoreCredentials;
 import com.google.common.collect.Comparators;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.RedactedAddresses;
@@ -19,6 +18,7 @@ import io.lodestone.repository.files.KeptFile;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.objects.MissingObjectException;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.repository.recovery.RecoveryRecords;
 import io.lodestone.restore.BackupRepository;
@@ -44,7 +44,11 @@ final class RepositoryRecoverySource extends RecoverySource {
   private Optional<Repository> opened = Optional.empty();
   private RecoveryListener listener = new RecoveryListener() {};
 
-  RepositoryRecoverySource(String address, Optional<ObjectStoreCredentials> credentials, ContentCipher keyset, Optional<String> lineage) {
+  RepositoryRecoverySource(
+      String address,
+      Optional<ObjectStoreCredentials> credentials,
+      ContentCipher keyset,
+      Optional<String> lineage) {
     this.address = address;
     this.credentials = credentials;
     this.keyset = keyset;
@@ -137,7 +141,10 @@ final class RepositoryRecoverySource extends RecoverySource {
   }
 
   private BackupRepository backup(RecoveryPlan.Point point) {
-    BackupRepository backup = RestoreSource.repository(address).withKeyset(keyset).withLineage(point.lineage().orElseThrow());
+    BackupRepository backup =
+        RestoreSource.repository(address)
+            .withKeyset(keyset)
+            .withLineage(point.lineage().orElseThrow());
     return credentials.map(backup::withCredentials).orElse(backup);
   }
 

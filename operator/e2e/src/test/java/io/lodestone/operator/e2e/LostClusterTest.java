@@ -1,14 +1,9 @@
 package io.lodestone.operator.e2e;
 
-import java.nio.file.Files;
-import java.io.IOException;
-import java.nio.file.Path;
-import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
-import java.util.stream.Stream;
-import io.fabric8.kubernetes.api.model.PersistentVolume;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.operator.crd.BackupResource;
@@ -17,9 +12,13 @@ import io.lodestone.operator.crd.EtcdBackupStatus;
 import io.lodestone.operator.crd.EtcdRestoreStatus;
 import io.lodestone.operator.crd.EtcdRestoreStatus.RestorePhase;
 import io.lodestone.operator.crd.RestoreResource;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -133,7 +132,8 @@ final class LostClusterTest {
 
   @Test
   @LongForm
-  void oneRestoreBringsBackAClusterThatLostItsQuorumOrItsData(TestNamespace here) throws IOException {
+  void oneRestoreBringsBackAClusterThatLostItsQuorumOrItsData(TestNamespace here)
+      throws IOException {
     here.kubectl("label", "namespace/" + here.name(), "pod-security.kubernetes.io/enforce-");
     here.declareEtcd("etcd", 3, 0);
     // As etcd's own image runs: as root, with its capabilities.
@@ -162,8 +162,10 @@ final class LostClusterTest {
 
     for (String member : List.of("etcd-1", "etcd-2")) {
       try (Stream<Path> logs = Files.list(dataOf(here, member).resolve("member/wal"))) {
- for (Path log : logs.toList()) { Files.writeString(log, "damaged"); }
-}
+        for (Path log : logs.toList()) {
+          Files.writeString(log, "damaged");
+        }
+      }
     }
     here.kubectl("delete", "pod/etcd-1", "pod/etcd-2");
     here.declare("EtcdRestore", "no-quorum", restore);
@@ -184,7 +186,8 @@ final class LostClusterTest {
 
   /** Where the node keeps a member's data directory. */
   private static Path dataOf(TestNamespace here, String member) {
-    String volume = here.get(PersistentVolumeClaim.class, "data-" + member).getSpec().getVolumeName();
+    String volume =
+        here.get(PersistentVolumeClaim.class, "data-" + member).getSpec().getVolumeName();
     PersistentVolume bound = here.node().client().persistentVolumes().withName(volume).get();
     return Path.of(bound.getSpec().getHostPath().getPath(), member + ".etcd");
   }
