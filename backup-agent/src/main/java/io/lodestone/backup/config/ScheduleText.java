@@ -94,7 +94,7 @@ final class ScheduleText {
   private String every(String interval) {
     long seconds =
         Durations.parse(interval.matches("[a-z]+") ? "1 " + interval : interval)
-            .filter(time -> time.getNano() == 0 && time.toSeconds() > 0)
+            .filter(time -> time.toNanosPart() == 0 && time.toSeconds() > 0)
             .orElseThrow(() -> refused("'" + interval + "' is no interval"))
             .toSeconds();
     if (seconds < 60 && 60 % seconds == 0) {

@@ -1,7 +1,6 @@
 package io.lodestone.backup.daemon;
 
 import com.google.common.base.Stopwatch;
-import com.google.common.collect.Iterables;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.BackupReport;
 import io.lodestone.repository.Lineage;
@@ -12,6 +11,7 @@ import io.lodestone.repository.RepositoryHeldException;
 import io.lodestone.repository.notes.BaseRequests;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
@@ -57,7 +57,8 @@ public final class RequestedBase {
       }
     }
     Lineage lineage = repository.newest(history).orElseThrow(() -> held);
-    BaseDescription base = Iterables.getLast(repository.describe(lineage).bases());
+    List<BaseDescription> bases = repository.describe(lineage).bases();
+    BaseDescription base = bases.get(bases.size() - 1);
     return new BackupReport(lineage, before.revision(), base.revision(), 0, 0, 1, watch.elapsed());
   }
 

@@ -1,6 +1,5 @@
 package io.lodestone.backup.status;
 
-import com.google.common.collect.Iterables;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.Remedy;
 import io.lodestone.backup.config.NamedCluster;
@@ -125,8 +124,8 @@ public record BackupStatus(
     if (stored.ranges().isEmpty() || stored.bases().isEmpty()) {
       return OptionalLong.empty();
     }
-    Duration span =
-        Duration.between(stored.ranges().get(0).from(), Iterables.getLast(stored.ranges()).to());
+    List<Range> ranges = stored.ranges();
+    Duration span = Duration.between(ranges.get(0).from(), ranges.get(ranges.size() - 1).to());
     long gained = stored.storedBytes() - stored.bases().get(0).storedBytes();
     return span.compareTo(SHORTEST_FOR_GROWTH) < 0
         ? OptionalLong.empty()
