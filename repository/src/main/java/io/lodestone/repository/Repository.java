@@ -15,7 +15,6 @@ import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.lineage.LineageDrop;
 import io.lodestone.repository.lineage.OriginFinder;
 import io.lodestone.repository.lookup.SelectedRows;
-import io.lodestone.repository.notes.BaseRequests;
 import io.lodestone.repository.notes.CheckResults;
 import io.lodestone.repository.notes.DamageListener;
 import io.lodestone.repository.notes.DrillProofs;

@@ -3,8 +3,6 @@ package io.lodestone.backup.config;
 import com.google.common.collect.Comparators;
 import io.lodestone.api.KeyText;
 import io.lodestone.backup.FlushPolicy;
-import io.lodestone.backup.deletions.DeletionPolicy;
-import io.lodestone.backup.notify.NotifySettings;
 import io.lodestone.settings.Durations;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.settings.Numbers;
@@ -58,7 +56,7 @@ final class AlarmSettingsReader {
   private Optional<ReloadingSecret> url(SettingsGroup group, String name) {
     Optional<ReloadingSecret> url = secrets.find(group, name);
     try {
-      url.map(ReloadingSecret::value).ifPresent(NotifySettings::checkUrl);
+      url.map(ReloadingSecret::value).ifPresent(NotifySettings::parseUrl);
     } catch (InvalidConfigException e) {
       String setting = name + (group.has(name + "-file") ? "-file" : "-env");
       group.mistake(setting, setting + ": " + e.getMessage(), e.hint());

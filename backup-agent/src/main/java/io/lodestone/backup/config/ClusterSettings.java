@@ -2,9 +2,7 @@ package io.lodestone.backup.config;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.backup.FlushPolicy;
-import io.lodestone.backup.deletions.DeletionPolicy;
 import io.lodestone.backup.files.FileSelection;
-import io.lodestone.backup.notify.NotifySettings;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.repository.RetentionPolicy;
 import io.lodestone.repository.WriterSettings;

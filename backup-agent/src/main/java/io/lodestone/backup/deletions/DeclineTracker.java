@@ -1,6 +1,7 @@
 package io.lodestone.backup.deletions;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.backup.config.DeletionPolicy;
 import io.lodestone.revisions.RevisionRecord;
 import java.time.Duration;
 import java.time.Instant;

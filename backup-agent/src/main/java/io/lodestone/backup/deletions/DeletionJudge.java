@@ -7,6 +7,7 @@ import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.api.etcdserverpb.RangeResponse;
+import io.lodestone.backup.config.DeletionPolicy;
 import io.lodestone.backup.deletions.DeclineTracker.Decline;
 import io.lodestone.backup.deletions.DeclineTracker.Deletion;
 import io.lodestone.client.EtcdConnection;

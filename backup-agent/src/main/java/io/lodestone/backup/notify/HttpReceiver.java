@@ -1,13 +1,13 @@
 package io.lodestone.backup.notify;
 
 import com.google.common.base.Suppliers;
+import io.lodestone.backup.config.NotifySettings;
 import io.lodestone.settings.Durations;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.tls.ReloadingSecret;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -55,23 +55,6 @@ final class HttpReceiver implements Receiver {
     return new HttpReceiver(name, url, Optional.empty());
   }
 
-  static URI parse(String text) {
-    try {
-      URI uri = new URI(text.strip());
-      if (uri.getHost() != null && String.valueOf(uri.getScheme()).matches("(?i)https?")) {
-        return uri;
-      }
-    } catch (URISyntaxException e) {
-      throw notAUrl(); // without its cause, which shows the secret
-    }
-    throw notAUrl();
-  }
-
-  private static InvalidConfigException notAUrl() {
-    return new InvalidConfigException(
-        "that is no URL", "give all of it, beginning with https:// or http://");
-  }
-
   @Override
   public String name() {
     return name;
@@ -81,7 +64,7 @@ final class HttpReceiver implements Receiver {
   public void send(Notification notification) throws DeliveryException, InterruptedException {
     URI uri;
     try {
-      uri = parse(url.value());
+      uri = NotifySettings.parseUrl(url.value());
     } catch (InvalidConfigException e) {
       throw new DeliveryException("its file has no URL");
     }

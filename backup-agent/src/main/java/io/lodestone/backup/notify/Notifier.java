@@ -1,5 +1,6 @@
 package io.lodestone.backup.notify;
 
+import io.lodestone.backup.config.NotifySettings;
 import io.lodestone.backup.metrics.ClusterMetrics;
 import io.lodestone.concurrent.Threads;
 import java.time.Clock;
@@ -47,7 +48,8 @@ public final class Notifier implements AutoCloseable {
     this.clock = clock;
     this.alerts = new Alerts(state, settings.after(), clock.instant());
     this.outboxes =
-        settings.receivers().stream().map(one -> new Outbox(one, cluster, FIRST_PAUSE)).toList();
+        new Receivers(settings)
+            .ofMessages().stream().map(one -> new Outbox(one, cluster, FIRST_PAUSE)).toList();
     this.timers =
         Executors.newScheduledThreadPool(2, Threads.daemons("agent-" + cluster + "-alerts"));
   }
@@ -56,7 +58,7 @@ public final class Notifier implements AutoCloseable {
   public void start() {
     if (!settings.isEmpty()) {
       repeat(this::look);
-      settings.pingReceiver().ifPresent(receiver -> repeat(() -> ping(receiver)));
+      new Receivers(settings).ofPings().ifPresent(receiver -> repeat(() -> ping(receiver)));
     }
   }
 

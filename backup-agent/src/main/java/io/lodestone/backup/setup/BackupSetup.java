@@ -9,7 +9,8 @@ import io.lodestone.backup.BackupReport;
 import io.lodestone.backup.config.AgentConfig;
 import io.lodestone.backup.config.AgentConfigFile;
 import io.lodestone.backup.config.ClusterSettings;
-import io.lodestone.backup.notify.NotifySettings;
+import io.lodestone.backup.config.NotifySettings;
+import io.lodestone.backup.notify.Receivers;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
@@ -160,7 +161,7 @@ public final class BackupSetup {
 
   @CanIgnoreReturnValue
   public BackupSetup notifying(UrlReceiver receiver, String url) {
-    NotifySettings.checkUrl(url);
+    NotifySettings.parseUrl(url);
     urls.put(receiver.name().toLowerCase(Locale.ROOT), url.strip());
     return this;
   }
@@ -316,8 +317,7 @@ public final class BackupSetup {
 
   private void testNotifications(ClusterSettings settings, String agent)
       throws InterruptedException {
-    settings
-        .notifications()
+    new Receivers(settings.notifications())
         .sendTest(name, agent)
         .forEach(
             (receiver, failure) -> {

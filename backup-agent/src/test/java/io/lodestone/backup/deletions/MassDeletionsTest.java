@@ -12,6 +12,7 @@ import io.lodestone.api.etcdserverpb.LeaseRevokeRequest;
 import io.lodestone.api.etcdserverpb.ResponseHeader;
 import io.lodestone.api.etcdserverpb.TxnRequest;
 import io.lodestone.api.mvccpb.KeyValue;
+import io.lodestone.backup.config.DeletionPolicy;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.Lineage;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.lodestone.backup.config.NotifySettings;
 import io.lodestone.json.JsonMappers;
 import io.lodestone.sandbox.FreePorts;
 import io.lodestone.tls.ReloadingSecret;
@@ -78,7 +79,7 @@ final class DeliveryTest {
         .hasMessage("127.0.0.1 answers with status 503");
     assertThatThrownBy(() -> webhook(nobody).send(broken("")))
         .hasMessage("127.0.0.1 cannot be reached");
-    assertThatThrownBy(() -> NotifySettings.checkUrl("hooks " + WebhookServer.TOKEN))
+    assertThatThrownBy(() -> NotifySettings.parseUrl("hooks " + WebhookServer.TOKEN))
         .hasMessage("that is no URL")
         .hasNoCause();
     assertThatThrownBy(() -> new CommandReceiver(List.of("false")).send(broken("")))

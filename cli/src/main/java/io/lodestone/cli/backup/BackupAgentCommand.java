@@ -6,6 +6,7 @@ import io.lodestone.backup.config.ClusterSettings;
 import io.lodestone.backup.config.SettingsLocation;
 import io.lodestone.backup.config.WritableFolders;
 import io.lodestone.backup.daemon.AgentDaemon;
+import io.lodestone.backup.notify.Receivers;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
@@ -120,7 +121,7 @@ public final class BackupAgentCommand implements Callable<Integer> {
     Report report = new Report();
     boolean failed = false;
     for (ClusterSettings plan : settings.clusters()) {
-      var failures = plan.notifications().sendTest(plan.name(), settings.agentId());
+      var failures = new Receivers(plan.notifications()).sendTest(plan.name(), settings.agentId());
       failures.forEach(
           (receiver, failure) ->
               report.row(

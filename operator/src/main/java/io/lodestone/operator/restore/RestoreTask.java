@@ -4,6 +4,7 @@ import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.operator.access.AccessSettings;
 import io.lodestone.operator.crd.EtcdRestoreSpec;
 import io.lodestone.operator.crd.EtcdRestoreStatus;
+import io.lodestone.restore.recover.DataReplacement;
 import java.util.Optional;
 
 /**

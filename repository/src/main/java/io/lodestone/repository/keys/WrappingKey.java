@@ -1,5 +1,6 @@
 package io.lodestone.repository.keys;
 
+import io.lodestone.api.LodestoneException;
 import io.lodestone.settings.InvalidConfigException;
 import java.util.function.UnaryOperator;
 

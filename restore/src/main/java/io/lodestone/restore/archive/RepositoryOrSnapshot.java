@@ -5,6 +5,7 @@ import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
+import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
 import java.io.InterruptedIOException;

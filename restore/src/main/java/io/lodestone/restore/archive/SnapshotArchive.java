@@ -1,6 +1,7 @@
 package io.lodestone.restore.archive;
 
 import io.lodestone.api.CorruptDataException;
+import io.lodestone.api.TruncatedDataException;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.BufferedInputStream;

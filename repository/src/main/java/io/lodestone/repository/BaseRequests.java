@@ -1,4 +1,4 @@
-package io.lodestone.repository.notes;
+package io.lodestone.repository;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.repository.format.HeaderJson;

@@ -1,8 +1,9 @@
-package io.lodestone.backup.deletions;
+package io.lodestone.backup.config;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * What counts as a mass deletion, and for how long the revision before it is kept. Immutable.
@@ -11,6 +12,7 @@ import java.util.List;
  * @param atLeast the fewest keys that must be gone
  * @param ignored the prefixes of keys that do not count, such as those of a queue
  */
+@NullMarked
 public record DeletionPolicy(int percent, long atLeast, Duration keep, List<ByteString> ignored) {
   public static final DeletionPolicy DEFAULT =
       new DeletionPolicy(25, 20, Duration.ofDays(7), List.of());
