@@ -248,6 +248,9 @@ final class ThreeDaysTest {
                     + "}",
                 "seal-interval: 200ms",
                 "idle-interval: 1s",
+                // The workload often deletes a third of its keys, and a mark would outlast the
+                // life.
+                "mass-deletions: never",
                 "copy-to: " + folder.resolve("copy"),
                 "keep: any point for " + ANY_POINT + " h, hourly for " + 2 * ANY_POINT + " h",
                 "schedules:",
