@@ -443,11 +443,17 @@ public final class Repository implements AutoCloseable {
   }
 
   /**
-   * Deletes what retention does not keep, counted from now. Plans again if something was marked,
-   * compacted or expired between plan and deletion, for example by an agent.
+   * Deletes what retention does not keep, counted from now, and the cluster's marks that have run
+   * out. Plans again if something was marked, compacted or expired between plan and deletion, for
+   * example by an agent.
    */
   public ExpiryReport expire(Lineage lineage, RetentionPolicy policy, Clock clock)
       throws IOException {
+    for (Lineage timeline : lineages()) {
+      if (timeline.clusterId() == lineage.clusterId()) {
+        new Marks(log(timeline)).removeRunOut(clock.instant());
+      }
+    }
     for (int attempt = 1; ; attempt++) {
       try {
         return expire(planExpiry(lineage, policy, clock.instant()));

@@ -153,6 +153,27 @@ final class ExpiryTest {
   }
 
   @Test
+  void theMarkOfAMassDeletionKeepsNothingOnceItHasRunOut() throws Exception {
+    LongHistory life = new LongHistory(5);
+    live(life, 10);
+    RetentionPolicy none = new RetentionPolicy(Duration.ZERO, List.of());
+    Repository repository = Repository.open(store);
+    long marked = describe().ranges().get(0).firstRevision() + 3;
+    Clock now = Clock.fixed(life.now(), ZoneOffset.UTC);
+    repository.markUntil(Histories.LINEAGE, marked, life.now().plusSeconds(60), now);
+    repository.expire(Histories.LINEAGE, none, now);
+    assertThat(rows(Histories.source(store).at(marked))).isNotEmpty();
+
+    Clock later = Clock.offset(now, Duration.ofMinutes(2));
+    assertThat(repository.planExpiry(Histories.LINEAGE, none, later.instant()).objects())
+        .isPositive();
+    repository.expire(Histories.LINEAGE, none, later);
+    assertThat(repository.marks(Histories.LINEAGE)).isEmpty();
+    assertThatThrownBy(() -> rows(Histories.source(store).at(marked)))
+        .isInstanceOf(LodestoneException.class);
+  }
+
+  @Test
   void anExpiryPlansAgainAfterAMarkThatCameInBetween() throws Exception {
     LongHistory life = new LongHistory(6);
     live(life, 10);

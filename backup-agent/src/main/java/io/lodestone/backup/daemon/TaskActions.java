@@ -13,7 +13,6 @@ import io.lodestone.repository.CompactionLevels;
 import io.lodestone.repository.CompactionReport;
 import io.lodestone.repository.ExpiryReport;
 import io.lodestone.repository.Lineage;
-import io.lodestone.repository.Mark;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryCopyReport;
 import io.lodestone.repository.RepositoryCopySettings;
@@ -28,7 +27,6 @@ import io.lodestone.restore.drill.RepositoryDrill;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -220,7 +218,7 @@ final class TaskActions {
 
   private void expire(long clusterId) throws IOException {
     try (Repository repository = open()) {
-      removeRunOutMarks(repository, clusterId);
+
       ExpiryReport done =
           repository.expire(newest(repository, clusterId), plan.keep().orElseThrow(), clock);
       LOG.atInfo()
@@ -235,17 +233,6 @@ final class TaskActions {
                 + ": "
                 + done.refused().get(0).message(),
             "the next expiry tries again; if the store has refused, the bucket may lock its objects");
-      }
-    }
-  }
-
-  private void removeRunOutMarks(Repository repository, long clusterId) throws IOException {
-    for (Lineage lineage : repository.lineages()) {
-      List<Mark> marks = lineage.clusterId() == clusterId ? repository.marks(lineage) : List.of();
-      for (Mark mark : marks) {
-        if (mark.until().filter(clock.instant()::isAfter).isPresent()) {
-          repository.unmark(lineage, mark.revision());
-        }
       }
     }
   }

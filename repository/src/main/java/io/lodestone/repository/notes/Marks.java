@@ -89,4 +89,13 @@ public final class Marks {
     }
     log.store().delete(name);
   }
+
+  /** Deletes the marks that have run out. */
+  public void removeRunOut(Instant now) throws IOException {
+    for (Mark mark : list()) {
+      if (mark.hasRunOut(now)) {
+        log.store().delete(log.names().mark(mark.revision()));
+      }
+    }
+  }
 }

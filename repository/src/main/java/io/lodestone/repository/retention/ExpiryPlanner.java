@@ -78,7 +78,9 @@ public final class ExpiryPlanner {
     }
     keepPoints(policy, from, clock);
     for (Mark mark : marks) {
-      keepMarked(mark.revision());
+      if (!mark.hasRunOut(now)) {
+        keepMarked(mark.revision());
+      }
     }
     return new ExpiryPlan(lineage, from, points, kept(), stale(), marks, spans);
   }
