@@ -122,6 +122,7 @@ final class NamedClusterCommandsTest {
     assertThat(found.err()).contains("using cluster prod of " + settings());
     run("inspect health backup --cluster prod").succeeded();
     run("restore --output-file", folder.resolve("state.db").toString()).succeeded();
+    run("backup copy --to", folder.resolve("copy").toString()).succeeded();
     assertThat(run("backup get /greeting --repository " + backups()).err())
         .as("the key is not taken")
         .contains("encrypted");

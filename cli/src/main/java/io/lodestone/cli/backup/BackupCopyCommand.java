@@ -13,6 +13,7 @@ import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.ProgressDisplay;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Program;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryCopyReport;
@@ -50,11 +51,11 @@ public final class BackupCopyCommand implements Callable<Integer> {
   @Spec private CommandSpec command;
 
   @Option(
-      names = "--from",
+      names = {"--from", "--repository"},
       required = true,
       paramLabel = "URI",
       converter = Converters.Repository.class,
-      description = "the repository that is copied, an address as for --repository elsewhere")
+      description = "the repository that is copied, an address as elsewhere")
   private String from = "";
 
   @Option(
@@ -96,8 +97,7 @@ public final class BackupCopyCommand implements Callable<Integer> {
     }
     ContentCipher cipher = keyset.cipher();
     try (Repository source =
-            RepositoryOrSnapshot.at(asOf.applyTo(from))
-                .withKeyset(cipher)
+            opener(asOf.applyTo(from), cipher)
                 .open()
                 .warningTo(RepositoryOption.warningsOf(command));
         Repository copy = RepositoryOrSnapshot.at(to).withKeyset(cipher).openOrCreate();
@@ -162,5 +162,10 @@ public final class BackupCopyCommand implements Callable<Integer> {
       return source.lineages();
     }
     return lineage.in(source).ofCluster(lineage.choose(source).clusterId()).lineages();
+  }
+
+  private RepositoryOrSnapshot opener(String address, ContentCipher cipher) {
+    RepositoryOrSnapshot opener = RepositoryOrSnapshot.at(address).withKeyset(cipher);
+    return Program.of(command).credentialsFor(from).map(opener::withCredentials).orElse(opener);
   }
 }
