@@ -1,9 +1,11 @@
 package io.lodestone.bench;
 
+import io.lodestone.sandbox.AzuriteServer;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.sandbox.FreePorts;
+import io.lodestone.sandbox.GarageServer;
 import io.lodestone.sandbox.S3Product;
 import io.lodestone.sandbox.S3Server;
 import java.io.IOException;
@@ -19,7 +21,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -27,9 +28,9 @@ import java.util.concurrent.TimeUnit;
  * more than a GiB, follow many changes, and then compact, verify, drill and make a base of them.
  *
  * <p>Arguments: the folder to work in, the number of keys of 1 KiB, and of changes, and the
- * repository: {@code s3} or {@code minio} for a MinIO server of its own, by either client, or the
- * address of an empty one; files in the folder by default. Exit code 0 when the agent lived through
- * all of it within its memory, and no task failed.
+ * repository: {@code s3} or {@code minio} for a MinIO server of its own, by either client, {@code
+ * garage}, {@code azurite}, or the address of an empty one; files in the folder by default. Exit
+ * code 0 when the agent lived through all of it within its memory, and no task failed.
  */
 public final class AgentMemoryBench {
   private static final int VALUE_BYTES = 1024;
@@ -50,33 +51,57 @@ public final class AgentMemoryBench {
   }
 
   /** A server for the agent's objects, where the repository is not somewhere else already. */
-  private record Place(Optional<S3Server> server, String repository) implements AutoCloseable {
+  private record Place(String repository, Map<String, String> environment, Runnable stop)
+      implements AutoCloseable {
     static Place of(String kind, Path folder) throws IOException, InterruptedException {
-      if (!kind.equals("s3") && !kind.equals("minio")) {
-        return new Place(Optional.empty(), kind);
-      }
-      S3Server server =
-          S3Server.start(S3Product.MINIO, Files.createDirectories(folder.resolve("s3")));
-      String host = URI.create(server.endpoint()).getAuthority();
-      return new Place(
-          Optional.of(server),
-          kind.equals("s3")
-              ? "s3://" + server.bucket() + "/bench?endpoint=" + server.endpoint()
-              : "minio://" + host + "/" + server.bucket() + "/bench?tls=false");
+      Path own = folder.resolve("objects");
+      return switch (kind) {
+        case "s3", "minio" -> minio(kind, Files.createDirectories(own));
+        case "garage" -> garage(Files.createDirectories(own));
+        case "azurite" -> azurite(Files.createDirectories(own));
+        default -> new Place(kind, Map.of(), () -> {});
+      };
     }
 
-    Map<String, String> environment() {
-      return server
-          .map(
-              s ->
-                  Map.of(
-                      "AWS_ACCESS_KEY_ID", s.accessKey(), "AWS_SECRET_ACCESS_KEY", s.secretKey()))
-          .orElse(Map.of());
+    private static Place minio(String client, Path folder)
+        throws IOException, InterruptedException {
+      S3Server server = S3Server.start(S3Product.MINIO, folder);
+      String host = URI.create(server.endpoint()).getAuthority();
+      return new Place(
+          client.equals("s3")
+              ? "s3://" + server.bucket() + "/bench?endpoint=" + server.endpoint()
+              : "minio://" + host + "/" + server.bucket() + "/bench?tls=false",
+          keys(server.accessKey(), server.secretKey()),
+          server::close);
+    }
+
+    private static Place garage(Path folder) throws IOException, InterruptedException {
+      GarageServer server = GarageServer.start(folder);
+      return new Place(
+          server.address("bench") + "&conditional-writes=false",
+          keys(GarageServer.ACCESS_KEY, GarageServer.SECRET_KEY),
+          server::close);
+    }
+
+    private static Place azurite(Path folder) throws IOException, InterruptedException {
+      AzuriteServer server = AzuriteServer.start(folder);
+      return new Place(
+          server.address("bench"),
+          Map.of(
+              "AZURE_STORAGE_ACCOUNT",
+              AzuriteServer.ACCOUNT,
+              "AZURE_STORAGE_KEY",
+              AzuriteServer.KEYS.get(0)),
+          server::close);
+    }
+
+    private static Map<String, String> keys(String access, String secret) {
+      return Map.of("AWS_ACCESS_KEY_ID", access, "AWS_SECRET_ACCESS_KEY", secret);
     }
 
     @Override
     public void close() {
-      server.ifPresent(S3Server::close);
+      stop.run();
     }
   }
 
