@@ -27,6 +27,7 @@
     <module>core/etcdfile</module>
     <module>core/client</module>
     <module>core/compare</module>
+    <module>core/peer</module>
     <module>core/ports</module>
     <module>store/raft</module>
     <module>store/mvcc</module>

@@ -56,6 +56,8 @@ final class ArchitectureTest {
         .definedBy("io.lodestone.metrics..")
         .layer("compare")
         .definedBy("io.lodestone.compare..")
+        .layer("peer")
+        .definedBy("io.lodestone.peer..")
         .layer("ports")
         .definedBy("io.lodestone.ports..")
         .layer("settings")
@@ -136,6 +138,8 @@ final class ArchitectureTest {
         .mayNotAccessAnyLayer()
         .whereLayer("metrics")
         .mayOnlyAccessLayers("api", "concurrent")
+        .whereLayer("peer")
+        .mayOnlyBeAccessedByLayers("replica", "migrate")
         .whereLayer("compare")
         .mayOnlyAccessLayers("api", "concurrent", "revisions", "etcdfile", "client")
         .whereLayer("ports")
@@ -148,6 +152,7 @@ final class ArchitectureTest {
         .mayOnlyBeAccessedByLayers("server", "cli")
         .whereLayer("settings")
         .mayOnlyBeAccessedByLayers(
+            "peer",
             "ports",
             "proxy",
             "tls",
@@ -165,6 +170,7 @@ final class ArchitectureTest {
             "cli")
         .whereLayer("tls")
         .mayOnlyBeAccessedByLayers(
+            "peer",
             "ports",
             "proxy",
             "client",
@@ -178,6 +184,7 @@ final class ArchitectureTest {
         .mayOnlyBeAccessedByLayers("server", "restore", "replica", "cli")
         .whereLayer("etcdfile")
         .mayOnlyBeAccessedByLayers(
+            "peer",
             "compare",
             "server",
             "restore",
@@ -189,6 +196,7 @@ final class ArchitectureTest {
             "cli")
         .whereLayer("client")
         .mayOnlyBeAccessedByLayers(
+            "peer",
             "compare",
             "proxy",
             "restore",

@@ -10,7 +10,7 @@ import io.lodestone.mvcc.Engine;
 import io.lodestone.mvcc.EngineOptions;
 import io.lodestone.mvcc.log.LogEntry;
 import io.lodestone.mvcc.stream.EngineSink;
-import io.lodestone.replica.peer.PeerMessage.Database;
+import io.lodestone.peer.PeerMessage.Database;
 import io.lodestone.replica.raft.LogPosition;
 import io.lodestone.replica.remedy.ReplicaRemedy;
 import io.lodestone.revisions.RevisionStream;

@@ -1,7 +1,7 @@
 package io.lodestone.replica;
 
+import io.lodestone.peer.PeerTlsSettings;
 import io.lodestone.ports.tls.PeerCertificates;
-import io.lodestone.replica.peer.PeerTlsSettings;
 import io.lodestone.server.config.StoreConfig;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;

@@ -6,7 +6,7 @@ import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.mvcc.Engine;
 import io.lodestone.mvcc.EngineView;
-import io.lodestone.replica.peer.PeerQueries;
+import io.lodestone.peer.PeerQueries;
 import io.lodestone.revisions.RowScan;
 import io.lodestone.revisions.digest.HashKv;
 import java.io.IOException;

@@ -8,13 +8,13 @@ import io.lodestone.mvcc.Engine;
 import io.lodestone.mvcc.EngineOptions;
 import io.lodestone.mvcc.log.LogEntry;
 import io.lodestone.mvcc.members.MemberChange;
-import io.lodestone.replica.peer.LearnerNetwork;
-import io.lodestone.replica.peer.PeerInbox;
-import io.lodestone.replica.peer.PeerMessage;
-import io.lodestone.replica.peer.PeerMessage.Database;
-import io.lodestone.replica.peer.PeerMessage.RaftMessage;
-import io.lodestone.replica.peer.PeerMessage.RemovedFromCluster;
-import io.lodestone.replica.peer.PeerMessage.StorageFailure;
+import io.lodestone.peer.LearnerNetwork;
+import io.lodestone.peer.PeerInbox;
+import io.lodestone.peer.PeerMessage;
+import io.lodestone.peer.PeerMessage.Database;
+import io.lodestone.peer.PeerMessage.RaftMessage;
+import io.lodestone.peer.PeerMessage.RemovedFromCluster;
+import io.lodestone.peer.PeerMessage.StorageFailure;
 import io.lodestone.replica.raft.EntryReader;
 import io.lodestone.replica.raft.Learner;
 import io.lodestone.replica.raft.LogPosition;
@@ -179,7 +179,7 @@ final class RaftLogFollower implements SourceFollower {
     } else if (arrival instanceof Database database) {
       take(database);
     } else if (arrival instanceof StorageFailure unkept) {
-      throw unkept.why();
+      throw unkept.why().remediedBy(ReplicaRemedy.DATA_DIR);
     } else if (arrival instanceof RemovedFromCluster expelled) {
       LOG.atWarn()
           .addKeyValue("by", Long.toHexString(expelled.by()))

@@ -1,10 +1,10 @@
-package io.lodestone.replica.peer;
+package io.lodestone.peer;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.lodestone.api.raftpb.Message;
 import io.lodestone.concurrent.Threads;
-import io.lodestone.replica.peer.PeerMessage.RaftMessage;
-import io.lodestone.replica.peer.PeerMessage.RemovedFromCluster;
+import io.lodestone.peer.PeerMessage.RaftMessage;
+import io.lodestone.peer.PeerMessage.RemovedFromCluster;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -63,8 +63,7 @@ final class InboundStream implements AutoCloseable {
     this.member = member;
     this.urls = urls;
     this.inbox = inbox;
-    this.thread =
-        Threads.daemon("replica-peer-" + Long.toHexString(member) + "-" + kind.name(), this::run);
+    this.thread = Threads.daemon("peer-" + Long.toHexString(member) + "-" + kind.name(), this::run);
   }
 
   void start() {

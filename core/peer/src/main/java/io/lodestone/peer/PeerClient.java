@@ -1,4 +1,4 @@
-package io.lodestone.replica.peer;
+package io.lodestone.peer;
 
 import io.lodestone.client.HttpClientUrl;
 import io.lodestone.concurrent.Threads;
@@ -40,7 +40,7 @@ public final class PeerClient implements AutoCloseable {
   private static final int THREADS = 4;
 
   private final ExecutorService threads =
-      Executors.newFixedThreadPool(THREADS, Threads.daemons("replica-peer-client"));
+      Executors.newFixedThreadPool(THREADS, Threads.daemons("peer-client"));
   private final Optional<SSLContext> tls;
   private final HttpClient client;
 

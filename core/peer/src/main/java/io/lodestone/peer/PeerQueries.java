@@ -1,4 +1,4 @@
-package io.lodestone.replica.peer;
+package io.lodestone.peer;
 
 import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.Member;

@@ -1,4 +1,4 @@
-package io.lodestone.replica.peer;
+package io.lodestone.peer;
 
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;

@@ -1,4 +1,4 @@
-package io.lodestone.replica.peer;
+package io.lodestone.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.lodestone.replica.peer;
+package io.lodestone.peer;
 
 import java.security.GeneralSecurityException;
 import javax.net.ssl.KeyManager;

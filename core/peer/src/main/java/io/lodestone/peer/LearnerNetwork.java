@@ -1,4 +1,4 @@
-package io.lodestone.replica.peer;
+package io.lodestone.peer;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.lodestone.api.etcdserverpb.Member;
@@ -36,7 +36,7 @@ public final class LearnerNetwork implements AutoCloseable {
   private final Map<Long, Peer> peers = new ConcurrentHashMap<>();
   private final PeerServer port;
   private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(Threads.daemons("replica-peer-timer"));
+      Executors.newSingleThreadScheduledExecutor(Threads.daemons("peer-timer"));
 
   /** Another member, with the connections to it. */
   private record Peer(List<String> urls, List<InboundStream> streams, PeerSendQueue postbox) {

@@ -1,4 +1,4 @@
-package io.lodestone.replica.peer;
+package io.lodestone.peer;
 
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;

@@ -1,4 +1,4 @@
-package io.lodestone.replica.peer;
+package io.lodestone.peer;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
@@ -11,10 +11,9 @@ import io.lodestone.api.raftpb.Message;
 import io.lodestone.api.raftpb.MessageType;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.etcdfile.db.MemberJson;
-import io.lodestone.replica.peer.PeerMessage.Database;
-import io.lodestone.replica.peer.PeerMessage.RaftMessage;
-import io.lodestone.replica.peer.PeerMessage.StorageFailure;
-import io.lodestone.replica.remedy.ReplicaRemedy;
+import io.lodestone.peer.PeerMessage.Database;
+import io.lodestone.peer.PeerMessage.RaftMessage;
+import io.lodestone.peer.PeerMessage.StorageFailure;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -59,7 +58,7 @@ final class PeerServer implements AutoCloseable {
 
   private final PeerSocket socket;
   private final ExecutorService threads =
-      Executors.newFixedThreadPool(THREADS, Threads.daemons("replica-peer-port"));
+      Executors.newFixedThreadPool(THREADS, Threads.daemons("peer-port"));
   private final PeerIdentity self;
   private final Path spool;
   private final PeerInbox inbox;
@@ -212,11 +211,10 @@ final class PeerServer implements AutoCloseable {
       out.write(part, 0, length);
     } catch (IOException e) {
       throw new LodestoneException(
-              "the leader's database cannot be kept in " + file + ": " + e.getMessage(),
-              "put the data directory on a disk with space for the database and for the copy,"
-                  + " and start again",
-              e)
-          .remediedBy(ReplicaRemedy.DATA_DIR);
+          "the leader's database cannot be kept in " + file + ": " + e.getMessage(),
+          "put the data directory on a disk with space for the database and for the copy,"
+              + " and start again",
+          e);
     }
   }
 
