@@ -23,7 +23,7 @@ public final class FlakyTcpProxy implements AutoCloseable {
 
   private final ServerSocket listening;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
-  private final String server;
+  private volatile String server;
   private final AtomicLong passed = new AtomicLong();
   private final AtomicLong refused = new AtomicLong();
   private volatile State state = State.OPEN;
@@ -116,6 +116,13 @@ public final class FlakyTcpProxy implements AutoCloseable {
     silentAfter = Long.MAX_VALUE;
     passed.set(0);
     state = State.OPEN;
+  }
+
+  /** Ends all connections, and leads later ones to another {@code host:port}. */
+  public void redirect(String other) {
+    cut();
+    server = other;
+    heal();
   }
 
   private void accept() {

@@ -66,7 +66,8 @@ public final class Kubernetes implements AutoCloseable {
    * Starts an API server and waits until it is ready.
    *
    * @param folder for its certificates and logs
-   * @param etcd {@code host:port} of the store for its objects, to which it also reconnects
+   * @param etcd {@code host:port} or the URLs of the store for its objects, to which it also
+   *     reconnects
    */
   public static Kubernetes start(Path folder, String etcd)
       throws IOException,
@@ -103,7 +104,7 @@ public final class Kubernetes implements AutoCloseable {
             authority.caFile()));
     List<String> flags =
         List.of(
-            "--etcd-servers=http://" + etcd,
+            "--etcd-servers=" + (etcd.contains("://") ? etcd : "http://" + etcd),
             "--bind-address=127.0.0.1",
             "--secure-port=" + port,
             "--tls-cert-file=" + identity.certificate(),

@@ -1,5 +1,6 @@
 package io.lodestone.cli.proxy;
 
+import io.lodestone.api.LodestoneException;
 import io.lodestone.cli.option.CommaList;
 import io.lodestone.cli.option.EtcdctlVariables;
 import io.lodestone.cli.option.UsageErrors;
@@ -119,11 +120,7 @@ public final class GatewayCommand implements Callable<Integer> {
     List<InetSocketAddress> members =
         UsageErrors.in(
             "--endpoints",
-            () ->
-                named.stream()
-                    .map(Endpoint::parse)
-                    .map(member -> InetSocketAddress.createUnresolved(member.host(), member.port()))
-                    .toList());
+            () -> named.stream().map(Endpoint::parse).map(GatewayCommand::address).toList());
     if (insecureDiscovery || !discoveryTexts.isEmpty()) {
       command.commandLine().getErr().println("note:  there is no discovery by DNS to set up");
     }
@@ -136,5 +133,14 @@ public final class GatewayCommand implements Callable<Integer> {
       stopped.await();
       return ExitCodes.DONE;
     }
+  }
+
+  private static InetSocketAddress address(Endpoint member) {
+    if (member.socket().isPresent()) {
+      throw new LodestoneException(
+          "the gateway forwards to ports only, and " + member + " is a Unix socket",
+          "use the gRPC proxy for it");
+    }
+    return InetSocketAddress.createUnresolved(member.host(), member.port());
   }
 }

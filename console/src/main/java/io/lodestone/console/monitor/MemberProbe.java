@@ -166,7 +166,7 @@ final class MemberProbe {
             .map(Member::getName)
             .map(KeyText::visible)
             .findFirst()
-            .orElse(endpoint.host() + ":" + endpoint.port());
+            .orElse(endpoint.host() + (endpoint.socket().isPresent() ? "" : ":" + endpoint.port()));
     String id = memberId == 0 ? "" : Long.toHexString(memberId);
     if (status.isEmpty()) {
       return MemberHealth.silent(name, id, endpoint.toString(), failure);

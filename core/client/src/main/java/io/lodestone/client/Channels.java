@@ -85,6 +85,9 @@ public final class Channels {
   }
 
   private static NettyChannelBuilder to(Endpoint endpoint) {
+    if (endpoint.socket().isPresent()) {
+      return UnixChannels.to(endpoint.socket().get());
+    }
     if (endpoint.hasUsualName()) {
       return NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port());
     }

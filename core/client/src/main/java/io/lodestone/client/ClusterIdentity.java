@@ -12,6 +12,18 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class ClusterIdentity {
   private final AtomicLong clusterId = new AtomicLong();
+  private volatile boolean kine;
+
+  /** False until the server has been recognized as kine. */
+  boolean isKine() {
+    return kine;
+  }
+
+  /** Notes that the server is kine, whose responses have no id. */
+  void recognizeKine(long madeUpId) {
+    kine = true;
+    expect(madeUpId);
+  }
 
   /** The cluster's id, 0 before the first response. */
   long clusterId() {

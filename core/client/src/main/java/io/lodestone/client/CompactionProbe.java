@@ -46,7 +46,7 @@ public final class CompactionProbe {
             .setKey(key)
             .setRevision(revision)
             .setCountOnly(true)
-            .setSerializable(true)
+            .setSerializable(!connection.identity().isKine())
             .build();
     try {
       connection.ask(member, KVGrpc.getRangeMethod(), request);
@@ -64,10 +64,15 @@ public final class CompactionProbe {
 
   /** The compact revision of the first reachable member; -1 if it has none. */
   public long compactRevision() throws InterruptedException {
+    return compactRevision(NOTHING);
+  }
+
+  /** The same, but with a single request if it is still {@code known}. */
+  public long compactRevision(long known) throws InterruptedException {
     List<Endpoint> members = connection.endpoints();
     for (int i = 0; ; i++) {
       try {
-        return newerThan(members.get(i), NOTHING).orElse(NOTHING);
+        return newerThan(members.get(i), known).orElse(known);
       } catch (UnavailableException e) {
         if (i + 1 == members.size()) {
           throw e;

@@ -20,6 +20,9 @@ public record DivergenceProbe(EtcdConnection connection) {
    * @param change the last one of its revision
    */
   public boolean contradicts(RevisionRecord change) {
+    if (Kine.isGap(change) && connection.isKine()) {
+      return false;
+    }
     try {
       List<KeyValue> found = read(change.key(), change.main());
       if (!change.tombstone()) {

@@ -4,17 +4,27 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.RedactedAddresses;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * A member's client address. Immutable.
  *
+ * @param host for a Unix socket, its file
+ * @param port negative for a Unix socket
  * @param tls whether the member is spoken to over TLS
  */
 public record Endpoint(String host, int port, boolean tls) {
   private static final int DEFAULT_PORT = 2379;
   private static final int HIGHEST_PORT = 65_535;
+  private static final int NO_PORT = -1;
+
+  /**
+   * As in etcd, the file is all that follows the scheme. {@code unix:2379} is a host and a port.
+   */
+  private static final Pattern SOCKET = Pattern.compile("unix(s?):(?![0-9]+$)(?://)?+([^\\x00]+)");
 
   /** A host name that resolvers accept, but {@link URI} does not; containers have such names. */
   private static final Pattern UNDERSCORED =
@@ -22,9 +32,14 @@ public record Endpoint(String host, int port, boolean tls) {
 
   /**
    * Reads {@code https://host:port}, {@code http://host:port} or {@code host:port}, the last two
-   * without TLS; the port defaults to 2379.
+   * without TLS; the port defaults to 2379. Also reads {@code unix://file} and {@code
+   * unixs://file}.
    */
   public static Endpoint parse(String text) {
+    Matcher socket = SOCKET.matcher(text.strip());
+    if (socket.matches()) {
+      return new Endpoint(socket.group(2), NO_PORT, !socket.group(1).isEmpty());
+    }
     String url = text.contains("://") ? text.strip() : "http://" + text.strip();
     try {
       URI uri = new URI(url);
@@ -52,8 +67,19 @@ public record Endpoint(String host, int port, boolean tls) {
    * etcdctl.
    */
   public static Endpoint parse(String text, TlsOptions tls) {
-    boolean secured = !text.contains("://") && !tls.equals(TlsOptions.ofPlatform());
+    boolean secured =
+        !text.contains("://") && !isSocket(text) && !tls.equals(TlsOptions.ofPlatform());
     return parse(secured ? "https://" + text : text);
+  }
+
+  /** Whether {@code text} names a Unix socket. */
+  public static boolean isSocket(String text) {
+    return SOCKET.matcher(text.strip()).matches();
+  }
+
+  /** The file, if this is a Unix socket. */
+  public Optional<Path> socket() {
+    return port == NO_PORT ? Optional.of(Path.of(host)) : Optional.empty();
   }
 
   private static LodestoneException malformed(String text) {
@@ -69,6 +95,9 @@ public record Endpoint(String host, int port, boolean tls) {
 
   @Override
   public String toString() {
+    if (port == NO_PORT) {
+      return (tls ? "unixs://" : "unix://") + host;
+    }
     return (tls ? "https://" : "http://") + host + ":" + port;
   }
 }

@@ -224,10 +224,12 @@ public final class EtcdConnection implements AutoCloseable {
    * the response has more than {@code maxAnswerBytes}.
    */
   RangeResponse range(RangeRequest request, int maxAnswerBytes) {
-    return anywhere(
-        new Call<>(KVGrpc.getRangeMethod(), request, options.callTimeout(), maxAnswerBytes),
-        CallSafety.REPEATABLE,
-        loggedIn);
+    RangeResponse page =
+        anywhere(
+            new Call<>(KVGrpc.getRangeMethod(), request, options.callTimeout(), maxAnswerBytes),
+            CallSafety.REPEATABLE,
+            loggedIn);
+    return identity.isKine() ? Kine.withVersions(page) : page;
   }
 
   /**
@@ -260,6 +262,11 @@ public final class EtcdConnection implements AutoCloseable {
     return told.getDbSizeInUse() > 0
         ? told
         : told.toBuilder().setDbSizeInUse(told.getDbSize()).build();
+  }
+
+  /** The id of the member that {@code endpoint} takes for the leader; 0 if it knows of none. */
+  public long leaderKnownTo(Endpoint endpoint) {
+    return status(endpoint).getLeader();
   }
 
   /**
@@ -380,10 +387,22 @@ public final class EtcdConnection implements AutoCloseable {
   }
 
   public long clusterId() {
-    if (identity.clusterId() == 0) {
-      memberList();
+    if (identity.clusterId() == 0
+        && Kine.isSenderOf(
+            read(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance()))) {
+      identity.recognizeKine(Kine.clusterId(range(Kine.SYSTEM_NAMESPACE)));
     }
     return identity.clusterId();
+  }
+
+  /** Whether the server is kine, which {@link KineSource} reads. Asks if that is not known yet. */
+  public boolean isKine() {
+    return clusterId() != 0 && identity.isKine();
+  }
+
+  /** The range of all keys that the server can be asked for. */
+  public KeyRange keyspace() {
+    return isKine() ? Kine.KEYS : KeyRange.all();
   }
 
   /**

@@ -126,6 +126,8 @@ public final class KeyspaceWatch implements AutoCloseable {
             .setKey(range.start())
             .setRangeEnd(range.end())
             .setStartRevision(start)
+            // Without this, kine reports progress ahead of events.
+            .setProgressNotify(connection.identity().isKine())
             .setFragment(fragments);
     FragmentPreference.add(create);
     in.send(WatchRequest.newBuilder().setCreateRequest(create).build());

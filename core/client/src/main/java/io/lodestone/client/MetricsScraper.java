@@ -91,6 +91,9 @@ public final class MetricsScraper {
   }
 
   private HttpURLConnection open(Endpoint member, String path) throws IOException {
+    if (member.socket().isPresent()) {
+      throw new IOException("metrics are not read through a Unix socket: " + member);
+    }
     URL url = new URL(member.tls() ? "https" : "http", member.host(), member.port(), path);
     HttpURLConnection http = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
     http.setConnectTimeout(Math.toIntExact(options.connectTimeout().toMillis()));

@@ -68,6 +68,10 @@ public final class PagedRange {
     return new PagedRange(cluster, range, false, true);
   }
 
+  boolean isOfKine() {
+    return cluster.identity().isKine();
+  }
+
   /** False once all keys have been returned. */
   public boolean hasNext() {
     return !over;
@@ -115,6 +119,9 @@ public final class PagedRange {
       return;
     } else {
       from = end;
+    }
+    if (isOfKine()) {
+      return; // Older releases of kine take the end for that of a prefix.
     }
     end =
         within(

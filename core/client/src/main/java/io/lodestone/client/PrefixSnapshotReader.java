@@ -10,6 +10,7 @@ import io.lodestone.api.etcdserverpb.RangeResponse;
 import io.lodestone.api.etcdserverpb.ResponseHeader;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.revisions.RevisionRecord;
+import io.lodestone.revisions.StreamItem;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -20,6 +21,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +38,7 @@ final class PrefixSnapshotReader implements AutoCloseable {
   private final FileChannel values;
   private final ResponseHeader header;
   private final List<Place> places;
+  private final Set<Long> kineLeases;
   private int next;
   private long main;
   private long sub;
@@ -45,7 +49,12 @@ final class PrefixSnapshotReader implements AutoCloseable {
   private record Place(long main, long offset, int size) {}
 
   private PrefixSnapshotReader(
-      Path file, FileChannel values, ResponseHeader header, List<Place> places) {
+      Path file,
+      FileChannel values,
+      ResponseHeader header,
+      List<Place> places,
+      Set<Long> kineLeases) {
+    this.kineLeases = kineLeases;
     this.file = file;
     this.values = values;
     this.header = header;
@@ -97,10 +106,11 @@ final class PrefixSnapshotReader implements AutoCloseable {
     boolean fetched = false;
     try {
       List<Place> places = new ArrayList<>();
-      ResponseHeader header = fetchAll(pages, revision, values, places);
+      Set<Long> kineLeases = new TreeSet<>();
+      ResponseHeader header = fetchAll(pages, revision, values, places, kineLeases);
       places.sort(Comparator.comparingLong(Place::main));
       fetched = true;
-      return new PrefixSnapshotReader(file, values, header, places);
+      return new PrefixSnapshotReader(file, values, header, places, kineLeases);
     } finally {
       if (!fetched) {
         values.close();
@@ -111,13 +121,17 @@ final class PrefixSnapshotReader implements AutoCloseable {
 
   /** Fetches all pages. Returns the header of the first one, with the revision of all pages. */
   private static ResponseHeader fetchAll(
-      PagedRange pages, long revision, FileChannel values, List<Place> places) throws IOException {
+      PagedRange pages, long revision, FileChannel values, List<Place> places, Set<Long> kineLeases)
+      throws IOException {
     RangeResponse page = pages.next(revision);
     long at = revision == 0 ? page.getHeader().getRevision() : revision;
     ResponseHeader header = page.getHeader().toBuilder().setRevision(at).build();
     while (true) {
       for (KeyValue kv : page.getKvsList()) {
         places.add(write(values, kv));
+        if (kv.getLease() != 0 && pages.isOfKine()) {
+          kineLeases.add(kv.getLease());
+        }
       }
       if (!pages.hasNext()) {
         return header;
@@ -138,6 +152,11 @@ final class PrefixSnapshotReader implements AutoCloseable {
   /** The revision of all keys. */
   long revision() {
     return header.getRevision();
+  }
+
+  /** The leases of the keys, if their ids tell all about them, as kine's do. */
+  List<StreamItem.LeaseState> leases() {
+    return kineLeases.stream().map(Kine::lease).toList();
   }
 
   /** The member that responded first. */

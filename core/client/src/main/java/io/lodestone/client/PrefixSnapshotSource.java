@@ -99,6 +99,7 @@ public final class PrefixSnapshotSource implements RevisionSource {
       this.base = base;
       this.first =
           new ArrayDeque<>(List.of(start, new Compaction(base.revision(), base.revision())));
+      first.addAll(base.leases());
       this.end = new Complete(base.revision(), start.capturedAt());
     }
 

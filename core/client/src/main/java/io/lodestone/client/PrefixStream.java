@@ -213,6 +213,7 @@ final class PrefixStream implements RevisionStream {
     StreamOrigin origin = new StreamOrigin(connection.clusterId(), fetched.memberId(), "");
     ready.add(new BaseStart(origin, baseAt, reason, Optional.of(prefix)));
     ready.add(new Compaction(fetched.revision(), fetched.revision()));
+    ready.addAll(fetched.leases());
     LOG.atInfo()
         .addKeyValue("reason", reason)
         .addKeyValue("revision", fetched.revision())
@@ -344,7 +345,9 @@ final class PrefixStream implements RevisionStream {
     spool.append(
         event.getType() == Event.EventType.DELETE
             ? RevisionRecord.delete(revision, event.getKv().getKey())
-            : RevisionRecord.put(revision, event.getKv()));
+            : RevisionRecord.put(
+                revision,
+                connection.identity().isKine() ? Kine.withVersion(event.getKv()) : event.getKv()));
   }
 
   private void finish() throws IOException {

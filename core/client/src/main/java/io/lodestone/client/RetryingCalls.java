@@ -67,4 +67,9 @@ public final class RetryingCalls {
               }
             });
   }
+
+  /** How long the cluster may be unreachable. */
+  public Duration timeout() {
+    return timeout;
+  }
 }

@@ -17,14 +17,19 @@ final class EndpointTest {
     "HTTPS://a:1, https://a:1",
     "' a:1 ', http://a:1",
     "http://a:65535/, http://a:65535",
-    "project_etcd_1, http://project_etcd_1:2379"
+    "project_etcd_1, http://project_etcd_1:2379",
+    "unix:///run/kine.sock, unix:///run/kine.sock",
+    "' unix:kine.sock ', unix://kine.sock",
+    "unixs://localhost:1, unixs://localhost:1",
+    "unix:2379, http://unix:2379"
   })
   void isRead(String text, String endpoint) {
     assertThat(Endpoint.parse(text)).hasToString(endpoint);
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"a:65536", "a_b:99999", "a:b", "a:-1", "", "http://", "a b", "::1"})
+  @ValueSource(
+      strings = {"a:65536", "a_b:99999", "a:b", "a:-1", "", "http://", "a b", "::1", "unix://"})
   void isRefusedWithAHint(String text) {
     assertThatThrownBy(() -> Endpoint.parse(text))
         .isInstanceOf(LodestoneException.class)

@@ -34,8 +34,8 @@ public record ConnectionSettings(
   }
 
   public Endpoint address(String endpoint) {
-    if (endpoint.matches("unixs?:(?![0-9]+$).*")) {
-      throw CtlFailure.failed(endpoint + " is a Unix socket; only TCP endpoints are supported");
+    if (Endpoint.isSocket(endpoint)) {
+      return Endpoint.parse(endpoint);
     }
     String url =
         endpoint.contains("://") ? endpoint : (tlsByDefault ? "https://" : "http://") + endpoint;

@@ -2,6 +2,7 @@ package io.lodestone.proxy.upstream;
 
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.netty.NettyChannelBuilder;
 import io.lodestone.api.KeyText;
 import io.lodestone.client.Channels;
 import io.lodestone.client.ClientOptions;
@@ -63,9 +64,11 @@ public final class UpstreamDialer {
   }
 
   ManagedChannel open(Endpoint endpoint) {
-    return Channels.prepare(endpoint, options)
-        .eventLoopGroup(loops.firstWorker())
-        .channelType(NettyTransport.HERE.client())
+    NettyChannelBuilder channel = Channels.prepare(endpoint, options);
+    if (endpoint.socket().isEmpty()) {
+      channel.eventLoopGroup(loops.firstWorker()).channelType(NettyTransport.HERE.client());
+    }
+    return channel
         .executor(thread)
         .disableRetry()
         .keepAliveTime(settings.keepaliveTime().toNanos(), TimeUnit.NANOSECONDS)
