@@ -52,6 +52,15 @@ public final class ClusterComparison {
     this.workDirectory = workDirectory;
   }
 
+  /** Returns a comparison of two members of one cluster, which may be learners. */
+  public static ClusterComparison ofMembers(
+      EtcdConnection cluster, Endpoint one, Endpoint other, Path workDirectory) {
+    return new ClusterComparison(
+        new Side(Side.SOURCE, cluster, List.of(one)),
+        new Side(Side.DESTINATION, cluster, List.of(other)),
+        workDirectory);
+  }
+
   /**
    * Returns a comparison of the first endpoint of {@code replica} with the endpoints of {@code
    * source} that answer now. The parameters are otherwise those of the constructor.
@@ -133,6 +142,9 @@ public final class ClusterComparison {
    * is stuck at an earlier revision differs, and the keys that it lacks are named.
    */
   public ComparisonResult everything() throws IOException, InterruptedException {
+    if (source.cluster().isKine()) {
+      return currentKeysAt(Math.min(source.cluster().revision(), destination.cluster().revision()));
+    }
     return keysAt(commonRevision()).with(nonKeyDifferences());
   }
 
@@ -168,9 +180,41 @@ public final class ClusterComparison {
     }
   }
 
+  /**
+   * Compares the keyspaces by a snapshot of every member, so that none stops answering. Needs the
+   * disk space of two snapshots. Empty if a compaction comes in between.
+   *
+   * @param least a revision that every member has or soon will; all up to it is compared
+   * @param most later revisions are not compared
+   */
+  public Optional<ComparisonResult> keysWithoutHalting(long least, long most)
+      throws IOException, InterruptedException {
+    return new SnapshotChain(least, most, workDirectory)
+        .compare(List.of(source, destination), MOST_KEYS);
+  }
+
   /** Compares the keyspaces of two clusters whose last revision is {@code revision}. */
   public ComparisonResult keysAtRest(long revision) throws IOException, InterruptedException {
+    if (source.cluster().isKine()) {
+      return currentKeysAt(revision);
+    }
     return result(revision, MemberHashes.atRest(source, destination, revision).ask());
+  }
+
+  /** Compares every member of the destination key by key with a source that has no hashes. */
+  private ComparisonResult currentKeysAt(long revision) {
+    NavigableSet<ByteString> keys = new TreeSet<>(ByteString.unsignedLexicographicalComparator());
+    for (Endpoint endpoint : destination.members()) {
+      try (EtcdConnection member = destination.cluster().alone(endpoint)) {
+        keys.addAll(
+            RangeDifferences.keys(
+                new RangeDifferences.Cursor(source.cluster(), revision),
+                new RangeDifferences.Cursor(member, revision),
+                MOST_KEYS));
+      }
+    }
+    return new ComparisonResult(
+        Proof.RANGE, revision, -1, List.of(), keys.stream().limit(MOST_KEYS).toList(), List.of());
   }
 
   private ComparisonResult result(long revision, List<MemberHash> hashes)
@@ -186,6 +230,9 @@ public final class ClusterComparison {
    * Compares the keyspaces at {@code revision}, and also leases with their TTLs, users and roles.
    */
   public ComparisonResult everythingAt(long revision) throws IOException, InterruptedException {
+    if (source.cluster().isKine()) {
+      return currentKeysAt(revision);
+    }
     ComparisonResult keys = keysAt(revision);
     return keys.with(nonKeyDifferences());
   }

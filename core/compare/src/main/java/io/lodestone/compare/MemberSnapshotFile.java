@@ -15,6 +15,7 @@ import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.revisions.digest.Differences;
+import io.lodestone.revisions.digest.HashKv;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,6 +57,20 @@ final class MemberSnapshotFile implements AutoCloseable {
     }
   }
 
+  /** Copies the data of {@code member} as they are now. */
+  static MemberSnapshotFile download(EtcdConnection cluster, Endpoint member, Path directory)
+      throws IOException, InterruptedException {
+    Path file = Files.createTempFile(directory, "member", ".db");
+    Files.delete(file);
+    try {
+      cluster.downloadSnapshot(member, file);
+      return new MemberSnapshotFile(file, EtcdDatabase.open(file));
+    } catch (IOException | InterruptedException | RuntimeException e) {
+      Files.deleteIfExists(file);
+      throw e;
+    }
+  }
+
   private static void write(EtcdConnection member, long revision, Path file, Path directory)
       throws IOException, InterruptedException {
     EtcdClusterSource source =
@@ -75,6 +90,11 @@ final class MemberSnapshotFile implements AutoCloseable {
 
   long revision() throws IOException {
     return database.revision();
+  }
+
+  /** The HashKV of a member that is compacted at {@code compacted}. */
+  HashKv hash(long compacted, long revision) throws IOException {
+    return HashKv.of(database.rows(), compacted, revision);
   }
 
   /** The higher compact revision of both, -1 for none. */

@@ -1,7 +1,6 @@
 package io.lodestone.compare;
 
 import com.google.protobuf.ByteString;
-import io.lodestone.api.KeyRange;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.PagedRange;
@@ -27,7 +26,7 @@ final class RangeDifferences {
      * @param member a connection to this member alone
      */
     Cursor(EtcdConnection member, long revision) {
-      this.pages = new PagedRange(member, KeyRange.all());
+      this.pages = new PagedRange(member, member.keyspace());
       this.revision = revision;
     }
 

@@ -44,6 +44,8 @@ final class InboundStream implements AutoCloseable {
   private volatile boolean reading;
 
   private volatile long heardNanos;
+  private volatile boolean connected;
+  private volatile Optional<IOException> failure = Optional.empty();
   private int next;
 
   @GuardedBy("lock")
@@ -75,6 +77,15 @@ final class InboundStream implements AutoCloseable {
     urls = nowAt;
   }
 
+  boolean isOpen() {
+    return connected;
+  }
+
+  /** Why the last attempt to open the stream has failed, if it has. */
+  Optional<IOException> lastFailure() {
+    return failure;
+  }
+
   private void run() {
     try {
       do {
@@ -90,14 +101,18 @@ final class InboundStream implements AutoCloseable {
     String url = known.get(Math.floorMod(next++, known.size()));
     try (InputStream in = client.open(kind, self, member, url)) {
       if (hold(in)) {
+        failure = Optional.empty();
+        connected = true;
         read(new DataInputStream(new BufferedInputStream(in, BUFFER_BYTES)));
       }
     } catch (MemberRemovedException e) {
       inbox.put(new RemovedFromCluster(member));
     } catch (IOException e) {
+      failure = connected ? Optional.empty() : Optional.of(e);
       LOG.atDebug().addKeyValue("peer-url", url).setCause(e).log("no stream from a member");
     } finally {
       reading = false;
+      connected = false;
     }
   }
 

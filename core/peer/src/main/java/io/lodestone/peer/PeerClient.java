@@ -1,5 +1,9 @@
 package io.lodestone.peer;
 
+import com.google.common.base.Throwables;
+import com.google.protobuf.util.JsonFormat;
+import io.lodestone.api.etcdserverpb.Member;
+import io.lodestone.api.etcdserverpb.MemberListResponse;
 import io.lodestone.client.HttpClientUrl;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.settings.MemberUrls;
@@ -12,9 +16,12 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.KeyManagementException;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +35,7 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLContextSpi;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLServerSocketFactory;
 import javax.net.ssl.SSLSessionContext;
@@ -38,6 +46,7 @@ import javax.net.ssl.TrustManager;
 public final class PeerClient implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int THREADS = 4;
+  private static final long SLOWEST_BYTES_PER_SECOND = 1 << 20;
 
   private final ExecutorService threads =
       Executors.newFixedThreadPool(THREADS, Threads.daemons("peer-client"));
@@ -96,6 +105,16 @@ public final class PeerClient implements AutoCloseable {
         : Optional.empty();
   }
 
+  /** Requests the members that a member knows, without their ids. */
+  List<Member> members(String peerUrl) throws IOException, InterruptedException {
+    Route route = route(peerUrl);
+    HttpRequest request = request(route, "/members", Map.of()).build();
+    String json = await(route.client.sendAsync(request, BodyHandlers.ofString())).body();
+    MemberListResponse.Builder list = MemberListResponse.newBuilder();
+    JsonFormat.parser().ignoringUnknownFields().merge("{\"members\":" + json + "}", list);
+    return list.getMembersList();
+  }
+
   /**
    * Opens a member's stream, to be closed by the caller; etcd keeps it alive with a heartbeat every
    * few seconds. Fails with a {@link MemberRemovedException} if this replica is no member any more.
@@ -116,7 +135,7 @@ public final class PeerClient implements AutoCloseable {
     if (response.statusCode() == HttpURLConnection.HTTP_GONE) {
       throw new MemberRemovedException(peerUrl);
     }
-    throw new IOException(peerUrl + " refuses its stream with status " + response.statusCode());
+    throw new RefusedException(peerUrl, response.statusCode());
   }
 
   /** Posts a message. The future completes with the HTTP status. Never blocks. */
@@ -126,6 +145,55 @@ public final class PeerClient implements AutoCloseable {
         ? post(message, sender, new Route(client, url))
         : CompletableFuture.supplyAsync(() -> routeOrFail(peerUrl), threads)
             .thenCompose(route -> post(message, sender, route));
+  }
+
+  /** Posts a message, and waits until the member has taken it. */
+  void send(byte[] message, PeerIdentity sender, String peerUrl)
+      throws IOException, InterruptedException {
+    Route route = route(peerUrl);
+    send(
+        route,
+        request(route, "/raft", sender.headers())
+            .timeout(TIMEOUT)
+            .POST(HttpRequest.BodyPublishers.ofByteArray(message)));
+  }
+
+  /** Posts a framed message with a database, and waits until the member has stored both. */
+  void sendSnapshot(byte[] message, Path database, PeerIdentity sender, String peerUrl)
+      throws IOException, InterruptedException {
+    Route route = route(peerUrl);
+    HttpRequest.BodyPublisher body =
+        HttpRequest.BodyPublishers.concat(
+            HttpRequest.BodyPublishers.ofByteArray(message),
+            HttpRequest.BodyPublishers.ofFile(database));
+    Duration timeout =
+        TIMEOUT.plusMinutes(1).plusSeconds(Files.size(database) / SLOWEST_BYTES_PER_SECOND);
+    send(route, request(route, "/raft/snapshot", sender.headers()).timeout(timeout).POST(body));
+  }
+
+  private static void send(Route route, HttpRequest.Builder request)
+      throws IOException, InterruptedException {
+    int status = route.client.send(request.build(), BodyHandlers.discarding()).statusCode();
+    if (status != HttpURLConnection.HTTP_NO_CONTENT) {
+      throw new RefusedException(route.url.toString(), status);
+    }
+  }
+
+  /** Whether a server has answered, but does not accept this client or its cluster. */
+  public static boolean isRefusal(IOException failure) {
+    return Throwables.getCausalChain(failure).stream()
+        .anyMatch(cause -> cause instanceof RefusedException || cause instanceof SSLException);
+  }
+
+  private static final class RefusedException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    RefusedException(String peerUrl, int status) {
+      super(
+          status == HttpURLConnection.HTTP_PRECON_FAILED
+              ? peerUrl + " is a member of another cluster"
+              : peerUrl + " answers with status " + status);
+    }
   }
 
   private Route routeOrFail(String peerUrl) {

@@ -1,5 +1,8 @@
 package io.lodestone.peer;
 
+import io.lodestone.client.TlsOptions;
+import io.lodestone.tls.ReloadingKeyManager;
+import io.lodestone.tls.ReloadingTrustManager;
 import java.security.GeneralSecurityException;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -16,12 +19,28 @@ public record PeerTlsSettings(SSLContext context, boolean clientCertificates) {
 
   public static PeerTlsSettings of(
       X509ExtendedKeyManager keys, X509ExtendedTrustManager trust, boolean clientCertificates) {
+    return of(new KeyManager[] {keys}, trust, clientCertificates);
+  }
+
+  private static PeerTlsSettings of(
+      KeyManager[] keys, X509ExtendedTrustManager trust, boolean clientCertificates) {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(new KeyManager[] {keys}, new TrustManager[] {trust}, null);
+      context.init(keys, new TrustManager[] {trust}, null);
       return new PeerTlsSettings(context, clientCertificates);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("every Java platform has TLS", e);
     }
+  }
+
+  /** The settings of a client that shows these files. A peer's certificate is always verified. */
+  public static PeerTlsSettings ofClient(TlsOptions tls) {
+    X509ExtendedTrustManager trust =
+        tls.caFile().map(ReloadingTrustManager::new).orElseGet(ReloadingTrustManager::ofPlatform);
+    KeyManager[] keys =
+        tls.certificateFile().stream()
+            .map(certificate -> new ReloadingKeyManager(certificate, tls.keyFile().orElseThrow()))
+            .toArray(KeyManager[]::new);
+    return of(keys, trust, false);
   }
 }

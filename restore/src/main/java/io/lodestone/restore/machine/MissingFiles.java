@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipalLookupService;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
 import java.util.List;
@@ -89,8 +90,30 @@ public final class MissingFiles {
     } catch (UserPrincipalNotFoundException e) {
       throw new LodestoneException(
           path + " is for " + e.getName() + ", but this machine has no such user or group",
-          "create it, and repeat the recovery, which continues here",
+          "create it, and repeat the command, which continues here",
           e);
+    }
+  }
+
+  /** Creates a member's data directory for {@code user}, or for root, unless it exists. */
+  public static void createDataDirectory(Path directory, Optional<String> user) throws IOException {
+    createOpenDirectories(DurableFiles.parent(directory));
+    if (Files.notExists(directory)) {
+      Path partial = directory.resolveSibling("." + directory.getFileName() + ".lodestone");
+      PrivateFiles.createDirectories(partial);
+      if (user.isPresent()) {
+        setOwner(partial, user.get(), Optional.empty());
+      }
+      DurableFiles.publish(partial, directory);
+    }
+  }
+
+  /** The member's user must get through them, whatever this program's umask is. */
+  private static void createOpenDirectories(Path path) throws IOException {
+    if (Files.notExists(path)) {
+      createOpenDirectories(DurableFiles.parent(path));
+      Files.setPosixFilePermissions(
+          Files.createDirectory(path), PosixFilePermissions.fromString("rwxr-xr-x"));
     }
   }
 }

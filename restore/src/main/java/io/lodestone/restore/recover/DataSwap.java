@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -47,26 +46,9 @@ record DataSwap(Path directory, String aside, Predicate<String> isData) {
 
   /** Creates the directory if it is lost, and removes what an interrupted restore has written. */
   void prepare(Optional<String> user) throws IOException {
-    createOpenDirectories(DurableFiles.parent(directory));
-    if (Files.notExists(directory)) {
-      Path partial = directory.resolveSibling("." + directory.getFileName() + ".lodestone");
-      PrivateFiles.createDirectories(partial);
-      if (user.isPresent()) {
-        MissingFiles.setOwner(partial, user.get(), Optional.empty());
-      }
-      DurableFiles.publish(partial, directory);
-    }
+    MissingFiles.createDataDirectory(directory, user);
     discardStaged();
     PrivateFiles.createDirectories(directory.resolve(aside));
-  }
-
-  /** The member's user must get through them, whatever this program's umask is. */
-  private static void createOpenDirectories(Path path) throws IOException {
-    if (Files.notExists(path)) {
-      createOpenDirectories(DurableFiles.parent(path));
-      Files.setPosixFilePermissions(
-          Files.createDirectory(path), PosixFilePermissions.fromString("rwxr-xr-x"));
-    }
   }
 
   /** Only before anything was set aside. */

@@ -62,7 +62,7 @@ public record ClusterSpec(String token, List<MemberSpec> members) {
   }
 
   /** All members with their ids, ascending by id as unsigned numbers. */
-  List<Member> membersById() {
+  public List<Member> membersById() {
     return members.stream()
         .map(
             member ->

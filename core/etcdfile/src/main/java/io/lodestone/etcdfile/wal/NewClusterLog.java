@@ -107,16 +107,7 @@ public final class NewClusterLog {
    * The .snap file: the same for all members. Its data is the v2 store, where 3.4 reads members.
    */
   public byte[] snapshot() {
-    io.lodestone.api.raftpb.Snapshot raft =
-        io.lodestone.api.raftpb.Snapshot.newBuilder()
-            .setData(ByteString.copyFromUtf8(V2Store.json(members)))
-            .setMetadata(
-                SnapshotMetadata.newBuilder()
-                    .setConfState(confState())
-                    .setIndex(index())
-                    .setTerm(TERM))
-            .build();
-    byte[] data = raft.toByteArray();
+    byte[] data = raftSnapshot(index(), TERM).toByteArray();
     CRC32C crc = new CRC32C();
     crc.update(data);
     return io.lodestone.api.snappb.Snapshot.newBuilder()
@@ -124,6 +115,15 @@ public final class NewClusterLog {
         .setData(ByteString.copyFrom(data))
         .build()
         .toByteArray();
+  }
+
+  /** A Raft snapshot of these members at another position, as a leader sends it with a database. */
+  public io.lodestone.api.raftpb.Snapshot raftSnapshot(long index, long term) {
+    return io.lodestone.api.raftpb.Snapshot.newBuilder()
+        .setData(ByteString.copyFromUtf8(V2Store.json(members)))
+        .setMetadata(
+            SnapshotMetadata.newBuilder().setConfState(confState()).setIndex(index).setTerm(term))
+        .build();
   }
 
   /**
@@ -162,12 +162,26 @@ public final class NewClusterLog {
 
     private static String member(String path, Member member, int index) {
       String urls = "{\"peerURLs\":" + MemberJson.array(member.getPeerURLsList()) + "}";
-      String attributes =
-          head(path + "/raftAttributes", index)
+      String children = value(path, "raftAttributes", index, urls);
+      if (member.getClientURLsCount() > 0) {
+        String announced =
+            "{\"name\":"
+                + MemberJson.string(member.getName())
+                + ",\"clientURLs\":"
+                + MemberJson.array(member.getClientURLsList())
+                + "}";
+        children += "," + value(path, "attributes", index, announced);
+      }
+      return directory(path, index, children);
+    }
+
+    private static String value(String parent, String name, int index, String value) {
+      return child(
+          name,
+          head(parent + "/" + name, index)
               + ",\"Value\":"
-              + MemberJson.string(urls)
-              + ",\"Children\":null}";
-      return directory(path, index, child("raftAttributes", attributes));
+              + MemberJson.string(value)
+              + ",\"Children\":null}");
     }
 
     private static String directory(String path, int index, String children) {
