@@ -10,6 +10,7 @@ import io.lodestone.client.ClusterSnapshotSource;
 import io.lodestone.client.EtcdClusterSource;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.FollowOptions;
+import io.lodestone.client.KineSource;
 import io.lodestone.client.PrefixSnapshotSource;
 import io.lodestone.client.PrefixSource;
 import io.lodestone.concurrent.Interrupts;
@@ -358,7 +359,7 @@ public final class Backup {
   @SuppressWarnings("deprecation") // The constructor is deprecated for all callers but this one.
   private BackupReport run(EtcdConnection cluster, Repository repository)
       throws IOException, InterruptedException {
-    RevisionSource all = source(cluster);
+    RevisionSource all = new DeferredSource(() -> source(cluster));
     BackupAgent wired =
         new BackupAgent(
             cluster,
@@ -385,6 +386,11 @@ public final class Backup {
       return stopCondition == StopCondition.BASE
           ? new PrefixSnapshotSource(cluster, prefix.get(), follow, clock)
           : new PrefixSource(cluster, prefix.get(), follow, clock);
+    }
+    if (cluster.isKine()) {
+      return stopCondition == StopCondition.BASE
+          ? KineSource.snapshots(cluster, follow, clock)
+          : KineSource.following(cluster, follow, clock);
     }
     return stopCondition == StopCondition.BASE
         ? new ClusterSnapshotSource(cluster, SnapshotFileSource::new, follow, clock)

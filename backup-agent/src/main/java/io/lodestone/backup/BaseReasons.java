@@ -49,7 +49,9 @@ record BaseReasons(EtcdConnection connection, Repository repository, Optional<By
     if (hasDiverged(lineage, revision)) {
       return Optional.of(Reason.DIVERGED);
     }
-    return prefix.isEmpty() && UserGrants.haveChanged(connection, sideStateOfBase(lineage))
+    return prefix.isEmpty()
+            && !connection.isKine()
+            && UserGrants.haveChanged(connection, sideStateOfBase(lineage))
         ? Optional.of(Reason.AUTH_CHANGED)
         : Optional.empty();
   }

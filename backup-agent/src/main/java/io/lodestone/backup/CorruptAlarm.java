@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /** Asks whether a cluster has a CORRUPT alarm, by which a migration also fences its source. */
-final class CorruptAlarm {
+public final class CorruptAlarm {
 
   private static final Duration LIST_EVERY = Duration.ofMinutes(1);
 
@@ -24,13 +24,14 @@ final class CorruptAlarm {
    * and lists the alarms instead. That goes through Raft's log, so it is done less often.
    */
   static BooleanSupplier of(EtcdConnection connection, Optional<ByteString> prefix) {
-    if (prefix.isEmpty()) {
+    if (prefix.isEmpty() || connection.isKine()) {
       return () -> isInStatus(connection);
     }
     return Suppliers.memoizeWithExpiration(() -> isListed(connection), LIST_EVERY)::get;
   }
 
-  private static boolean isInStatus(EtcdConnection connection) {
+  /** Whether the member that answers first reports the alarm. */
+  public static boolean isInStatus(EtcdConnection connection) {
     return connection
         .read(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
         .getErrorsList()

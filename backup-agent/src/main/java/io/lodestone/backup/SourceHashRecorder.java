@@ -42,11 +42,15 @@ public final class SourceHashRecorder {
 
   /**
    * Requests the hash of {@code revision} from one member after the other, and stores the first
-   * response durably. Empty if the source has compacted past the revision, if no member has reached
-   * it yet, or if no key was alive at it: etcd's hash then depends on more than the revision. Fails
-   * with {@link TooLargeToHashException} if hashing would block the member for too long.
+   * response durably. Empty if the source has compacted past the revision, if it is kine, if no
+   * member has reached it yet, or if no key was alive at it: etcd's hash then depends on more than
+   * the revision. Fails with {@link TooLargeToHashException} if hashing would block the member for
+   * too long.
    */
   public Optional<SourceHash> attest(Lineage lineage, long revision) throws IOException {
+    if (connection.isKine()) {
+      return Optional.empty();
+    }
     Optional<UnavailableException> unreachable = Optional.empty();
     for (Endpoint member : connection.endpoints()) {
       try {

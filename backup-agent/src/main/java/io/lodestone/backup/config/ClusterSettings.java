@@ -25,6 +25,7 @@ import java.util.Optional;
  * @param comparesSnapshots whether each new snapshot is compared with the backup before it
  * @param files the files of this machine that are kept beside the data
  * @param deletions what counts as a mass deletion; empty if none is looked for
+ * @param movesTo the destination of a migration, which is backed up once the clients use it
  */
 public record ClusterSettings(
     String name,
@@ -42,8 +43,31 @@ public record ClusterSettings(
     boolean comparesSnapshots,
     FileSelection files,
     NotifySettings notifications,
-    Optional<DeletionPolicy> deletions) {
+    Optional<DeletionPolicy> deletions,
+    Optional<ClientOptions> movesTo) {
   public ClusterSettings {
     schedules = Map.copyOf(schedules);
+  }
+
+  /** The settings once the clients have moved: the source is now where they may move back to. */
+  public ClusterSettings moved() {
+    return new ClusterSettings(
+        name,
+        movesTo.orElseThrow(),
+        prefix,
+        repository,
+        flush,
+        writer,
+        uploadBytesPerSecond,
+        copyTo,
+        schedules,
+        keep,
+        quotaBytes,
+        reclaimPercent,
+        comparesSnapshots,
+        files,
+        notifications,
+        deletions,
+        Optional.of(source));
   }
 }

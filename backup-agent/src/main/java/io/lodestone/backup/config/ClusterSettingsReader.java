@@ -84,6 +84,14 @@ final class ClusterSettingsReader {
     }
     NotifySettings notifications = new AlarmSettingsReader(secrets).notifications(group, seal);
     Optional<DeletionPolicy> deletions = AlarmSettingsReader.deletions(group);
+    Optional<ClientOptions> movesTo =
+        group.has("moves-to") ? source(group.group("moves-to")) : Optional.empty();
+    if (movesTo.isPresent() && prefix.isPresent()) {
+      group.mistake(
+          "moves-to",
+          "the backup of a prefix cannot follow a move",
+          "change its source after the cutover");
+    }
     checkRetention(group, schedules);
     checkCopy(group, schedules);
     checkPrefix(group, schedules);
@@ -107,7 +115,8 @@ final class ClusterSettingsReader {
                 compares,
                 files,
                 notifications,
-                deletions));
+                deletions,
+                movesTo));
   }
 
   Optional<ClientOptions> source(SettingsGroup group) {

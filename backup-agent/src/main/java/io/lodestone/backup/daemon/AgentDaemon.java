@@ -160,7 +160,8 @@ public final class AgentDaemon implements AutoCloseable {
     List<ClusterSettings> same = new ArrayList<>(next.clusters());
     same.removeIf(plan -> all || !before.clusters().contains(plan));
     List<ClusterWorker> ending = new ArrayList<>(workers.values());
-    ending.removeIf(worker -> same.contains(worker.plan()));
+    ending.removeIf(
+        worker -> same.stream().anyMatch(plan -> plan.name().equals(worker.plan().name())));
     end(ending);
     for (ClusterSettings plan : next.clusters()) {
       if (!same.contains(plan)) {
@@ -182,9 +183,19 @@ public final class AgentDaemon implements AutoCloseable {
             follow,
             metrics.add(plan.name()),
             schedules,
-            clock);
+            clock,
+            this::followMove);
     workers.put(plan.name(), worker);
     worker.start();
+  }
+
+  private void followMove(ClusterWorker worker) throws InterruptedException {
+    synchronized (lock) {
+      if (workers.containsValue(worker)) {
+        end(List.of(worker));
+        add(worker.plan().moved());
+      }
+    }
   }
 
   @GuardedBy("lock")

@@ -130,6 +130,9 @@ final class AgentLease implements AutoCloseable {
    * Requests the lease once. While another agent has it, this costs the cluster no consensus round.
    */
   Answer tryAcquire() {
+    if (connection.isKine()) {
+      return Answer.REFUSED;
+    }
     if (isHeld()) {
       return Answer.HELD;
     }
@@ -192,6 +195,9 @@ final class AgentLease implements AutoCloseable {
    * begins to write the backup log, and again once a doubt is settled.
    */
   void keepAlive() {
+    if (connection.isKine()) {
+      return;
+    }
     synchronized (lock) {
       knownNanos = doubted ? System.nanoTime() : knownNanos;
       doubted = false;

@@ -71,6 +71,7 @@ final class ClusterWorker {
   private final ScheduledInspections inspections;
   private final Notifier notifier;
   private final Thread thread;
+  private final Optional<MoveWatcher> move;
   private final Backoff backoff = Backoff.doubling(FIRST_PAUSE, LONGEST_PAUSE);
   private final RepairPauses repairPauses = new RepairPauses();
   private final CountDownLatch stopped = new CountDownLatch(1);
@@ -83,6 +84,20 @@ final class ClusterWorker {
       ClusterMetrics metrics,
       Schedules schedules,
       Clock clock) {
+    this(plan, holder, follow, metrics, schedules, clock, worker -> {});
+  }
+
+  /**
+   * @param moved replaces this worker once the clients use the cluster of {@code moves-to}
+   */
+  ClusterWorker(
+      ClusterSettings plan,
+      WriterIdentity holder,
+      FollowOptions follow,
+      ClusterMetrics metrics,
+      Schedules schedules,
+      Clock clock,
+      Replacement moved) {
     this.plan = plan;
     this.holder = holder;
     this.follow = follow;
@@ -95,7 +110,13 @@ final class ClusterWorker {
     this.inspections = new ScheduledInspections(plan, door, metrics, schedules, clock);
     this.notifier =
         new Notifier(plan.notifications(), plan.name(), holder.agentId(), metrics, clock);
+    this.move = plan.movesTo().map(other -> new MoveWatcher(plan, door, () -> moved.replace(this)));
     this.thread = Threads.daemon("agent-" + plan.name(), this::run);
+  }
+
+  /** Ends a worker, and starts another one in its place. */
+  interface Replacement {
+    void replace(ClusterWorker worker) throws InterruptedException;
   }
 
   ClusterSettings plan() {
@@ -106,11 +127,13 @@ final class ClusterWorker {
     inspections.start();
     notifier.start();
     thread.start();
+    move.ifPresent(MoveWatcher::start);
   }
 
   /** Asks the worker to flush all complete revisions, revoke the lease and end. Returns at once. */
   void stop() {
     stopped.countDown();
+    move.ifPresent(MoveWatcher::close);
     current.ifPresent(Backup::stop);
   }
 

@@ -70,7 +70,7 @@ public final class DeletionAlarm implements AgentListener, AutoCloseable {
     this.tracker = new DeclineTracker(policy);
     this.judge =
         new DeletionJudge(
-            cluster, policy, settings.prefix().map(KeyRange::prefix).orElse(KeyRange.all()));
+            cluster, policy, settings.prefix().map(KeyRange::prefix).orElseGet(cluster::keyspace));
     this.thread =
         Executors.newSingleThreadScheduledExecutor(Threads.daemons("agent-" + name + "-deletions"));
     long millis = LOOK_EVERY.toMillis();
