@@ -58,6 +58,12 @@ spec:
             description: 'Both sides, and the steps that are asked for: cutover, then
               finish or rollback.'
             properties:
+              copyUsers:
+                default: false
+                description: Replace the destination's users, roles and passwords
+                  by the source's before the cutover. Its EtcdCluster then needs a
+                  login that the source has too.
+                type: boolean
               cutover:
                 default: false
                 description: 'Once the destination has caught up: stop writes, prove
@@ -76,8 +82,8 @@ spec:
                   rule: self == oldSelf
               destination:
                 description: The EtcdCluster that takes its place. It must run and
-                  be empty, and nobody else may write to it. Users and roles are not
-                  moved.
+                  be empty, and nobody else may write to it. Users and roles are moved
+                  only with copyUsers.
                 pattern: ^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$
                 type: string
                 x-kubernetes-validations:

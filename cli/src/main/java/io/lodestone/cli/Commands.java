@@ -35,6 +35,7 @@ import io.lodestone.cli.migrate.MigrateCopyCommand;
 import io.lodestone.cli.migrate.MigrateCutoverCommand;
 import io.lodestone.cli.migrate.MigrateFinishCommand;
 import io.lodestone.cli.migrate.MigratePlanCommand;
+import io.lodestone.cli.migrate.MigrateReceiveCommand;
 import io.lodestone.cli.migrate.MigrateRollbackCommand;
 import io.lodestone.cli.migrate.MigrateRunCommand;
 import io.lodestone.cli.migrate.MigrateStatusCommand;
@@ -159,6 +160,7 @@ final class Commands {
               MigrateVerifyCommand.class,
               MigrateRollbackCommand.class,
               MigrateFinishCommand.class,
+              MigrateReceiveCommand.class,
               MigrateAbortCommand.class,
               MigrateColdCommand.class,
               MigrateCopyCommand.class,

@@ -56,17 +56,7 @@ final class RecoverCommandTest {
 
   @BeforeEach
   void loseKeys() throws Exception {
-    Path key = folder.resolve("key");
-    ProgramRunner.run(
-        List.of(
-            SystemdMachine.ssh("bin", "ssh-keygen").orElseThrow().toString(),
-            "-q",
-            "-t",
-            "ed25519",
-            "-N",
-            "",
-            "-f",
-            key.toString()));
+    Path key = SystemdMachine.newKey(folder);
     StringBuilder config = new StringBuilder();
     for (int i = 0; i < 3; i++) {
       SystemdMachine machine = new SystemdMachine(folder.resolve("host" + i), "host" + i);
@@ -77,10 +67,7 @@ final class RecoverCommandTest {
       machine.boot();
       machine.run("install -d -o etcd -m 700 /var/lib/etcd && systemctl start --no-block etcd ssh");
     }
-    config.append(
-        "Host *\nHostName 127.0.0.1\nBatchMode yes\nStrictHostKeyChecking no\nLogLevel ERROR\n");
-    config.append(
-        "UserKnownHostsFile /dev/null\nConnectionAttempts 60\nIdentityFile " + key + "\n");
+    config.append(SystemdMachine.sshSettings(key));
     Files.writeString(folder.resolve("ssh_config"), config);
     awaitKeys(0);
     try (EtcdConnection etcd = connect(0)) {

@@ -77,6 +77,30 @@ final class SystemdMachine implements AutoCloseable {
     return ProgramFolders.find("ssh", "usr/" + bin, program);
   }
 
+  /** Makes a key for ssh, which serves both the machines and their client. */
+  static Path newKey(Path folder) throws IOException, InterruptedException {
+    Path key = folder.resolve("key");
+    ProgramRunner.run(
+        List.of(
+            ssh("bin", "ssh-keygen").orElseThrow().toString(),
+            "-q",
+            "-t",
+            "ed25519",
+            "-N",
+            "",
+            "-f",
+            key.toString()));
+    return key;
+  }
+
+  /** The end of ssh's configuration, with which every host is a machine on loopback. */
+  static String sshSettings(Path key) {
+    return "Host *\nHostName 127.0.0.1\nBatchMode yes\nStrictHostKeyChecking no\nLogLevel ERROR\n"
+        + "UserKnownHostsFile /dev/null\nConnectionAttempts 60\nIdentityFile "
+        + key
+        + "\n";
+  }
+
   String name() {
     return name;
   }

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +25,9 @@ final class CatchUpReplication {
 
   /** A small lag, in revisions: the rest takes only a moment once writes are fenced. */
   static final long CLOSE = 50;
+
+  /** The lag of a fast source is small if it makes as many revisions in this time. */
+  private static final double CLOSE_SECONDS = 0.03;
 
   private static final Duration WAIT = Duration.ofMillis(50);
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -44,6 +48,7 @@ final class CatchUpReplication {
   private final MigrationStateTracker tracker;
   private Progress windowStart;
   private Progress last;
+  private double sourceRate;
   private boolean fallingBehind;
   private int windowsBehind;
   private boolean endsWhenOutrun;
@@ -104,14 +109,25 @@ final class CatchUpReplication {
   void catchUp() throws IOException, InterruptedException {
     do {
       step();
-    } while (last.lag() > CLOSE || receiver.revision() < last.source() - CLOSE);
+    } while (!isClose());
   }
 
   /** Replicates changes until the cutover is requested and the lag is small. */
   void followUntilCutover(boolean atOnce) throws IOException, InterruptedException {
-    while (!(atOnce || tracker.isAsked(MigrationRequest.CUTOVER)) || last.lag() > CLOSE) {
+    while (!(atOnce || tracker.isAsked(MigrationRequest.CUTOVER)) || !isClose()) {
       step();
     }
+  }
+
+  /** Replicates changes until {@code done}. */
+  void followUntil(BooleanSupplier done) throws IOException, InterruptedException {
+    while (!done.getAsBoolean()) {
+      step();
+    }
+  }
+
+  private boolean isClose() {
+    return last.lag() <= Math.max(CLOSE, sourceRate * CLOSE_SECONDS);
   }
 
   /**
@@ -122,7 +138,7 @@ final class CatchUpReplication {
     do {
       step();
       measure();
-    } while (last.lag() > CLOSE);
+    } while (!isClose());
   }
 
   /** Waits for changes, {@code wait} at most, and repeats them on the destination. */
@@ -181,6 +197,9 @@ final class CatchUpReplication {
 
   private void measure() throws IOException {
     last = nextPoll();
+    if (last.nanos() - windowStart.nanos() >= POLL_NANOS) {
+      sourceRate = last.perSecond(last.source() - windowStart.source(), windowStart);
+    }
     Phase phase = tracker.phase();
     tracker.publish(
         new MigrationStatus(
@@ -202,7 +221,7 @@ final class CatchUpReplication {
   private void judge() {
     long written = last.source() - windowStart.source();
     long replayed = last.destination() - windowStart.destination();
-    fallingBehind = last.lag() > CLOSE && written > replayed;
+    fallingBehind = !isClose() && written > replayed;
     windowsBehind = fallingBehind ? windowsBehind + 1 : 0;
     if (fallingBehind) {
       SourceTooFastException outrun =

@@ -2,7 +2,6 @@ package io.lodestone.migrate;
 
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.journal.Phase;
-import io.lodestone.migrate.lockstep.RevisionReplaySink;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -16,23 +15,18 @@ import java.util.concurrent.TimeUnit;
 final class Cutover {
   private static final long TICK_MILLIS = 100;
 
-  private final RevisionReplaySink sink;
-  private final ClientSwitch clients;
+  private final MigrationContext migration;
+  private final RunningDestination destination;
   private final MigrationOptions options;
   private final MigrationStateTracker tracker;
   private final StatusAfterCutover status;
 
-  Cutover(
-      RevisionReplaySink sink,
-      ClientSwitch clients,
-      MigrationOptions options,
-      MigrationStateTracker tracker,
-      StatusAfterCutover status) {
+  Cutover(MigrationContext migration, RunningDestination destination, StatusAfterCutover status) {
+    this.migration = migration;
+    this.destination = destination;
+    this.options = migration.options();
+    this.tracker = migration.tracker();
     this.status = status;
-    this.sink = sink;
-    this.clients = clients;
-    this.options = options;
-    this.tracker = tracker;
   }
 
   void run() throws IOException, InterruptedException {
@@ -43,12 +37,19 @@ final class Cutover {
     boolean switched =
         tracker.journal().entries().stream().anyMatch(entry -> entry.event() == Event.OPENED);
     if (!switched) {
-      clients.toDestination();
+      migration.clients().toDestination();
       tracker.journal().record(Event.OPENED, Map.of());
     }
     tracker.opened(options.leaseGrace());
-    await(System.nanoTime() + options.leaseGrace().toNanos());
-    sink.releaseLeases();
+    long graceEnd = System.nanoTime() + options.leaseGrace().toNanos();
+    try (LateComparison comparison = LateComparison.start(migration)) {
+      await(graceEnd);
+      destination.releaseLeases();
+      while (!comparison.isDone()) {
+        await(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS));
+      }
+      comparison.finish();
+    }
   }
 
   private void await(long end) throws IOException, InterruptedException {

@@ -1,60 +1,62 @@
 package io.lodestone.migrate;
 
 import io.lodestone.api.Remedy;
-import io.lodestone.client.CompactionProbe;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.compare.ClusterComparison;
 import io.lodestone.compare.ComparisonResult;
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.journal.Phase;
-import io.lodestone.migrate.lockstep.RevisionReplaySink;
+import io.lodestone.migrate.proof.RunningProof;
 import io.lodestone.migrate.remedy.MigrationRemedy;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Verifies that source and destination are equal, in two comparisons. The first one is made before
  * writes on the source are stopped. So a difference, or a member that does not answer, is found
- * before any writer has to wait. The second one is made after writes were stopped, and is the
- * proof. If it fails, the caller allows writes again at once.
+ * before any writer has to wait. The second one is made after writes were stopped: by HashKV, or by
+ * the digests of a {@link RunningProof} that began with the first. If it fails, the caller allows
+ * writes again at once.
  */
-final class CutoverVerification {
+final class CutoverVerification implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(CutoverVerification.class);
   private static final int REHEARSALS = 3;
 
   private final EtcdConnection source;
   private final EtcdConnection destination;
-  private final RevisionReplaySink sink;
-  private final ClusterComparison comparison;
+  private final MigrationContext migration;
+  private final RunningDestination receiver;
   private final MigrationStateTracker tracker;
+  private Optional<RunningProof> running = Optional.empty();
+  private long generation;
 
-  CutoverVerification(
-      EtcdConnection source,
-      EtcdConnection destination,
-      RevisionReplaySink sink,
-      ClusterComparison comparison,
-      MigrationStateTracker tracker) {
-    this.source = source;
-    this.destination = destination;
-    this.sink = sink;
-    this.comparison = comparison;
-    this.tracker = tracker;
+  CutoverVerification(MigrationContext migration, RunningDestination receiver) {
+    this.migration = migration;
+    this.source = migration.source();
+    this.destination = migration.destination();
+    this.receiver = receiver;
+    this.tracker = migration.tracker();
   }
 
   /**
-   * Compares both sides while the source still accepts writes. So a member that does not respond or
-   * has other data is found before any writer has to wait, and steps that are slow only the first
-   * time are done. Each member reads its complete database.
+   * Compares both sides while the source still accepts writes. Each member's complete database is
+   * read.
    */
-  void rehearse() throws IOException, InterruptedException {
+  void rehearse(CatchUpReplication replication) throws IOException, InterruptedException {
     long begun = System.nanoTime();
+    boolean inFence = migration.hashesInFence();
     for (int attempt = 0; attempt < REHEARSALS; attempt++) {
-      sink.compact(new CompactionProbe(source).compactRevision());
-      Optional<ComparisonResult> found = comparison.keysIfComparableAt(sink.revision());
-      if (found.isPresent()) {
-        requireEqual(found.get());
+      receiver.compactLike(source);
+      Optional<ComparisonResult> found =
+          inFence
+              ? migration.comparison().keysIfComparableAt(receiver.revision())
+              : compareBulk(replication);
+      found.ifPresent(CutoverVerification::requireEqual);
+      if (found.isPresent() && (inFence || isRunning())) {
         long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
         tracker
             .journal()
@@ -64,11 +66,33 @@ final class CutoverVerification {
         return;
       }
     }
+    close();
+  }
+
+  private Optional<ComparisonResult> compareBulk(CatchUpReplication replication)
+      throws IOException, InterruptedException {
+    close();
+    generation = receiver.generation();
+    RunningProof proof =
+        RunningProof.start(source, destination, migration.comparison(), receiver.revision());
+    running = Optional.of(proof);
+    replication.followUntil(proof::isBulkCompared);
+    return proof.bulk();
+  }
+
+  private boolean isRunning() {
+    return running.filter(RunningProof::isUnbroken).isPresent()
+        && generation == receiver.generation();
+  }
+
+  /** Whether the running digests, if there are any, have come up to {@code revision}. */
+  boolean hasSeen(long revision) {
+    return !isRunning() || running.orElseThrow().reached() >= revision;
   }
 
   /** Fails, with {@code hint}, if users or roles are not those of the source. */
-  void requireSameUsers(String hint, Remedy... remedies) {
-    List<String> differences = comparison.users();
+  void requireSameUsers(String hint, Remedy... remedies) throws IOException {
+    List<String> differences = migration.comparison().users();
     if (!differences.isEmpty()) {
       throw new VerificationException(
               "users and roles are not those of the source any more: "
@@ -83,20 +107,32 @@ final class CutoverVerification {
    * otherwise.
    */
   void prove(long last) throws IOException, InterruptedException {
-    tracker.enter(Phase.ALIGN);
-    align();
+    if (!source.isKine()) {
+      tracker.enter(Phase.ALIGN);
+      align();
+    }
     tracker.enter(Phase.CONSISTENCY_CHECK);
     compare(last);
     tracker.checkRequests();
   }
 
   private void align() throws InterruptedException {
-    sink.compact(new CompactionProbe(source).compactRevision());
-    sink.alignLeases(source.leases());
+    receiver.compactLike(source);
+    receiver.alignLeases(source.leases());
   }
 
   private void compare(long last) throws IOException, InterruptedException {
-    ComparisonResult result = comparison.keysAtRest(last);
+    if (isRunning() && running.orElseThrow().agreesAt(last)) {
+      requireStandstill(last);
+      String members = Integer.toString(running.orElseThrow().members());
+      tracker.journal().note(Event.PROVED, Map.of("proof", RunningProof.NAME, "members", members));
+      return;
+    }
+    if (running.isPresent()) {
+      LOG.atWarn().log("the running digests prove nothing; comparing HashKV while writers wait");
+      close();
+    }
+    ComparisonResult result = migration.comparison().keysAtRest(last);
     requireStandstill(last);
     requireEqual(result);
     tracker
@@ -138,5 +174,11 @@ final class CutoverVerification {
               + ": somebody else wrote to it",
           "the source takes writes again; give this destination up and seed another one");
     }
+  }
+
+  @Override
+  public void close() {
+    running.ifPresent(RunningProof::close);
+    running = Optional.empty();
   }
 }

@@ -1,14 +1,19 @@
 package io.lodestone.migrate;
 
+import io.lodestone.api.LeaseId;
+import io.lodestone.client.CompactionProbe;
+import io.lodestone.client.EtcdConnection;
 import io.lodestone.migrate.lockstep.RevisionReplaySink;
 import io.lodestone.revisions.StreamItem;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.Set;
 
 /**
  * Replays the source's revisions on a running destination, by a {@link RevisionReplaySink}. If the
  * destination is not running yet, an {@link OfflineDestinationWriter} takes the revisions instead.
  */
-record DestinationReplay(RevisionReplaySink sink) implements RevisionReceiver {
+record DestinationReplay(RevisionReplaySink sink) implements RunningDestination {
   @Override
   public void accept(StreamItem item) throws IOException, InterruptedException {
     sink.accept(item);
@@ -27,5 +32,48 @@ record DestinationReplay(RevisionReplaySink sink) implements RevisionReceiver {
   @Override
   public int leases() {
     return sink.leases();
+  }
+
+  @Override
+  public void compactLike(EtcdConnection source) throws InterruptedException {
+    sink.compact(new CompactionProbe(source).compactRevision(sink.compactRevision()));
+  }
+
+  @Override
+  public void alignLeases(Set<LeaseId> live) throws InterruptedException {
+    sink.alignLeases(live);
+  }
+
+  @Override
+  public void copyUsers(UserCopy copy) throws IOException, InterruptedException {
+    copy.run();
+  }
+
+  @Override
+  public long generation() {
+    return 0;
+  }
+
+  /** Does nothing, since every transaction is applied when it is answered. */
+  @Override
+  public void hurry() {}
+
+  @Override
+  public void enterFence(Duration timeout) {
+    sink.limitTimeout(timeout);
+  }
+
+  /** Does nothing, since the destination has always taken writes. */
+  @Override
+  public void open() {}
+
+  @Override
+  public void releaseLeases() throws InterruptedException {
+    sink.releaseLeases();
+  }
+
+  @Override
+  public void close() throws IOException {
+    sink.close();
   }
 }

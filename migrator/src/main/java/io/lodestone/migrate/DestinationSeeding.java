@@ -1,9 +1,11 @@
 package io.lodestone.migrate;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.UnavailableException;
+import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.revisions.LeasePolicy;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StoreImportOptions;
@@ -25,13 +27,28 @@ import java.util.concurrent.TimeUnit;
  * moved.
  */
 final class DestinationSeeding {
-  private static final StoreImportOptions HELD_LEASES = new StoreImportOptions(LeasePolicy.HOLD, 0);
+
   private static final Duration POLL = Duration.ofMillis(100);
 
   private final DestinationSeed seed;
+  private final boolean placeholders;
   private final MigrationStateTracker tracker;
 
   DestinationSeeding(DestinationSeed seed, MigrationStateTracker tracker) {
+    this(seed, false, tracker);
+  }
+
+  /**
+   * Seeds members that follow a shipped log. Their leases need no holding, since they have no
+   * leader.
+   */
+  static DestinationSeeding withPlaceholders(DestinationSeed seed, MigrationStateTracker tracker) {
+    return new DestinationSeeding(seed, true, tracker);
+  }
+
+  private DestinationSeeding(
+      DestinationSeed seed, boolean placeholders, MigrationStateTracker tracker) {
+    this.placeholders = placeholders;
     this.seed = seed;
     this.tracker = tracker;
   }
@@ -54,7 +71,9 @@ final class DestinationSeeding {
 
   /** Begins to write the destination's data. */
   OfflineDestinationWriter destinationWriter() throws IOException {
-    return new OfflineDestinationWriter(seed.open(HELD_LEASES), tracker);
+    LeasePolicy leases = placeholders ? LeasePolicy.FULL : LeasePolicy.HOLD;
+    return new OfflineDestinationWriter(
+        seed.open(new StoreImportOptions(leases, 0)), placeholders, tracker);
   }
 
   /**
@@ -71,6 +90,37 @@ final class DestinationSeeding {
         }
       }
       writer.finish();
+    }
+  }
+
+  /** Runs the start command, or starts the members on their hosts. Returns false if they run. */
+  @CanIgnoreReturnValue
+  static boolean startUnlessRunning(MigrationContext migration)
+      throws IOException, InterruptedException {
+    EtcdConnection destination = migration.destination();
+    MigrationOptions options = migration.options();
+    if (options.strategy().hosts().isPresent()
+        && options.seed().orElse(null) instanceof NewEtcdDirectories seeded) {
+      for (MemberSpec member : seeded.cluster().members()) {
+        options.strategy().hosts().get().start(member, seeded.directories().get(member.name()));
+      }
+      return true;
+    }
+    if (options.hooks().start().isEmpty()
+        || isRunning(destination, destination.endpoints().get(0))) {
+      return false;
+    }
+    migration.hooks().run("start", options.hooks().start());
+    return true;
+  }
+
+  /** Whether the member answers, with a leader or without. */
+  static boolean isRunning(EtcdConnection cluster, Endpoint endpoint) {
+    try {
+      cluster.status(endpoint);
+      return true;
+    } catch (UnavailableException e) {
+      return false;
     }
   }
 

@@ -38,6 +38,18 @@ record EtcdVersion(int major, int minor) implements Comparable<EtcdVersion> {
     return compareTo(OLDEST_SOURCE) >= 0;
   }
 
+  boolean takesPasswordHashes() {
+    return compareTo(new EtcdVersion(3, 5)) >= 0;
+  }
+
+  boolean snapshotsLearners() {
+    return compareTo(new EtcdVersion(3, 5)) >= 0;
+  }
+
+  boolean hasLearners() {
+    return compareTo(new EtcdVersion(3, 4)) >= 0;
+  }
+
   boolean canBeMovedTo() {
     return compareTo(OLDEST_DESTINATION) >= 0;
   }

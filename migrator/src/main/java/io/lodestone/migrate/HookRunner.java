@@ -27,6 +27,11 @@ final class HookRunner {
    */
   private static final String UMASK = "umask \"${LODESTONE_UMASK:-$(umask)}\"\n";
 
+  /** The same runner with these variables in the commands' environment. */
+  HookRunner with(Map<String, String> variables) {
+    return new HookRunner(log, variables, timeout);
+  }
+
   /** Runs the command, if there is one. Fails if the command fails or takes too long. */
   void run(String name, Optional<String> command) throws IOException, InterruptedException {
     if (command.isEmpty()) {

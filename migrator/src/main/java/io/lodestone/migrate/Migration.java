@@ -4,6 +4,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.authpb.Role;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Credentials;
+import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.concurrent.Interrupts;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -132,6 +134,9 @@ public final class Migration {
 
   /** Checks whether the migration can succeed. Changes nothing. */
   public List<PreflightCheck> plan() throws IOException, InterruptedException {
+    if (replacesMembers()) {
+      return new MemberReplacementChecks(options).run();
+    }
     try (EtcdConnection source = EtcdConnection.open(options.source());
         EtcdConnection destination = EtcdConnection.open(options.destination())) {
       List<PreflightCheck> checks =
@@ -216,14 +221,69 @@ public final class Migration {
       return;
     }
     askAndWait(MigrationRequest.ABORT);
+    if (replacesMembers()) {
+      undoReplacement(Migration::isAborted);
+      return;
+    }
     try (Lock lock = directory.lock();
         Journal journal = lock.journal();
         EtcdConnection source = EtcdConnection.open(options.source())) {
       if (!isAborted(journal.state())) {
+        requireSameMethod(journal);
         requireSource(journal, source);
         giveUp(journal, fence(source));
       }
     }
+  }
+
+  private boolean replacesMembers() {
+    return options.strategy().method() == MigrationMethod.BY_MEMBERS;
+  }
+
+  /** Removes the new members, unless the process that ran the migration has {@code done} so. */
+  private void undoReplacement(Predicate<MigrationState> done)
+      throws IOException, InterruptedException {
+    try (Lock lock = directory.lock();
+        Journal journal = lock.journal();
+        EtcdConnection source = openSource();
+        EtcdConnection destination = EtcdConnection.open(options.destination())) {
+      if (!done.test(journal.state())) {
+        requireSource(journal, source);
+        new MemberReplacement(
+                context(
+                    source,
+                    destination,
+                    false,
+                    new MigrationStateTracker(journal, directory, listener)))
+            .undo();
+      }
+    }
+  }
+
+  /** Connects to the source; if its members are replaced, to the old and the new ones. */
+  private EtcdConnection openSource() {
+    List<Endpoint> endpoints = new ArrayList<>(options.source().endpoints());
+    if (replacesMembers()) {
+      endpoints.addAll(options.destination().endpoints());
+    }
+    return EtcdConnection.open(options.source().withEndpoints(endpoints));
+  }
+
+  private MigrationContext context(
+      EtcdConnection source,
+      EtcdConnection destination,
+      boolean cutoverAtOnce,
+      MigrationStateTracker tracker) {
+    return new MigrationContext(
+        options,
+        directory,
+        source,
+        destination,
+        fence(source),
+        hooks(options),
+        clients,
+        cutoverAtOnce,
+        tracker);
   }
 
   /** Whether the migration was aborted already. Fails if it is too late to abort. */
@@ -257,6 +317,11 @@ public final class Migration {
    */
   public void rollback() throws IOException, InterruptedException {
     requireCutover(MigrationState.of(directory.entries()));
+    if (replacesMembers()) {
+      askAndWait(MigrationRequest.ROLLBACK);
+      undoReplacement(state -> state.outcome().equals(Optional.of(MigrationOutcome.ROLLED_BACK)));
+      return;
+    }
     try {
       options.proxies().ifPresent(ProxyFleet::holdWrites);
       if (!hasReverseReplication()) {
@@ -277,6 +342,10 @@ public final class Migration {
    *     there were none
    */
   public Optional<MergeReport> rollbackMerging() throws IOException, InterruptedException {
+    if (replacesMembers()) {
+      rollback();
+      return Optional.empty();
+    }
     requireCutover(MigrationState.of(directory.entries()));
     try {
       options.proxies().ifPresent(ProxyFleet::holdWrites);
@@ -397,9 +466,10 @@ public final class Migration {
   private void run(boolean cutoverAtOnce) throws IOException, InterruptedException {
     try (Lock lock = directory.lock();
         Journal journal = lock.journal();
-        EtcdConnection source = EtcdConnection.open(options.source());
+        EtcdConnection source = openSource();
         EtcdConnection destination = EtcdConnection.open(options.destination())) {
       requireNotOver(journal.state());
+      requireSameMethod(journal);
       requireSource(journal, source);
       if (options.fence() == FenceKind.AUTH && !journal.state().opened()) {
         List<Role> unused = authFence(source).requirePossible();
@@ -410,29 +480,40 @@ public final class Migration {
       if (stopped) {
         tracker.stop();
       }
+      MigrationContext context = context(source, destination, cutoverAtOnce, tracker);
       try {
-        new MigrationRun(
-                options,
-                directory,
-                source,
-                destination,
-                fence(source),
-                hooks(options),
-                clients,
-                cutoverAtOnce,
-                tracker)
-            .advance();
+        if (replacesMembers()) {
+          new MemberReplacement(context).advance();
+        } else {
+          new MigrationRun(context).advance();
+        }
         if (journal.state().outcome().isEmpty()) {
           tracker.enter(Phase.DONE);
           journal.record(Event.ENDED, Map.of("outcome", MigrationOutcome.DONE.name()));
         }
       } catch (AbortedException e) {
-        giveUp(journal, fence(source));
+        if (replacesMembers()) {
+          new MemberReplacement(context).undo();
+        } else {
+          giveUp(journal, fence(source));
+        }
         throw e;
       } catch (IOException | InterruptedException | RuntimeException e) {
         endRun(journal, fence(source), e);
         throw e;
       }
+    }
+  }
+
+  private void requireSameMethod(Journal journal) {
+    boolean replacing = journal.last(Event.REPLACING_MEMBERS).isPresent();
+    if ((replacing || journal.state().seeded().isPresent()) && replacing != replacesMembers()) {
+      throw new LodestoneException(
+              "the migration in "
+                  + directory
+                  + (replacing ? " replaces members" : " fills a new cluster"),
+              "continue it with the settings that it was begun with, or name another directory")
+          .remediedBy(MigrationRemedy.DIRECTORY);
     }
   }
 

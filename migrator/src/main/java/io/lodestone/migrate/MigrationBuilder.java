@@ -2,20 +2,23 @@ package io.lodestone.migrate;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.client.ClientOptions;
+import io.lodestone.client.TlsOptions;
 import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.migrate.MigrationOptions.Hooks;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * Collects the options of a {@link Migration}. One of {@link #toDataDir}, {@link #toStoreDir},
- * {@link #toSeed} and {@link #toRunning} is required; all else has a default. Confined to one
- * thread.
+ * {@link #toSeed}, {@link #toRunning} and {@link #byMembers} is required; all else has a default.
+ * Confined to one thread.
  */
 @NullMarked
 public final class MigrationBuilder {
@@ -40,6 +43,12 @@ public final class MigrationBuilder {
   private Duration leaseGrace = DEFAULT_LEASE_GRACE;
   private Optional<ProxyFleet> proxies = Optional.empty();
   private Optional<ClientSwitch> clients = Optional.empty();
+  private MigrationMethod method = MigrationStrategy.DEFAULT.method();
+  private HashTiming hashTiming = MigrationStrategy.DEFAULT.hashTiming();
+  private boolean copyUsers;
+  private Optional<TlsOptions> peerTls = Optional.empty();
+  private List<MemberSpec> newMembers = List.of();
+  private Optional<MemberHosts> hosts = Optional.empty();
   private MigrationListener listener = MigrationListener.SILENT;
 
   MigrationBuilder(ClientOptions source, ClientOptions destination) {
@@ -51,7 +60,13 @@ public final class MigrationBuilder {
     this(options.source(), options.destination());
     directory = options.directory();
     seed = options.seed();
-    running = seed.isEmpty();
+    method = options.strategy().method();
+    hashTiming = options.strategy().hashTiming();
+    copyUsers = options.strategy().copyUsers();
+    peerTls = options.strategy().peerTls();
+    newMembers = options.strategy().newMembers();
+    hosts = options.strategy().hosts();
+    running = seed.isEmpty() && method != MigrationMethod.BY_MEMBERS;
     lateSeed = options.lateSeed();
     fence = options.fence();
     hooks = options.hooks();
@@ -93,10 +108,64 @@ public final class MigrationBuilder {
     return this;
   }
 
-  /** Fills a destination that runs and is empty through its API. Users and roles are not copied. */
+  /**
+   * Fills a destination that runs and is empty through its API. Users and roles are copied only
+   * with {@link #copyUsers}.
+   */
   @CanIgnoreReturnValue
   public MigrationBuilder toRunning() {
     running = true;
+    return this;
+  }
+
+  /** Replaces the users, roles and passwords of a running destination by those of the source. */
+  @CanIgnoreReturnValue
+  public MigrationBuilder copyUsers() {
+    copyUsers = true;
+    return this;
+  }
+
+  /**
+   * Ships revisions as log entries to the members of {@link #toDataDir}; see {@link
+   * MigrationMethod#BY_LOG}.
+   */
+  @CanIgnoreReturnValue
+  public MigrationBuilder byLog() {
+    method = MigrationMethod.BY_LOG;
+    return this;
+  }
+
+  /**
+   * Sets the files for {@link #byLog} and peer URLs with https; by default those of the
+   * destination.
+   */
+  @CanIgnoreReturnValue
+  public MigrationBuilder peerTls(TlsOptions tls) {
+    peerTls = Optional.of(tls);
+    return this;
+  }
+
+  /**
+   * Replaces the source's members by these, which are in the order of the destination's endpoints.
+   */
+  @CanIgnoreReturnValue
+  public MigrationBuilder byMembers(List<MemberSpec> members) {
+    method = MigrationMethod.BY_MEMBERS;
+    newMembers = members;
+    return this;
+  }
+
+  /** Lets {@code hosts} start the members of {@link #toDataDir}, in place of a start command. */
+  @CanIgnoreReturnValue
+  public MigrationBuilder hosts(MemberHosts hosts) {
+    this.hosts = Optional.of(hosts);
+    return this;
+  }
+
+  /** Sets whether HashKV is compared while writers wait, or afterwards. */
+  @CanIgnoreReturnValue
+  public MigrationBuilder hashTiming(HashTiming hashTiming) {
+    this.hashTiming = hashTiming;
     return this;
   }
 
@@ -196,9 +265,21 @@ public final class MigrationBuilder {
    * Returns the options without the listener and the client switch. Fails as {@link #build} does.
    */
   public MigrationOptions options() {
-    if (running == seed.isPresent()) {
+    if (Stream.of(running, seed.isPresent(), method == MigrationMethod.BY_MEMBERS)
+            .filter(is -> is)
+            .count()
+        != 1) {
       throw new IllegalArgumentException(
-          "a migration needs one destination: toDataDir, toStoreDir, toSeed or toRunning");
+          "a migration needs one destination: toDataDir, toStoreDir, toSeed, toRunning or byMembers");
+    }
+    boolean seededEarly =
+        seed.filter(NewEtcdDirectories.class::isInstance).isPresent() && !lateSeed;
+    if ((method == MigrationMethod.BY_LOG || hosts.isPresent()) && !seededEarly) {
+      throw new IllegalArgumentException("byLog and hosts need toDataDir, and no late seed");
+    }
+    if (method == MigrationMethod.BY_MEMBERS
+        && newMembers.size() != destination.endpoints().size()) {
+      throw new IllegalArgumentException("byMembers needs one endpoint for each new member");
     }
     if (fence == FenceKind.HOOK && (hooks.fence().isEmpty() || hooks.unfence().isEmpty())) {
       throw new IllegalArgumentException("the fence HOOK needs a fence and an unfence command");
@@ -216,6 +297,7 @@ public final class MigrationBuilder {
         timeout,
         pollInterval,
         leaseGrace,
-        proxies);
+        proxies,
+        new MigrationStrategy(method, hashTiming, copyUsers, peerTls, newMembers, hosts));
   }
 }

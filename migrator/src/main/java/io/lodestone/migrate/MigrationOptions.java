@@ -26,6 +26,7 @@ import java.util.Optional;
  * @param leaseGrace how long all leases are kept alive after the cutover, for clients that still
  *     have to find the destination; then each lease gets its granted TTL
  * @param proxies the proxies that hold the clients' writes at a cutover, and are then switched
+ * @param strategy how the data are moved and proved
  */
 public record MigrationOptions(
     ClientOptions source,
@@ -40,13 +41,46 @@ public record MigrationOptions(
     Duration timeout,
     Duration pollInterval,
     Duration leaseGrace,
-    Optional<ProxyFleet> proxies) {
+    Optional<ProxyFleet> proxies,
+    MigrationStrategy strategy) {
 
   public MigrationOptions {
     if (lateSeed && (seed.isEmpty() || fence == FenceKind.AUTH)) {
       throw new IllegalArgumentException(
           "seeding late needs data to write, and a fence that leaves users and roles alone");
     }
+  }
+
+  /** The options of a migration with the default strategy. */
+  public MigrationOptions(
+      ClientOptions source,
+      ClientOptions destination,
+      Path directory,
+      Optional<DestinationSeed> seed,
+      boolean lateSeed,
+      FenceKind fence,
+      Hooks hooks,
+      boolean cutoverWhenSteady,
+      boolean keepWayBack,
+      Duration timeout,
+      Duration pollInterval,
+      Duration leaseGrace,
+      Optional<ProxyFleet> proxies) {
+    this(
+        source,
+        destination,
+        directory,
+        seed,
+        lateSeed,
+        fence,
+        hooks,
+        cutoverWhenSteady,
+        keepWayBack,
+        timeout,
+        pollInterval,
+        leaseGrace,
+        proxies,
+        MigrationStrategy.DEFAULT);
   }
 
   /** The options of a migration without proxies. */

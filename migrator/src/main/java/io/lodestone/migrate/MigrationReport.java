@@ -21,7 +21,8 @@ import java.util.OptionalLong;
  *     far
  * @param rehearsedMillis how long the comparison of both clusters took that was made before writes
  *     were stopped; empty if there was none
- * @param proof how both clusters were proved equal: {@code HASH_KV} or {@code DIGEST}
+ * @param proof how both clusters were proved equal: {@code HASH_KV}, {@code DIGEST}, or {@code
+ *     RUNNING_DIGEST} until HashKV has followed; or {@link #FAILED_PROOF}
  * @param lastFailure the failure of the newest run; empty if it has not failed
  */
 public record MigrationReport(
@@ -31,6 +32,9 @@ public record MigrationReport(
     OptionalLong rehearsedMillis,
     Optional<String> proof,
     Optional<String> lastFailure) {
+
+  /** The proof of a migration whose sides were found to differ after the cutover. */
+  public static final String FAILED_PROOF = "FAILED";
 
   public MigrationReport {
     phases = List.copyOf(phases);
@@ -47,7 +51,9 @@ public record MigrationReport(
         phases(entries),
         waited(entries),
         rehearsed(entries),
-        last(entries, Event.PROVED).map(entry -> entry.facts().get("proof")),
+        last(entries, Event.DIFFERED).isPresent()
+            ? Optional.of(FAILED_PROOF)
+            : last(entries, Event.PROVED).map(entry -> entry.facts().get("proof")),
         lastFailure(entries));
   }
 
@@ -87,6 +93,9 @@ public record MigrationReport(
             entries.stream().takeWhile(entry -> entry.event() != Event.OPENED).toList(),
             Event.FENCING);
     Optional<JournalEntry> opened = last(entries, Event.OPENED);
+    if (opened.isPresent() && last(entries, Event.REPLACING_MEMBERS).isPresent()) {
+      return OptionalLong.of(0);
+    }
     return fenced.isPresent() && opened.isPresent()
         ? OptionalLong.of(Duration.between(fenced.get().at(), opened.get().at()).toMillis())
         : OptionalLong.empty();

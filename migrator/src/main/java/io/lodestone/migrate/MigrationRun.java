@@ -5,7 +5,7 @@ import io.lodestone.client.CompactionProbe;
 import io.lodestone.client.EtcdClusterSource;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.FollowOptions;
-import io.lodestone.compare.ClusterComparison;
+import io.lodestone.client.KineSource;
 import io.lodestone.compare.ComparisonResult;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.migrate.journal.JournalEntry.Event;
@@ -14,6 +14,7 @@ import io.lodestone.migrate.journal.Phase;
 import io.lodestone.migrate.lockstep.HistorySynthesisOptions;
 import io.lodestone.migrate.lockstep.RevisionReplaySink;
 import io.lodestone.migrate.remedy.MigrationRemedy;
+import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem.Reason;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,41 +36,24 @@ final class MigrationRun {
   private static final Duration LEASE_REFRESH = Duration.ofHours(1);
   private static final long POLL_MILLIS = 100;
 
-  /**
-   * A shell command that does nothing. It is run early, since the first command takes longer than
-   * those after it.
-   */
-  private static final String NOTHING = ":";
-
+  private final MigrationContext migration;
   private final MigrationOptions options;
   private final MigrationDirectory directory;
   private final EtcdConnection source;
   private final EtcdConnection destination;
   private final Fence fence;
-  private final HookRunner hooks;
-  private final ClientSwitch clients;
   private final boolean cutoverAtOnce;
   private final MigrationStateTracker tracker;
 
-  MigrationRun(
-      MigrationOptions options,
-      MigrationDirectory directory,
-      EtcdConnection source,
-      EtcdConnection destination,
-      Fence fence,
-      HookRunner hooks,
-      ClientSwitch clients,
-      boolean cutoverAtOnce,
-      MigrationStateTracker tracker) {
-    this.options = options;
-    this.directory = directory;
-    this.source = source;
-    this.destination = destination;
-    this.fence = fence;
-    this.hooks = hooks;
-    this.clients = clients;
-    this.cutoverAtOnce = cutoverAtOnce;
-    this.tracker = tracker;
+  MigrationRun(MigrationContext migration) {
+    this.migration = migration;
+    this.options = migration.options();
+    this.directory = migration.directory();
+    this.source = migration.source();
+    this.destination = migration.destination();
+    this.fence = migration.fence();
+    this.cutoverAtOnce = migration.cutoverAtOnce();
+    this.tracker = migration.tracker();
   }
 
   /**
@@ -79,6 +64,8 @@ final class MigrationRun {
     MigrationState state = tracker.journal().state();
     if (state.opened()) {
       finish();
+    } else if (source.isKine() && options.seed().isEmpty()) {
+      Preflight.requireNoProblem(KineChecks.of(options));
     } else if (seedsLate(state)) {
       seedLate(options.seed().get(), Map.of());
     } else {
@@ -91,6 +78,9 @@ final class MigrationRun {
    * as they are, as long as the source is still fenced.
    */
   private boolean seedsLate(MigrationState state) {
+    if (source.isKine()) {
+      return true;
+    }
     boolean wanted = options.lateSeed() || (state.late() && options.seed().isPresent());
     return wanted && !(state.late() && state.fenced() && state.seeded().isPresent());
   }
@@ -127,26 +117,29 @@ final class MigrationRun {
     late.begin(rates);
     DestinationSeeding seeding = new DestinationSeeding(seed, tracker);
     if (state.phase().filter(phase -> phase.compareTo(Phase.SEED) >= 0).isPresent()) {
-      late.stopDestination(hooks, options.hooks().stop());
+      late.stopDestination(migration.hooks(), options.hooks().stop());
       seeding.discard();
     }
     preflight(Optional.empty());
     tracker.enter(Phase.WATCH_SOURCE);
     try (RevisionStream stream =
-            clusterSource(source, MigrationDirectory.SPOOL).openAtBase(Reason.INITIAL);
+            clusterSource(source, MigrationDirectory.SPOOL, () -> false)
+                .openAtBase(Reason.INITIAL);
         OfflineDestinationWriter writer = seeding.destinationWriter()) {
       long last = late.follow(stream, writer, atOnce);
       tracker.enter(Phase.LATE_SEED);
       writer.finish();
       start();
-      try (RevisionReplaySink sink = sink()) {
-        requireAt(sink.revision(), last);
-        sink.limitTimeout(FenceAndDrain.TIMEOUT);
-        CutoverVerification verification = handover(sink);
-        verification.requireSameUsers(
-            "leave them alone while writers wait, then ask for the cutover again");
+      try (DestinationReplay replay = new DestinationReplay(sink());
+          CutoverVerification verification = new CutoverVerification(migration, replay)) {
+        requireAt(replay.revision(), last);
+        replay.enterFence(FenceAndDrain.TIMEOUT);
+        if (!source.isKine()) {
+          verification.requireSameUsers(
+              "leave them alone while writers wait, then ask for the cutover again");
+        }
         verification.prove(last);
-        cutOver(sink);
+        cutOver(replay);
       }
     }
   }
@@ -161,36 +154,46 @@ final class MigrationRun {
   private void synthesizeHistory(MigrationState state) throws IOException, InterruptedException {
     preflight(state.synthesizing());
     tracker.enter(Phase.WATCH_SOURCE);
-    try (RevisionStream stream =
-            clusterSource(source, MigrationDirectory.SPOOL).openAtBase(Reason.INITIAL);
-        RevisionReplaySink sink = sink()) {
+    try (RevisionStream stream = sourceChanges().openAtBase(Reason.INITIAL);
+        DestinationReplay replay = new DestinationReplay(sink())) {
       tracker.enter(Phase.SEED);
-      long seeded =
-          new CatchUpReplication(stream, new DestinationReplay(sink), source::revision, tracker)
-              .takeBase();
+      long seeded = new CatchUpReplication(stream, replay, source::revision, tracker).takeBase();
       tracker.journal().record(Event.SEEDED, Map.of("revision", Long.toString(seeded)));
-      follow(stream, sink, cutoverAtOnce);
+      follow(stream, replay, cutoverAtOnce);
     }
   }
 
   private void seed(DestinationSeed seed) throws IOException, InterruptedException {
-    DestinationSeeding seeding = new DestinationSeeding(seed, tracker);
+    DestinationSeeding seeding =
+        options.strategy().method() == MigrationMethod.BY_LOG
+            ? DestinationSeeding.withPlaceholders(new LogShipping(migration).seed(), tracker)
+            : new DestinationSeeding(seed, tracker);
     if (tracker.journal().state().phase().filter(MigrationRun::hasTouchedTargets).isPresent()) {
       seeding.discard();
     }
     preflight(Optional.empty());
     tracker.enter(Phase.WATCH_SOURCE);
-    try (RevisionStream stream =
-        clusterSource(source, MigrationDirectory.SPOOL).openAtBase(Reason.INITIAL)) {
+    try (RevisionStream stream = sourceChanges().openAtBase(Reason.INITIAL)) {
       tracker.enter(Phase.SEED);
       seeding.write(stream);
-      start();
       long seeded = tracker.journal().state().seeded().orElseThrow();
-      try (RevisionReplaySink sink = sink()) {
-        requireAt(sink.revision(), seeded);
-        follow(stream, sink, cutoverAtOnce);
+      try (RunningDestination started = startDestination()) {
+        requireAt(started.revision(), seeded);
+        follow(stream, started, cutoverAtOnce);
       }
     }
+  }
+
+  private RunningDestination startDestination() throws IOException, InterruptedException {
+    if (LogShipping.isUnderWay(tracker.journal())) {
+      LogShipping shipping = new LogShipping(migration);
+      if (tracker.journal().last(Event.HANDING_OVER).isEmpty()) {
+        return shipping.lead();
+      }
+      shipping.resumeHandOver();
+    }
+    start();
+    return new DestinationReplay(sink());
   }
 
   /**
@@ -201,9 +204,7 @@ final class MigrationRun {
   }
 
   private void start() throws IOException, InterruptedException {
-    if (!DestinationSeeding.answers(destination, destination.endpoints().get(0))) {
-      hooks.run("start", options.hooks().start());
-    }
+    DestinationSeeding.startUnlessRunning(migration);
     DestinationSeeding.awaitStart(destination, options.timeout(), tracker);
     if (destination.clusterId() == source.clusterId()) {
       throw new LodestoneException(
@@ -221,12 +222,12 @@ final class MigrationRun {
   }
 
   private void goOn(MigrationState state) throws IOException, InterruptedException {
-    start();
-    try (RevisionReplaySink sink = sink()) {
-      requireSameHistory(sink, state.seeded().getAsLong());
-      try (RevisionStream stream =
-          clusterSource(source, MigrationDirectory.SPOOL).openAfter(sink.revision())) {
-        follow(stream, sink, cutoverAtOnce || state.fenced());
+    try (RunningDestination started = startDestination()) {
+      if (started instanceof DestinationReplay replay) {
+        requireSameHistory(replay.sink(), state.seeded().getAsLong());
+      }
+      try (RevisionStream stream = sourceChanges().openAfter(started.revision())) {
+        follow(stream, started, cutoverAtOnce || state.fenced());
       }
     }
   }
@@ -250,7 +251,7 @@ final class MigrationRun {
       return; // the source cannot say any more; following it will ask for a new base
     }
     sink.compact(compacted);
-    if (!comparison().keysAt(reached).equal()) {
+    if (migration.hashesInFence() && !migration.comparison().keysAt(reached).equal()) {
       throw wentAnotherWay("the destination has another revision " + reached + " than the source");
     }
   }
@@ -263,67 +264,32 @@ final class MigrationRun {
         .remediedBy(MigrationRemedy.ABORT, MigrationRemedy.DIRECTORY);
   }
 
-  private void follow(RevisionStream stream, RevisionReplaySink sink, boolean atOnce)
+  private void follow(RevisionStream stream, RunningDestination receiver, boolean atOnce)
       throws IOException, InterruptedException {
-    CatchUpReplication replication =
-        new CatchUpReplication(stream, new DestinationReplay(sink), source::revision, tracker);
-    if (mayTurnLate()) {
-      replication.endingWhenOutrun();
+    try (SourceFollowing following = new SourceFollowing(migration, stream, receiver)) {
+      following.run(atOnce);
     }
-    tracker.enter(Phase.CATCH_UP);
-    replication.catchUp();
-    tracker.enter(Phase.STEADY);
-    replication.followUntilCutover(atOnce);
-    CutoverVerification verification = handover(sink);
-    if (!tracker.journal().state().fenced()) {
-      fence.prepare();
-      verification.rehearse();
-      if (options.seed().isPresent()) {
-        verification.requireSameUsers(
-            "make the same change on the destination, or begin again with another migration"
-                + " directory and fresh data directories, which also brings passwords",
-            MigrationRemedy.DIRECTORY);
-      }
-      hooks.run("rehearsal", Optional.of(NOTHING));
-      replication.closeUp();
-    }
-    sink.limitTimeout(FenceAndDrain.TIMEOUT);
-    verification.prove(new FenceAndDrain(source, fence, replication, tracker).run());
-    cutOver(sink);
-  }
-
-  /**
-   * Whether the run may switch to late seeding. It may not if a person would have to stop the
-   * destination.
-   */
-  private boolean mayTurnLate() {
-    return options.seed().isPresent()
-        && options.hooks().stop().isPresent()
-        && options.fence() != FenceKind.AUTH
-        && !tracker.journal().state().fenced();
-  }
-
-  private CutoverVerification handover(RevisionReplaySink sink) throws IOException {
-    return new CutoverVerification(source, destination, sink, comparison(), tracker);
+    receiver.open();
+    cutOver(receiver);
   }
 
   /** Completes a cutover that an earlier run had begun. */
   private void finish() throws IOException, InterruptedException {
-    try (RevisionReplaySink sink = sink()) {
-      cutOver(sink);
+    try (DestinationReplay replay = new DestinationReplay(sink())) {
+      cutOver(replay);
     }
   }
 
-  private void cutOver(RevisionReplaySink sink) throws IOException, InterruptedException {
-    StatusAfterCutover status = new StatusAfterCutover(destination, tracker, sink.leases());
-    Cutover cutover = new Cutover(sink, clients, options, tracker, status);
+  private void cutOver(RunningDestination receiver) throws IOException, InterruptedException {
+    StatusAfterCutover status = new StatusAfterCutover(destination, tracker, receiver.leases());
+    Cutover cutover = new Cutover(migration, receiver, status);
     if (!options.keepWayBack()) {
       cutover.run();
       return;
     }
     try (ReverseReplication reverse = wayBack()) {
       cutover.run();
-      sink.close(); // from here on, leases at the destination are their clients' business
+      receiver.close(); // from here on, leases at the destination are their clients' business
       keep(reverse, status);
     }
   }
@@ -352,10 +318,11 @@ final class MigrationRun {
           source,
           destination,
           fence,
-          clusterSource(destination, "spool-back").openAfter(lastCommon(last, sink.revision())),
+          clusterSource(destination, "spool-back", () -> false)
+              .openAfter(lastCommon(last, sink.revision())),
           sink,
-          comparison(),
-          clusterSource(source, "spool-source"),
+          migration.comparison(),
+          clusterSource(source, "spool-source", () -> true),
           tracker);
     } catch (IOException | InterruptedException | RuntimeException e) {
       sink.close();
@@ -371,28 +338,35 @@ final class MigrationRun {
     boolean repeated =
         ofSource > atCutover
             && ofSource <= destination.revision()
-            && comparison().keysIfComparableAt(ofSource).map(ComparisonResult::equal).orElse(false);
+            && migration
+                .comparison()
+                .keysIfComparableAt(ofSource)
+                .map(ComparisonResult::equal)
+                .orElse(false);
     return repeated ? ofSource : atCutover;
   }
 
-  private EtcdClusterSource clusterSource(EtcdConnection cluster, String spool) throws IOException {
+  /** Changes of users bring no new base: {@link UserTransfer} copies them once, at the cutover. */
+  private RevisionSource sourceChanges() throws IOException {
+    return clusterSource(source, MigrationDirectory.SPOOL, () -> true);
+  }
+
+  private RevisionSource clusterSource(
+      EtcdConnection cluster, String spool, BooleanSupplier ignoresUsers) throws IOException {
     FollowOptions follow =
         FollowOptions.in(directory.fresh(spool))
             .withIntervals(options.pollInterval(), USERS_INTERVAL, LEASE_REFRESH)
-            .withOwnAuthChanges(() -> cluster.equals(source) && fencesByRoles());
-    return new EtcdClusterSource(cluster, SnapshotFileSource::new, follow, Clock.systemUTC());
-  }
-
-  /** Whether the fence may be changing the source's roles now. May be called from any thread. */
-  private boolean fencesByRoles() {
-    return options.fence() == FenceKind.AUTH && tracker.phase().compareTo(Phase.FENCE) >= 0;
+            .withOwnAuthChanges(ignoresUsers);
+    return cluster.isKine()
+        ? KineSource.following(cluster, follow, Clock.systemUTC())
+        : new EtcdClusterSource(cluster, SnapshotFileSource::new, follow, Clock.systemUTC());
   }
 
   private RevisionReplaySink sink() throws IOException, InterruptedException {
     Set<Reason> bases =
         options.seed().isPresent()
             ? EnumSet.of(Reason.COMPACTED)
-            : EnumSet.of(Reason.INITIAL, Reason.COMPACTED, Reason.AUTH_CHANGED);
+            : EnumSet.of(Reason.INITIAL, Reason.COMPACTED);
     HistorySynthesisOptions synthesis =
         new HistorySynthesisOptions(
             new SnapshotFileBuffer(directory.fresh("base")),
@@ -400,9 +374,5 @@ final class MigrationRun {
             new HistorySynthesisProgress(destination, options.seed().isEmpty(), tracker));
     return RevisionReplaySink.synthesizing(
         destination, source::grantedTtlSeconds, options.timeout(), synthesis);
-  }
-
-  private ClusterComparison comparison() throws IOException {
-    return new ClusterComparison(source, destination, directory.fresh("work"));
   }
 }

@@ -7,6 +7,7 @@ import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.AuthState;
 import io.lodestone.revisions.StreamItem.Complete;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,12 +23,17 @@ final class OfflineDestinationWriter implements RevisionReceiver, AutoCloseable 
   private static final long USUAL_REQUEST_BYTES = 3L << 19;
 
   private final RevisionSink sink;
+  private final boolean placeholders;
   private final MigrationStateTracker tracker;
   private long revision;
   private long authRevision;
   private long largestRow;
 
-  OfflineDestinationWriter(RevisionSink sink, MigrationStateTracker tracker) {
+  /**
+   * @param placeholders whether the data are those of a cluster that follows a shipped log
+   */
+  OfflineDestinationWriter(RevisionSink sink, boolean placeholders, MigrationStateTracker tracker) {
+    this.placeholders = placeholders;
     this.sink = sink;
     this.tracker = tracker;
   }
@@ -75,11 +81,14 @@ final class OfflineDestinationWriter implements RevisionReceiver, AutoCloseable 
           .addKeyValue("bytes", largestRow)
           .log("the source has a large value: the destination needs its --max-request-bytes");
     }
-    tracker
-        .journal()
-        .record(
-            Event.SEEDED,
-            Map.of("revision", Long.toString(last), "largestRow", Long.toString(largestRow)));
+    Map<String, String> facts = new HashMap<>();
+    facts.put("revision", Long.toString(last));
+    facts.put("largestRow", Long.toString(largestRow));
+    facts.put("authRevision", Long.toString(authRevision));
+    if (placeholders) {
+      facts.put("placeholders", "true");
+    }
+    tracker.journal().record(Event.SEEDED, facts);
   }
 
   @Override

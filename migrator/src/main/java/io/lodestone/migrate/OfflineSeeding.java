@@ -3,7 +3,6 @@ package io.lodestone.migrate;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.client.UnavailableException;
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.journal.MigrationState;
 import io.lodestone.migrate.journal.Phase;
@@ -76,12 +75,7 @@ final class OfflineSeeding {
   }
 
   private boolean answers(Endpoint endpoint) {
-    try {
-      destination.status(endpoint);
-      return true;
-    } catch (UnavailableException e) {
-      return false;
-    }
+    return DestinationSeeding.isRunning(destination, endpoint);
   }
 
   /**

@@ -49,17 +49,29 @@ final class Preflight {
       return learners; // they would refuse the other checks
     }
     long bytes = members();
-    alarms();
-    access();
+    if (source.isKine()) {
+      checks.addAll(KineChecks.of(options));
+    } else {
+      alarms();
+      access();
+    }
     options.proxies().map(ProxyFleet::checks).ifPresent(checks::addAll);
-    rate();
+    if (!source.isKine()) {
+      rate();
+      checks.add(
+          PreflightCheck.fine(
+              "wait",
+              "writers will wait for about "
+                  + WaitEstimate.millis(source, options, bytes)
+                  + " ms, and for the cutover command"));
+    }
     checkFreeSpace(options.directory(), 2 * bytes);
-    if (options.lateSeed()) {
+    if (options.lateSeed() || source.isKine()) {
       lateSeed();
     }
     if (options.seed().isPresent()) {
       target(options.seed().get(), bytes);
-    } else {
+    } else if (!source.isKine()) {
       checks.addAll(
           new RunningDestinationCheck(Optional.of(source), destination, synthesis).checks());
     }
@@ -96,7 +108,8 @@ final class Preflight {
     for (Endpoint endpoint : source.endpoints()) {
       StatusResponse status = source.status(endpoint);
       bytes = Math.max(bytes, status.getDbSize());
-      String what = endpoint + " is etcd " + status.getVersion();
+      String what =
+          endpoint + (source.isKine() ? " is kine, as etcd " : " is etcd ") + status.getVersion();
       checks.add(
           EtcdVersion.of(status).canBeMoved()
               ? PreflightCheck.fine("source", what + ", " + (status.getDbSize() >> 20) + " MiB")
@@ -160,14 +173,31 @@ final class Preflight {
     double rate = (source.revision() - before) / seconds;
     String what = "the source makes " + Math.round(rate) + " revisions a second";
     checks.add(
-        rate > FAST_SOURCE && !options.lateSeed()
+        rate > FAST_SOURCE
+                && !options.lateSeed()
+                && options.strategy().method() == MigrationMethod.BY_API
             ? PreflightCheck.warning(
                     "rate",
                     what,
-                    "a destination repeats some 1000 a second, one after the other: migrate at a"
-                        + " quieter time, on faster disks, or with a late seed")
-                .remediedBy(MigrationRemedy.LATE_SEED)
+                    "a destination repeats some 1000 a second through its API: ship the log to new members of etcd, or else migrate at a"
+                        + " quieter time or with a late seed")
+                .remediedBy(MigrationRemedy.BY_LOG, MigrationRemedy.LATE_SEED)
             : PreflightCheck.fine("rate", what));
+    recommendMethod();
+  }
+
+  private void recommendMethod() {
+    if (options.strategy().method() == MigrationMethod.BY_API
+        && options.seed().filter(NewEtcdDirectories.class::isInstance).isPresent()) {
+      checks.add(
+          new PreflightCheck(
+              "method",
+              PreflightCheck.Verdict.FINE,
+              "revisions are repeated through the API",
+              "better: replace the members if old and new ones can reach each other and are at most one release apart;"
+                  + " else ship the log if this machine can reach the new peer URLs",
+              List.of(MigrationRemedy.BY_MEMBERS, MigrationRemedy.BY_LOG)));
+    }
   }
 
   private void lateSeed() {

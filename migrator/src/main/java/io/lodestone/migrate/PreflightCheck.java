@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * The result of one check before a migration. Immutable.
  *
- * @param hint what to do about it; empty where all is well
+ * @param hint what to do about it; empty if there is no advice
  * @param remedies what the hint advises
  */
 public record PreflightCheck(
@@ -47,7 +47,7 @@ public record PreflightCheck(
         name, Verdict.PROBLEM, failure.getMessage(), failure.hint(), failure.remedies());
   }
 
-  PreflightCheck remediedBy(Remedy remedy) {
-    return new PreflightCheck(name, verdict, detail, hint, List.of(remedy));
+  PreflightCheck remediedBy(Remedy... advised) {
+    return new PreflightCheck(name, verdict, detail, hint, List.of(advised));
   }
 }

@@ -6,7 +6,6 @@ import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.client.CompactionProbe;
 import io.lodestone.client.Endpoint;
-import io.lodestone.client.EtcdClusterSource;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.RetryingCalls;
 import io.lodestone.compare.ClusterComparison;
@@ -17,6 +16,7 @@ import io.lodestone.migrate.lockstep.DivergedException;
 import io.lodestone.migrate.lockstep.RevisionReplaySink;
 import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.revisions.RevisionRecord;
+import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.RevisionStream;
 import java.io.IOException;
 import java.time.Duration;
@@ -38,7 +38,7 @@ final class ReverseReplication implements AutoCloseable {
   private final RevisionStream stream;
   private final RevisionReplaySink sink;
   private final ClusterComparison comparison;
-  private final EtcdClusterSource sourceHistory;
+  private final RevisionSource sourceHistory;
   private final MigrationStateTracker tracker;
 
   /**
@@ -53,7 +53,7 @@ final class ReverseReplication implements AutoCloseable {
       RevisionStream stream,
       RevisionReplaySink sink,
       ClusterComparison comparison,
-      EtcdClusterSource sourceHistory,
+      RevisionSource sourceHistory,
       MigrationStateTracker tracker) {
     this.source = source;
     this.destination = destination;

@@ -12,7 +12,7 @@ import java.util.Optional;
  * cluster, during a migration or its rollback. Revisions that are waiting are passed on together.
  */
 final class RevisionTransfer {
-  private static final int MOST_ITEMS = 512;
+  static final int MOST_ITEMS = 512;
   private static final long MOST_BYTES = 1 << 20;
 
   private final RevisionStream stream;

@@ -20,9 +20,8 @@ final class SourceTooFastException extends LodestoneException {
             + writtenPerSecond
             + " revisions a second, the destination repeats "
             + replayedPerSecond,
-        "seed the destination late, or give a stop command, with which the migration does"
-            + " that itself");
-    remediedBy(MigrationRemedy.LATE_SEED, MigrationRemedy.STOP_COMMAND);
+        "begin again and ship the log; or seed the destination late, or give a stop command, with which the migration does that itself");
+    remediedBy(MigrationRemedy.BY_LOG, MigrationRemedy.LATE_SEED, MigrationRemedy.STOP_COMMAND);
     this.writtenPerSecond = writtenPerSecond;
     this.replayedPerSecond = replayedPerSecond;
   }

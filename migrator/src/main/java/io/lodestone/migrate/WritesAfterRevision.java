@@ -2,8 +2,8 @@ package io.lodestone.migrate;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyText;
-import io.lodestone.client.EtcdClusterSource;
 import io.lodestone.revisions.RevisionRecord;
+import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.BaseStart;
@@ -35,7 +35,7 @@ final class WritesAfterRevision {
    * @param counts selects the writes to describe
    */
   static String of(
-      EtcdClusterSource cluster, long revision, long head, Predicate<RevisionRecord> counts)
+      RevisionSource cluster, long revision, long head, Predicate<RevisionRecord> counts)
       throws IOException, InterruptedException {
     Set<ByteString> keys = new LinkedHashSet<>();
     long writes = 0;

@@ -27,7 +27,7 @@ final class AbortTest {
   static Stream<Phase> phases() {
     List<Phase> some = List.of(Phase.SEED, Phase.STEADY, Phase.FENCE, Phase.CONSISTENCY_CHECK);
     return Stream.of(Phase.values())
-        .filter(phase -> phase.compareTo(Phase.CUTOVER) < 0 && phase != Phase.LATE_SEED)
+        .filter(phase -> phase.compareTo(Phase.HANDOVER) < 0 && phase != Phase.LATE_SEED)
         .filter(phase -> Boolean.getBoolean("lodestone.migrate.allPairs") || some.contains(phase));
   }
 

@@ -23,7 +23,8 @@ final class KilledMigrationTest {
   private static final int TIMEOUT_SECONDS = 90;
 
   /** Phases that only a migration of another kind comes to. */
-  private static final Set<Phase> OTHERWISE = Set.of(Phase.LATE_SEED, Phase.REVERSE_SYNC);
+  private static final Set<Phase> OTHERWISE =
+      Set.of(Phase.LATE_SEED, Phase.HANDOVER, Phase.REMOVE_MEMBERS, Phase.REVERSE_SYNC);
 
   @TempDir Path folder;
 

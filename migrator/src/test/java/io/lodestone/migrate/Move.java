@@ -55,6 +55,7 @@ final class Move implements AutoCloseable {
   private boolean wayBack;
   private boolean running;
   private boolean late;
+  private UnaryOperator<MigrationBuilder> tuning = UnaryOperator.identity();
   private FenceKind fence = FenceKind.ALARM;
   private MigrationOptions.Hooks hooks = MigrationOptions.Hooks.NONE;
   private final List<FlakyTcpProxy> toSource = new ArrayList<>();
@@ -165,6 +166,12 @@ final class Move implements AutoCloseable {
     return this;
   }
 
+  /** Changes each migration's options further. */
+  Move tuned(UnaryOperator<MigrationBuilder> change) {
+    tuning = change;
+    return this;
+  }
+
   boolean isSeededLate() {
     return late;
   }
@@ -247,7 +254,7 @@ final class Move implements AutoCloseable {
             plain.timeout(),
             plain.pollInterval(),
             plain.leaseGrace());
-    return Migration.builder(options).listener(new Listener()).build();
+    return tuning.apply(Migration.builder(options)).listener(new Listener()).build();
   }
 
   private final class Listener implements MigrationListener {
@@ -263,6 +270,7 @@ final class Move implements AutoCloseable {
 
   /** Runs a migration on a thread of its own; fails as the run does. */
   CompletableFuture<Void> start(Migration migration) {
+    entered.clear();
     newest =
         CompletableFuture.runAsync(
             () -> {

@@ -312,7 +312,7 @@ final class PreflightTest {
   }
 
   @Test
-  void usersThatChangedWhileNoRunFollowedAreFoundBeforeTheFence() throws Exception {
+  void usersThatChangedWhileNoRunFollowedArriveWithTheirPasswords() throws Exception {
     try (Move move = ofUser("root", "r")) {
       Migration first = move.migration(false);
       CompletableFuture<Void> run = move.start(first);
@@ -320,13 +320,31 @@ final class PreflightTest {
       move.awaitPhase(run, Phase.STEADY);
       first.stop();
       assertThat(Move.failure(run)).hasMessageContaining("was stopped");
-      move.source.etcdctl("--user=root:r", "user", "add", "eve:e");
-      assertThatThrownBy(() -> move.migration(true).run()).hasMessageContaining("user eve differs");
-      assertThat(move.report().state().fenced()).isFalse();
-      assertThat(move.source.etcdctl("--user=root:r", "put", "goes", "on")).contains("OK");
-      destination.etcdctl("--user=root:r", "user", "add", "eve:e");
+      for (String change :
+          List.of(
+              "user add eve:e",
+              "role add app",
+              "role grant-permission app write /app/ --prefix",
+              "user grant-role eve app",
+              "user delete ann")) {
+        move.source.etcdctl(("--user=root:r " + change).split(" ", -1));
+      }
       move.migration(true).run();
       move.assertEqualAtEveryRevision();
+      assertThat(destination.etcdctl("--user=eve:e", "put", "/app/x", "1")).contains("OK");
+      assertThat(destination.etcdctl("--user=mover:m", "user", "list").lines())
+          .containsExactly("eve", "mover", "root");
+    }
+  }
+
+  @Test
+  void aRunningDestinationGetsTheUsersIfThatIsAskedFor() throws Exception {
+    try (Move move = ofUser("root", "r").tuned(MigrationBuilder::copyUsers).intoRunning()) {
+      move.migration(true).run();
+      assertThat(move.destination().etcdctl("--user=mover:m", "user", "list").lines())
+          .containsExactly("ann", "mover", "root");
+      assertThatThrownBy(() -> move.destination().etcdctl("put", "a", "1"))
+          .hasMessageContaining("user name is empty");
     }
   }
 

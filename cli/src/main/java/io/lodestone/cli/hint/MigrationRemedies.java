@@ -19,9 +19,13 @@ final class MigrationRemedies {
       case VERIFY -> "'lodestone migrate verify' compares both sides";
       case COPY -> "'lodestone migrate copy' copies keys";
       case DIRECTORY -> "--dir names the migration's directory";
+      case FENCE_COMMAND -> "use --fence hook with --fence-command";
       case ALARM_FENCE -> "use --fence alarm";
       case WRITE_DATA -> "use --to-data-dir or --to-store-dir";
       case LATE_SEED -> "use --late-seed";
+      case BY_LOG -> "use --by-log";
+      case BY_MEMBERS -> "use --by-members";
+      case PEER_CERTIFICATE -> "--to-peer-cacert, --to-peer-cert and --to-peer-key name the files";
       case START_COMMAND -> "--start-command names it";
       case STOP_COMMAND -> "--stop-command names the stop command";
       case CLUSTER_TOKEN -> "--to-initial-cluster-token sets it";

@@ -4,6 +4,8 @@ import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.CommaList;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.option.SettingsFileOption;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.metrics.MetricsServer;
 import io.lodestone.migrate.FenceKind;
 import io.lodestone.migrate.Migration;
@@ -42,6 +44,7 @@ public final class MigrationSettings {
   @Mixin private final MigrationDirOption directory = new MigrationDirOption();
   @Mixin private final ClusterOptions source = new ClusterOptions();
   @Mixin private final DestinationOptions destination = new DestinationOptions();
+  @Mixin private final StrategyOptions strategy = new StrategyOptions();
 
   @Option(
       names = "--to-initial-cluster",
@@ -74,7 +77,7 @@ public final class MigrationSettings {
       names = "--to-running",
       description =
           "instead: the destination runs and is empty, and gets everything through its API, one transaction "
-              + "for each revision; users and roles are not taken over")
+              + "for each revision; users and roles come only with --copy-users")
   private boolean running;
 
   @Option(
@@ -214,8 +217,9 @@ public final class MigrationSettings {
 
   /** Returns a builder with these options. Fails with a usage error if they do not fit together. */
   MigrationBuilder builder() throws IOException {
+    ClientOptions to = destination.toClientOptions(source);
     MigrationBuilder migration =
-        Migration.builder(source.toClientOptions(), destination.toClientOptions(source))
+        Migration.builder(source.toClientOptions(), to)
             .directory(directory.path())
             .fence(fence)
             .hooks(
@@ -230,6 +234,12 @@ public final class MigrationSettings {
             .pollInterval(pollInterval)
             .leaseGrace(leaseGrace);
     requireConsistentFlags();
+    List<MemberSpec> members =
+        initialCluster.isEmpty()
+            ? List.of()
+            : InitialCluster.parse(token, initialCluster).members();
+    requireOneForEachMember(members.size(), to.endpoints().size());
+    strategy.applyTo(migration, members, to.tls());
     dataDir.ifPresent(
         parent -> migration.toDataDir(parent, InitialCluster.parse(token, initialCluster)));
     storeDir.ifPresent(migration::toStoreDir);
@@ -258,15 +268,23 @@ public final class MigrationSettings {
   }
 
   private void requireConsistentFlags() {
-    if (Stream.of(dataDir.isPresent(), storeDir.isPresent(), running).filter(is -> is).count()
+    if (Stream.of(dataDir.isPresent(), storeDir.isPresent(), running, strategy.replacesMembers())
+            .filter(is -> is)
+            .count()
         != 1) {
       throw misuse(
-          "a migration needs one destination: --to-data-dir, --to-store-dir or --to-running");
+          "a migration needs one destination: --to-data-dir, --to-store-dir, --to-running or --by-members");
     }
     if (fence == FenceKind.HOOK && (fenceCommand.isEmpty() || unfenceCommand.isEmpty())) {
       throw misuse("--fence hook needs --fence-command and --unfence-command");
     }
-    if (lateSeed && running) {
+    if (strategy.needsEarlySeed() && (dataDir.isEmpty() || lateSeed)) {
+      throw misuse("--by-log and --hosts need --to-data-dir, and no --late-seed");
+    }
+    if (strategy.hosts() > 0 && (startCommand.isPresent() || stopCommand.isPresent())) {
+      throw misuse("--hosts takes the place of --start-command and --stop-command");
+    }
+    if (lateSeed && (running || strategy.replacesMembers())) {
       throw misuse("--late-seed needs data to write: --to-data-dir or --to-store-dir");
     }
     if (lateSeed && fence == FenceKind.AUTH) {
@@ -275,6 +293,17 @@ public final class MigrationSettings {
     if (dataDir.isPresent() && initialCluster.isEmpty()) {
       throw misuse(
           "--to-data-dir needs the new members: --to-initial-cluster m1=http://10.0.0.1:2380,m2=...");
+    }
+  }
+
+  private void requireOneForEachMember(int members, int endpoints) {
+    if (strategy.replacesMembers() && members != endpoints) {
+      throw misuse(
+          "--by-members needs the new members in --to-initial-cluster, and one of --to-endpoints for each, in the same order");
+    }
+    if (strategy.hosts() > 0 && strategy.hosts() != members) {
+      throw misuse(
+          "--hosts needs one host for each member of --to-initial-cluster, in the same order");
     }
   }
 

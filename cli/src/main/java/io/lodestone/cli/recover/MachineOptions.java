@@ -1,7 +1,7 @@
 package io.lodestone.cli.recover;
 
-import com.google.common.base.Splitter;
 import io.lodestone.cli.option.CommaList;
+import io.lodestone.cli.option.SshOptions;
 import io.lodestone.restore.InitialCluster;
 import io.lodestone.restore.recover.MemberLogin;
 import io.lodestone.restore.recover.Recovery;
@@ -9,11 +9,11 @@ import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.tls.ReloadingSecret;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options for which machines and members {@code recover} works on, and how it reaches them. */
@@ -29,18 +29,7 @@ final class MachineOptions {
           "recover these machines by ssh, instead of this one. They become the whole cluster, and need no credentials")
   private List<String> hosts = List.of();
 
-  @Option(
-      names = "--ssh",
-      paramLabel = "COMMAND",
-      description = "ssh and its options, separated by blanks; default: ssh")
-  private String ssh = "ssh";
-
-  @Option(
-      names = "--remote-command",
-      paramLabel = "COMMAND",
-      description =
-          "runs this program as root on those machines, as in 'sudo -n lodestone'; default: lodestone")
-  private String remoteCommand = "lodestone";
+  @Mixin private final SshOptions ssh = new SshOptions();
 
   @Option(
       names = "--installation",
@@ -90,9 +79,7 @@ final class MachineOptions {
   Recovery applyTo(Recovery recovery) {
     Map<String, List<String>> commands = new LinkedHashMap<>();
     for (String host : hosts) {
-      List<String> command = new ArrayList<>(Splitter.on(' ').omitEmptyStrings().splitToList(ssh));
-      command.addAll(List.of("--", host.strip(), remoteCommand + " recover --serve"));
-      commands.put(host.strip(), command);
+      commands.put(host.strip(), ssh.command(host, "recover --serve"));
     }
     installation.ifPresent(recovery::ofInstallation);
     quorumTimeout.ifPresent(recovery::awaitingQuorum);

@@ -24,7 +24,8 @@ public record MigrationPage(
     Optional<MigrationOverview> migration, List<Condition> cutover, List<Condition> rollback) {
   /** The phases that every migration passes. */
   private static final Set<Phase> USUAL =
-      EnumSet.complementOf(EnumSet.of(Phase.LATE_SEED, Phase.REVERSE_SYNC));
+      EnumSet.complementOf(
+          EnumSet.of(Phase.LATE_SEED, Phase.HANDOVER, Phase.REVERSE_SYNC, Phase.REMOVE_MEMBERS));
 
   /**
    * One phase in the page's list.

@@ -25,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -91,6 +92,11 @@ public final class Journal implements AutoCloseable {
 
   public MigrationState state() {
     return MigrationState.of(entries);
+  }
+
+  /** The newest entry of this type. */
+  public Optional<JournalEntry> last(Event event) {
+    return entries.stream().filter(entry -> entry.event() == event).reduce((older, newer) -> newer);
   }
 
   public List<JournalEntry> entries() {

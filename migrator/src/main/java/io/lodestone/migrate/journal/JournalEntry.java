@@ -14,7 +14,7 @@ public record JournalEntry(Instant at, Event event, Map<String, String> facts) {
   }
 
   /** A detail that this type of event always has; fails if it is missing. */
-  String fact(String name) {
+  public String fact(String name) {
     if (!facts.containsKey(name)) {
       throw new IllegalArgumentException(event + " has no " + name);
     }
@@ -34,20 +34,41 @@ public record JournalEntry(Instant at, Event event, Map<String, String> facts) {
      * out to be too fast, with {@code writtenPerSecond} and {@code replayedPerSecond}.
      */
     SEEDING_LATE,
-    /** The destination's data was written: {@code revision}, {@code largestRow} (bytes). */
+    /**
+     * The destination's data was written: {@code revision}, {@code largestRow} (bytes), {@code
+     * authRevision}, and {@code placeholders} if it follows a shipped log.
+     */
     SEEDED,
     /**
      * Both sides were compared while writers wrote, and are equal: {@code proof}, {@code millis}.
      */
     REHEARSED,
+    /** The destination's log has entries of {@code term} from {@code index} on. */
+    LEADING,
+    /** The destination has the source's users as of {@code authRevision}. */
+    USERS_COPIED,
     /** The source is about to be fenced. */
     FENCING,
     /** The source was fenced, and its last revision is {@code revision}. */
     FENCED,
     /** The source accepts writes again. */
     UNFENCED,
-    /** Both sides were compared and are equal: {@code proof}, {@code compactRevision}. */
+    /**
+     * Both sides were compared and are equal: {@code proof}, {@code compactRevision}. With {@code
+     * member} (an id in hex), a new member and the leader were.
+     */
     PROVED,
+    /** The placeholders are about to be removed from the destination. */
+    HANDING_OVER,
+    /** The destination has a leader of its own. */
+    HANDED_OVER,
+    /** A comparison after the cutover has found a difference: {@code message}. */
+    DIFFERED,
+    /** The members {@code members} (ids in hex, by commas) are to be replaced. */
+    REPLACING_MEMBERS,
+
+    /** The new members are about to be removed again. */
+    ROLLING_BACK,
     /** The hook of the cutover has run: clients write to the destination. */
     OPENED,
     /** A run ended with a failure, and can be repeated: {@code message}. */

@@ -74,7 +74,17 @@ public record MigrationState(
           new MigrationState(
               source, phase, synthesizing, late, seeded, fenced, true, finalRevision, outcome);
       case ENDED -> ended(MigrationOutcome.valueOf(entry.fact("outcome")));
-      case REHEARSED, PROVED, FAILED -> this;
+      case REHEARSED,
+              LEADING,
+              USERS_COPIED,
+              PROVED,
+              HANDING_OVER,
+              HANDED_OVER,
+              DIFFERED,
+              REPLACING_MEMBERS,
+              ROLLING_BACK,
+              FAILED ->
+          this;
     };
   }
 

@@ -26,10 +26,14 @@ public enum Phase {
   ALIGN,
   /** Proves that both sides are equal, or stops. */
   CONSISTENCY_CHECK,
+  /** Lets a destination that has followed a shipped log elect a leader of its own. */
+  HANDOVER,
   /** Runs the hook that sends the clients to the destination, which accepts writes from then on. */
   CUTOVER,
   /** Keeps the way back open, if that was requested. */
   REVERSE_SYNC,
+  /** Removes the old members, if the members of one cluster are replaced. */
+  REMOVE_MEMBERS,
   /** The source stays fenced until it is switched off, or until a rollback. */
   DONE
 }

@@ -27,6 +27,10 @@ import org.slf4j.LoggerFactory;
 public final class LeaseKeepAlive implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(LeaseKeepAlive.class);
   private static final long TICK_MILLIS = 200;
+
+  /** A lease with so much more time than was granted is one that was seeded for years. */
+  static final long HELD_SECONDS = 86_400;
+
   private static final long STOP_MILLIS = 5_000;
 
   private final EtcdConnection destination;
@@ -191,7 +195,14 @@ public final class LeaseKeepAlive implements AutoCloseable {
     @Override
     public void onNext(LeaseKeepAliveResponse answer) {
       LeaseId lease = new LeaseId(answer.getID());
-      if (answer.getTTL() <= 0 && renewals.remove(lease) != null) {
+      if (answer.getTTL() > 0) {
+        renewals.computeIfPresent(
+            lease,
+            (id, old) ->
+                old.ttlSeconds() < answer.getTTL() && answer.getTTL() < HELD_SECONDS
+                    ? Renewal.after(answer.getTTL())
+                    : old);
+      } else if (renewals.remove(lease) != null) {
         log.atWarn()
             .addKeyValue("lease", lease)
             .log("the lease no longer exists on the cluster where it was kept alive");

@@ -67,7 +67,7 @@ final class ReplayedLeases implements AutoCloseable {
     for (LeaseId lease : destination.leases()) {
       LeaseTimeToLiveResponse found = timeToLive(lease);
       known.add(lease);
-      if (found.getTTL() > found.getGrantedTTL()) {
+      if (isHeld(found)) {
         keptAlive.add(lease);
       } else if (found.getTTL() >= 0) {
         keeper.keep(lease, found.getGrantedTTL());
@@ -86,7 +86,7 @@ final class ReplayedLeases implements AutoCloseable {
   private void warnUnlessReleasable(LeaseId lease) throws InterruptedException {
     keeper.renewOnce(Set.of(lease), RENEWAL_TIMEOUT);
     LeaseTimeToLiveResponse renewed = timeToLive(lease);
-    if (renewed.getTTL() > renewed.getGrantedTTL()) {
+    if (isHeld(renewed)) {
       LOG.atWarn()
           .addKeyValue(
               "hint",
@@ -99,6 +99,11 @@ final class ReplayedLeases implements AutoCloseable {
     }
     keptAlive.remove(lease);
     keeper.keep(lease, renewed.getGrantedTTL());
+  }
+
+  /** A new leader adds seconds to every lease, which must be renewed all the same. */
+  private static boolean isHeld(LeaseTimeToLiveResponse lease) {
+    return lease.getTTL() - lease.getGrantedTTL() > LeaseKeepAlive.HELD_SECONDS;
   }
 
   private LeaseTimeToLiveResponse timeToLive(LeaseId lease) throws InterruptedException {

@@ -155,6 +155,11 @@ public final class RevisionReplaySink implements RevisionSink {
     return revision;
   }
 
+  /** The revision at which this sink has compacted the destination; -1 if it has not. */
+  public long compactRevision() {
+    return compacted;
+  }
+
   /** How many leases the destination has. */
   public int leases() {
     return leases.count();

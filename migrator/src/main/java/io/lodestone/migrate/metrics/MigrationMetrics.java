@@ -92,7 +92,11 @@ final class MigrationMetrics implements MultiCollector {
         metrics,
         "proved",
         "1 once both sides were compared after the fence and are equal.",
-        flag(report.proof().isPresent()));
+        flag(
+            report
+                .proof()
+                .filter(proof -> !proof.equals(MigrationReport.FAILED_PROOF))
+                .isPresent()));
     gauge(
         metrics,
         "writers_waited_seconds",

@@ -22,12 +22,20 @@ public enum MigrationRemedy implements Remedy {
   COPY,
   /** Choose the migration's directory. */
   DIRECTORY,
+  /** Stop the writers by a command. */
+  FENCE_COMMAND,
   /** Fence the source with an alarm. */
   ALARM_FENCE,
   /** Let the migration write the destination's data. */
   WRITE_DATA,
   /** Complete the destination's data after the fence. */
   LATE_SEED,
+  /** Ship the source's revisions as log entries. */
+  BY_LOG,
+  /** Replace the members of the cluster one by one. */
+  BY_MEMBERS,
+  /** Give a certificate for the destination's peer ports. */
+  PEER_CERTIFICATE,
   /** Give a command that starts the destination. */
   START_COMMAND,
   /** Give a command that stops the destination. */

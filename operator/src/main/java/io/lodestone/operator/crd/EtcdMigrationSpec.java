@@ -34,7 +34,7 @@ public record EtcdMigrationSpec(
         String source,
     @JsonPropertyDescription(
             "The EtcdCluster that takes its place. It must run and be empty, and nobody else may"
-                + " write to it. Users and roles are not moved.")
+                + " write to it. Users and roles are moved only with copyUsers.")
         @Required
         @Pattern(LodestoneResource.OBJECT_NAME)
         @ValidationRule(value = "self == oldSelf", message = "cannot be changed")
@@ -69,6 +69,10 @@ public record EtcdMigrationSpec(
         @Pattern("^(alarm|auth|none)$")
         @ValidationRule(value = "self == oldSelf", message = "cannot be changed")
         String fence,
+    @JsonPropertyDescription(
+            "Replace the destination's users, roles and passwords by the source's before the cutover. Its EtcdCluster then needs a login that the source has too.")
+        @Default("false")
+        boolean copyUsers,
     @JsonPropertyDescription(
             "After the cutover, how long leases are kept for clients on their way. Rollback and"
                 + " finish wait for its end.")

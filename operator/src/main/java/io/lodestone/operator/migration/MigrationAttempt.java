@@ -5,6 +5,7 @@ import io.lodestone.concurrent.Threads;
 import io.lodestone.migrate.FenceKind;
 import io.lodestone.migrate.MergeReport;
 import io.lodestone.migrate.Migration;
+import io.lodestone.migrate.MigrationBuilder;
 import io.lodestone.migrate.MigrationDirectory;
 import io.lodestone.migrate.MigrationRequest;
 import io.lodestone.migrate.PreflightCheck;
@@ -37,7 +38,7 @@ final class MigrationAttempt {
       KubernetesClient client, EtcdMigrationSpec spec, MigrationTask task, Path directory) {
     this.directory = new MigrationDirectory(directory);
     this.clients = new ServiceSwitch(client, spec, task);
-    this.migration =
+    MigrationBuilder builder =
         Migration.builder(
                 task.source().access().toCluster(SecretEntry.MOUNTED),
                 task.destination().access().toCluster(SecretEntry.MOUNTED))
@@ -47,8 +48,8 @@ final class MigrationAttempt {
             .clients(clients)
             .keepRollback()
             .timeout(TIMEOUT)
-            .leaseGrace(Durations.positive(spec.leaseGrace()))
-            .build();
+            .leaseGrace(Durations.positive(spec.leaseGrace()));
+    this.migration = (spec.copyUsers() ? builder.copyUsers() : builder).build();
   }
 
   /**

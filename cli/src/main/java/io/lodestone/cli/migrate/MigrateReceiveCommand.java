@@ -1,0 +1,43 @@
+package io.lodestone.cli.migrate;
+
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.MemberDelivery;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.NullMarked;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/**
+ * Implements {@code migrate receive}, which {@code migrate run --hosts} runs on each new machine.
+ */
+@NullMarked
+@Command(
+    name = "receive",
+    hidden = true,
+    mixinStandardHelpOptions = true,
+    description = "Takes the data of a new member from migrate run --hosts, and starts it.",
+    footerHeading = "%nExample:%n",
+    footer = "  lodestone migrate run --config migration.yaml --hosts new1,new2,new3")
+public final class MigrateReceiveCommand implements Callable<Integer> {
+  @SuppressWarnings("NullAway.Init") // picocli sets it
+  @Spec
+  private CommandSpec command;
+
+  @Option(
+      names = "--installation",
+      paramLabel = "UNIT",
+      description = "which member, if the machine has several")
+  private Optional<String> installation = Optional.empty();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    MemberDelivery.receive(
+        Machine.local(), installation, System.in, command.commandLine().getOut());
+    return ExitCodes.DONE;
+  }
+}

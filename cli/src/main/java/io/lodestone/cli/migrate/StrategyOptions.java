@@ -1,0 +1,137 @@
+package io.lodestone.cli.migrate;
+
+import com.google.common.base.Enums;
+import io.lodestone.cli.option.CommaList;
+import io.lodestone.cli.option.SshOptions;
+import io.lodestone.client.TlsOptions;
+import io.lodestone.etcdfile.member.MemberSpec;
+import io.lodestone.migrate.HashTiming;
+import io.lodestone.migrate.MigrationBuilder;
+import io.lodestone.migrate.MigrationStrategy;
+import io.lodestone.restore.machine.MemberDelivery;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/** The options for how a migration moves and proves the data. */
+@NullMarked
+final class StrategyOptions {
+  @Option(
+      names = "--by-log",
+      description =
+          "with --to-data-dir: ship revisions to the new members' peer URLs as Raft entries, which follows "
+              + "any rate of writes; until the cutover they take no writes and expire no leases")
+  private boolean byLog;
+
+  @Option(
+      names = "--by-members",
+      description =
+          "instead of a new cluster: the members of --to-initial-cluster join the source one by one, and the old "
+              + "ones leave after the cutover; writers never wait")
+  private boolean byMembers;
+
+  @Option(
+      names = "--hash",
+      paramLabel = "WHEN",
+      converter = Timing.class,
+      description =
+          "when HashKV is compared: in-fence (writers wait a second for each GiB), after-cutover (only running "
+              + "digests are compared while they wait), or by-size (in the fence up to 8 MiB; default)")
+  private HashTiming hashTiming = MigrationStrategy.DEFAULT.hashTiming();
+
+  @Option(
+      names = "--copy-users",
+      description = "with --to-running: replace its users, roles and passwords by the source's")
+  private boolean copyUsers;
+
+  @Option(
+      names = "--to-peer-cacert",
+      paramLabel = "FILE",
+      description = "for --by-log: the CA of the new members' peer ports; default: --to-cacert")
+  private Optional<Path> peerCa = Optional.empty();
+
+  @Option(
+      names = "--to-peer-cert",
+      paramLabel = "FILE",
+      description = "our certificate at those ports; default: --to-cert")
+  private Optional<Path> peerCertificate = Optional.empty();
+
+  @Option(
+      names = "--to-peer-key",
+      paramLabel = "FILE",
+      description = "its private key; default: --to-key")
+  private Optional<Path> peerKey = Optional.empty();
+
+  @Option(
+      names = "--hosts",
+      split = ",",
+      preprocessor = CommaList.class,
+      paramLabel = "[USER@]HOST",
+      description =
+          "in place of --start-command: the machines of the new members, in the order of --to-initial-cluster; "
+              + "their data are copied there by ssh, and their units of systemd are started")
+  private List<String> hosts = List.of();
+
+  @Mixin private final SshOptions ssh = new SshOptions();
+
+  /** Reads the words of {@code --hash}. */
+  static final class Timing implements ITypeConverter<HashTiming> {
+    @Override
+    public HashTiming convert(String text) {
+      return Enums.getIfPresent(
+              HashTiming.class, text.strip().toUpperCase(Locale.ROOT).replace('-', '_'))
+          .toJavaUtil()
+          .orElseThrow(
+              () ->
+                  new TypeConversionException(
+                      "'" + text + "' is none of in-fence, after-cutover and by-size"));
+    }
+  }
+
+  boolean replacesMembers() {
+    return byMembers;
+  }
+
+  /** Whether the destination's data must be those of etcd, and be written before the fence. */
+  boolean needsEarlySeed() {
+    return byLog || !hosts.isEmpty();
+  }
+
+  int hosts() {
+    return hosts.size();
+  }
+
+  void applyTo(MigrationBuilder migration, List<MemberSpec> members, TlsOptions ofClients) {
+    migration.hashTiming(hashTiming);
+    if (byLog) {
+      migration
+          .byLog()
+          .peerTls(
+              new TlsOptions(
+                  peerCa.or(ofClients::caFile),
+                  peerCertificate.or(ofClients::certificateFile),
+                  peerKey.or(ofClients::keyFile),
+                  Optional.empty(),
+                  false));
+    }
+    if (byMembers) {
+      migration.byMembers(members);
+    }
+    if (copyUsers) {
+      migration.copyUsers();
+    }
+    if (!hosts.isEmpty()) {
+      migration.hosts(
+          (member, directory) -> {
+            String host = hosts.get(members.indexOf(member));
+            MemberDelivery.send(host, ssh.command(host, "migrate receive"), member, directory);
+          });
+    }
+  }
+}

@@ -1,0 +1,31 @@
+package io.lodestone.cli.option;
+
+import com.google.common.base.Splitter;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import picocli.CommandLine.Option;
+
+/** The options by which this program is run on other machines. */
+@NullMarked
+public final class SshOptions {
+  @Option(
+      names = "--ssh",
+      paramLabel = "COMMAND",
+      description = "ssh and its options, separated by blanks; default: ssh")
+  private String ssh = "ssh";
+
+  @Option(
+      names = "--remote-command",
+      paramLabel = "COMMAND",
+      description =
+          "runs this program as root on those machines, as in 'sudo -n lodestone'; default: lodestone")
+  private String remoteCommand = "lodestone";
+
+  /** The command that runs this program on {@code host}, with arguments that its shell splits. */
+  public List<String> command(String host, String arguments) {
+    List<String> command = new ArrayList<>(Splitter.on(' ').omitEmptyStrings().splitToList(ssh));
+    command.addAll(List.of("--", host.strip(), remoteCommand + " " + arguments));
+    return command;
+  }
+}

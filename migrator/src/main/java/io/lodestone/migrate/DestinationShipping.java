@@ -1,0 +1,125 @@
+package io.lodestone.migrate;
+
+import io.lodestone.api.LeaseId;
+import io.lodestone.client.CompactionProbe;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.migrate.journal.JournalEntry.Event;
+import io.lodestone.migrate.journal.Phase;
+import io.lodestone.migrate.lockstep.LeaseKeepAlive;
+import io.lodestone.migrate.shipping.ShippingSink;
+import io.lodestone.revisions.StreamItem;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+
+/** Ships the source's revisions to a destination that follows the migration as its Raft leader. */
+@NullMarked
+final class DestinationShipping implements RunningDestination {
+  /** Changes gather for so long, since each batch costs every member a request and a sync. */
+  private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  /** etcd's least TTL. The first renewal tells the real one. */
+  private static final long ASSUMED_TTL_SECONDS = 2;
+
+  private final ShippingSink sink;
+  private final LeaseKeepAlive keeper;
+  private final MigrationStateTracker tracker;
+  private long settledRevision;
+  private long lingerNanos = LINGER_NANOS;
+  private boolean fenced;
+
+  /** Closes {@code sink}, which is started already. */
+  DestinationShipping(
+      ShippingSink sink, EtcdConnection destination, MigrationStateTracker tracker) {
+    this.sink = sink;
+    this.keeper = new LeaseKeepAlive(destination);
+    this.tracker = tracker;
+  }
+
+  @Override
+  public void accept(StreamItem item) throws IOException, InterruptedException {
+    sink.accept(item);
+  }
+
+  @Override
+  public void settle() throws InterruptedException {
+    if (fenced) {
+      sink.commitAtOnce();
+      return;
+    }
+    long begun = System.nanoTime();
+    sink.commit();
+    long batch = sink.revision() - settledRevision;
+    settledRevision = sink.revision();
+    if (batch > 0 && batch < RevisionTransfer.MOST_ITEMS / 4) {
+      TimeUnit.NANOSECONDS.sleep(lingerNanos - (System.nanoTime() - begun));
+    }
+  }
+
+  @Override
+  public long revision() {
+    return sink.revision();
+  }
+
+  @Override
+  public int leases() {
+    return sink.leases().size();
+  }
+
+  @Override
+  public void compactLike(EtcdConnection source) throws InterruptedException {
+    sink.compact(new CompactionProbe(source).compactRevision(sink.compactRevision()));
+    sink.commitAtOnce();
+  }
+
+  @Override
+  public void alignLeases(Set<LeaseId> live) throws InterruptedException {
+    sink.alignLeases(live);
+  }
+
+  /** Sends a whole snapshot, since etcd 3.4 takes password hashes in no other way. */
+  @Override
+  public void copyUsers(UserCopy copy) throws IOException, InterruptedException {
+    sink.installNewBase();
+  }
+
+  @Override
+  public long generation() {
+    return sink.snapshotsInstalled();
+  }
+
+  @Override
+  public void hurry() throws InterruptedException {
+    lingerNanos = 0;
+    sink.awaitApplied();
+  }
+
+  @Override
+  public void enterFence(Duration timeout) {
+    fenced = true;
+    sink.limitTimeout(timeout);
+  }
+
+  @Override
+  public void open() throws IOException, InterruptedException {
+    tracker.enter(Phase.HANDOVER);
+    tracker.journal().record(Event.HANDING_OVER, Map.of());
+    sink.handOver();
+    tracker.journal().note(Event.HANDED_OVER, Map.of());
+    sink.leases().forEach(lease -> keeper.keep(lease, ASSUMED_TTL_SECONDS));
+    keeper.start();
+  }
+
+  /** Does nothing, since the new leader has given each lease its granted TTL. */
+  @Override
+  public void releaseLeases() {}
+
+  @Override
+  public void close() throws IOException {
+    keeper.close();
+    sink.close();
+  }
+}

@@ -1,0 +1,105 @@
+package io.lodestone.migrate;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.compare.ClusterComparison;
+import io.lodestone.compare.ComparisonResult;
+import io.lodestone.concurrent.BackgroundTask;
+import io.lodestone.migrate.journal.Journal;
+import io.lodestone.migrate.journal.JournalEntry.Event;
+import io.lodestone.migrate.proof.RunningProof;
+import io.lodestone.migrate.remedy.MigrationRemedy;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares the HashKV of the cutover's revision after the clients have moved, if only running
+ * digests were compared before. It halts no member. Confined to the migration's thread.
+ */
+@NullMarked
+final class LateComparison implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(LateComparison.class);
+
+  private final Journal journal;
+  private final Optional<BackgroundTask<Optional<ComparisonResult>>> task;
+
+  private LateComparison(
+      Journal journal, Optional<BackgroundTask<Optional<ComparisonResult>>> task) {
+    this.journal = journal;
+    this.task = task;
+  }
+
+  /** Begins it, unless it is not needed, or an earlier run has reported its result. */
+  static LateComparison start(MigrationContext migration) throws IOException {
+    Journal journal = migration.tracker().journal();
+    if (!MigrationReport.of(journal.entries()).proof().equals(Optional.of(RunningProof.NAME))) {
+      return new LateComparison(journal, Optional.empty());
+    }
+    long last = journal.state().finalRevision().orElseThrow();
+    ClusterComparison comparison = migration.comparison();
+    return new LateComparison(
+        journal,
+        Optional.of(
+            BackgroundTask.start(
+                "migrate-compare", () -> comparison.keysWithoutHalting(last, last))));
+  }
+
+  boolean isDone() {
+    return task.map(BackgroundTask::isDone).orElse(true);
+  }
+
+  /** Records the result. Fails if both sides differ; only warns if they could not be compared. */
+  void finish() throws IOException, InterruptedException {
+    Optional<ComparisonResult> found = task.isPresent() ? result(task.get()) : Optional.empty();
+    if (found.isEmpty()) {
+      return;
+    }
+    if (found.get().equal()) {
+      journal.record(
+          Event.PROVED,
+          Map.of(
+              "proof",
+              found.get().proof().name(),
+              "compactRevision",
+              Long.toString(found.get().compactRevision())));
+      return;
+    }
+    String message =
+        "the clients have moved, but source and destination differ at revision "
+            + found.get().revision()
+            + ": "
+            + found.get().shown();
+    journal.record(Event.DIFFERED, Map.of("message", message));
+    throw new VerificationException(
+            message,
+            "verify both sides to find the member, and replace it; or roll back with a merge. Another"
+                + " run then completes the migration")
+        .remediedBy(MigrationRemedy.VERIFY, MigrationRemedy.MERGE);
+  }
+
+  private static Optional<ComparisonResult> result(
+      BackgroundTask<Optional<ComparisonResult>> running) throws IOException, InterruptedException {
+    String reason = "the destination has compacted that revision";
+    try {
+      Optional<ComparisonResult> result = running.result();
+      if (result.isPresent()) {
+        return result;
+      }
+    } catch (LodestoneException e) {
+      reason = String.valueOf(e.getMessage());
+    }
+    LOG.atWarn()
+        .addKeyValue("reason", reason)
+        .log(
+            "HashKV of the cutover's revision was not compared; the running digests remain the proof");
+    return Optional.empty();
+  }
+
+  @Override
+  public void close() {
+    task.ifPresent(BackgroundTask::close);
+  }
+}

@@ -1,0 +1,39 @@
+package io.lodestone.migrate;
+
+import io.lodestone.client.TlsOptions;
+import io.lodestone.etcdfile.member.MemberSpec;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * How a migration moves and proves the data. Immutable.
+ *
+ * @param copyUsers whether a destination that runs already gets the source's users, roles and
+ *     passwords in place of its own; one whose data are written always does
+ * @param peerTls the files for peer URLs with https; if empty, those for the destination's clients
+ * @param newMembers for {@link MigrationMethod#BY_MEMBERS}, in the order of the destination's
+ *     endpoints
+ * @param hosts take the place of a start command
+ */
+@NullMarked
+public record MigrationStrategy(
+    MigrationMethod method,
+    HashTiming hashTiming,
+    boolean copyUsers,
+    Optional<TlsOptions> peerTls,
+    List<MemberSpec> newMembers,
+    Optional<MemberHosts> hosts) {
+  public static final MigrationStrategy DEFAULT =
+      new MigrationStrategy(
+          MigrationMethod.BY_API,
+          HashTiming.BY_SIZE,
+          false,
+          Optional.empty(),
+          List.of(),
+          Optional.empty());
+
+  public MigrationStrategy {
+    newMembers = List.copyOf(newMembers);
+  }
+}

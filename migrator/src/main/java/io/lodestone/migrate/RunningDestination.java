@@ -1,0 +1,43 @@
+package io.lodestone.migrate;
+
+import io.lodestone.api.LeaseId;
+import io.lodestone.client.EtcdConnection;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A destination that runs and takes the source's revisions: through its API ({@link
+ * DestinationReplay}), or as entries of its log ({@link DestinationShipping}). Confined to the
+ * migration's thread.
+ */
+@NullMarked
+interface RunningDestination extends RevisionReceiver, AutoCloseable {
+  /** Compacts it as far as {@code source} is. */
+  void compactLike(EtcdConnection source) throws InterruptedException;
+
+  /** Makes its leases equal to {@code live}, after it has the source's last revision. */
+  void alignLeases(Set<LeaseId> live) throws InterruptedException;
+
+  /** Gives it the source's users, roles and passwords, and records that in the journal. */
+  void copyUsers(UserCopy copy) throws IOException, InterruptedException;
+
+  /** Changes whenever its data were replaced in a way that no watch reports. */
+  long generation();
+
+  /** Waits until its members have applied what they have, and passes changes on without delay. */
+  void hurry() throws InterruptedException;
+
+  /** Called before writers are stopped. From then on it may be away for {@code timeout} at most. */
+  void enterFence(Duration timeout);
+
+  /** Lets it take clients' writes. Its leases are kept alive until it is closed. */
+  void open() throws IOException, InterruptedException;
+
+  /** Gives each lease its granted TTL from now on. */
+  void releaseLeases() throws InterruptedException;
+
+  @Override
+  void close() throws IOException;
+}

@@ -1,0 +1,52 @@
+package io.lodestone.migrate;
+
+import io.lodestone.api.etcdserverpb.AlarmMember;
+import io.lodestone.client.EtcdConnection;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Predicts how long writers wait at a cutover, from the time that the source takes to commit an
+ * entry now. It assumes that the destination is as fast, and leaves the cutover command out. The
+ * constants are fitted to {@code bench/migrate}. Stateless.
+ */
+@NullMarked
+final class WaitEstimate {
+  private static final int SAMPLES = 9;
+  private static final double FIXED_MILLIS = 30;
+  private static final double COMMITS_BY_API = 6;
+  private static final double COMMITS_BY_LOG = 8;
+  private static final double HASH_MILLIS_PER_MIB = 0.7;
+  private static final double START_MILLIS = 1000;
+  private static final double START_MILLIS_PER_MIB = 2;
+
+  private WaitEstimate() {}
+
+  static long millis(EtcdConnection source, MigrationOptions options, long databaseBytes) {
+    double mib = databaseBytes / (double) (1 << 20);
+    double commits =
+        options.strategy().method() == MigrationMethod.BY_LOG ? COMMITS_BY_LOG : COMMITS_BY_API;
+    double millis = FIXED_MILLIS + commits * commitMillis(source);
+    if (options.lateSeed()) {
+      millis += START_MILLIS + START_MILLIS_PER_MIB * mib;
+    } else if (options.strategy().hashTiming().isInFence(databaseBytes)) {
+      millis += HASH_MILLIS_PER_MIB * mib;
+    }
+    return Math.round(millis / 10) * 10;
+  }
+
+  /**
+   * The median time of a request for the alarms, which goes through the log and changes nothing.
+   */
+  private static double commitMillis(EtcdConnection source) {
+    long[] nanos = new long[SAMPLES];
+    for (int i = 0; i < SAMPLES; i++) {
+      long begun = System.nanoTime();
+      List<AlarmMember> unused = AlarmFence.alarms(source);
+      nanos[i] = System.nanoTime() - begun;
+    }
+    Arrays.sort(nanos);
+    return nanos[SAMPLES / 2] / 1e6;
+  }
+}

@@ -1,0 +1,299 @@
+package io.lodestone.migrate.shipping;
+
+import com.google.common.base.Throwables;
+import com.google.common.collect.Lists;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.api.etcdserverpb.Member;
+import io.lodestone.api.raftpb.Entry;
+import io.lodestone.api.raftpb.Message;
+import io.lodestone.api.raftpb.MessageType;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.TlsOptions;
+import io.lodestone.client.UnavailableException;
+import io.lodestone.etcdfile.db.DatabaseBuilder;
+import io.lodestone.etcdfile.db.RecordedRaftState;
+import io.lodestone.etcdfile.wal.NewClusterLog;
+import io.lodestone.migrate.journal.Journal;
+import io.lodestone.migrate.journal.JournalEntry.Event;
+import io.lodestone.migrate.remedy.MigrationRemedy;
+import io.lodestone.migrate.shipping.LeaderState.ProbeAnswer;
+import io.lodestone.peer.PeerClient;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Leads the members of a destination that was seeded with {@link Placeholders}: finds out where
+ * their logs agree, replicates entries and snapshots, and in the end hands leadership over.
+ * Confined to the migration's thread.
+ */
+public final class Leader implements AutoCloseable {
+  private static final Duration SLICE = Duration.ofMillis(50);
+  private static final long POLL_MILLIS = 1;
+
+  /** A member that refuses the connection for so long is not just starting. */
+  private static final Duration REFUSAL = Duration.ofSeconds(5);
+
+  private final Placeholders cluster;
+  private final Journal journal;
+  private final TermHistory terms;
+  private final LeaderState state;
+  private final LeaderNetwork network;
+  private final Runnable checkpoint;
+  private Duration timeout;
+
+  /**
+   * Contacts no member yet.
+   *
+   * @param tls for peer URLs with https
+   * @param timeout how long a member may be away
+   * @param checkpoint called often while waiting; ends the wait by failing
+   */
+  public Leader(
+      Placeholders cluster,
+      TlsOptions tls,
+      Journal journal,
+      Duration timeout,
+      Runnable checkpoint) {
+    this.cluster = cluster;
+    this.journal = journal;
+    this.terms = new TermHistory(journal, cluster.seedPosition());
+    this.state = new LeaderState(cluster.leader(), cluster.followers().keySet());
+    this.network = new LeaderNetwork(cluster, tls, state);
+    this.timeout = timeout;
+    this.checkpoint = checkpoint;
+  }
+
+  /**
+   * Waits for all members, and leads from the last entry that all have.
+   *
+   * @return false if a member lacks entries that another has applied; then only {@link #install}
+   *     lets the migration lead
+   */
+  public boolean start() throws IOException, InterruptedException {
+    network.start();
+    long index = logEnds().getMin();
+    for (Optional<LogPosition> first = terms.termOf(index);
+        first.isPresent();
+        first = terms.termOf(index)) {
+      LogPosition common = new LogPosition(index, first.get().term());
+      List<ProbeAnswer> answers = probe(common);
+      if (answers.stream().anyMatch(one -> one.matches() && one.index() > common.index())) {
+        return false;
+      }
+      if (answers.stream().allMatch(ProbeAnswer::matches)) {
+        state.lead(common, terms.begin(index + 1));
+        replicate(List.of());
+        return true;
+      }
+      index = first.get().index() - 1; // That term had not reached all members.
+    }
+    return false;
+  }
+
+  private LongSummaryStatistics logEnds() throws InterruptedException {
+    return probe(new LogPosition(Long.MAX_VALUE, Long.MAX_VALUE)).stream()
+        .mapToLong(ProbeAnswer::index)
+        .summaryStatistics();
+  }
+
+  private List<ProbeAnswer> probe(LogPosition position) throws InterruptedException {
+    state.probe(position);
+    await(position.index());
+    return state.answers();
+  }
+
+  /** Appends entries. When this returns, every member has them on disk. */
+  void replicate(List<Entry> entries) throws InterruptedException {
+    state.append(entries);
+    await(state.lastIndex());
+  }
+
+  /** Lets the members apply at once what is replicated. */
+  void hurry() {
+    state.hurry();
+  }
+
+  void limitTimeout(Duration limit) {
+    timeout = limit;
+  }
+
+  /**
+   * Replaces the data of every member by a Raft snapshot, and leads from there.
+   *
+   * @param file is finished here
+   */
+  void install(DatabaseBuilder builder, Path file, long authRevision)
+      throws IOException, InterruptedException {
+    long index = logEnds().getMax() + 1;
+    List<Member> members = announcedMembers();
+    LogPosition position = new LogPosition(index, terms.begin(index));
+    state.adoptTerm(position.term());
+    builder.finishMember(new RecordedRaftState(index, position.term(), members));
+    builder.close();
+    io.lodestone.api.raftpb.Snapshot snapshot =
+        new NewClusterLog(cluster.seeded().clusterId(), members)
+            .raftSnapshot(index, position.term());
+    for (long member : cluster.followers().keySet()) {
+      checkpoint.run();
+      send(state.message(MessageType.MsgSnap, member).setSnapshot(snapshot).build(), file);
+    }
+    long deadline = System.nanoTime() + timeout.toNanos();
+    while (!probe(position).stream().allMatch(ProbeAnswer::matches)) {
+      if (System.nanoTime() - deadline > 0) {
+        throw failure("a member of the destination has not taken the new snapshot");
+      }
+      checkpoint.run();
+      TimeUnit.MILLISECONDS.sleep(SLICE.toMillis());
+    }
+    journal.record(Event.USERS_COPIED, Map.of("authRevision", Long.toString(authRevision)));
+    state.lead(position, position.term());
+    replicate(List.of());
+  }
+
+  private void send(Message snapshot, Path file) throws InterruptedException {
+    try {
+      network.link(snapshot.getTo()).sendSnapshot(snapshot, file);
+    } catch (IOException e) {
+      throw failure(url(snapshot.getTo()) + " takes no snapshot: " + reason(e));
+    }
+  }
+
+  /**
+   * Members announce their client URLs only when they start, so a snapshot must keep what any of
+   * them knows. The placeholders are among the result.
+   */
+  private List<Member> announcedMembers() throws InterruptedException {
+    Map<List<String>, Member> announced = new HashMap<>();
+    for (long member : cluster.followers().keySet()) {
+      try {
+        network.link(member).members().stream()
+            .filter(known -> known.getClientURLsCount() > 0)
+            .forEach(known -> announced.put(known.getPeerURLsList(), known));
+      } catch (IOException e) {
+        throw failure(url(member) + " does not list the members: " + reason(e));
+      }
+    }
+    return cluster.seeded().membersById().stream()
+        .map(
+            seeded ->
+                announced.getOrDefault(seeded.getPeerURLsList(), seeded).toBuilder()
+                    .setID(seeded.getID())
+                    .build())
+        .toList();
+  }
+
+  /**
+   * Removes the placeholders, and has a member elected. When this returns, the cluster takes
+   * writes. If it is cut short, the members either elect a leader by themselves, or still follow
+   * the next run.
+   */
+  public void handOver(EtcdConnection destination) throws InterruptedException {
+    replicate(cluster.ids().stream().map(LogRequests::removeMember).toList());
+    network.stop();
+    // The heir comes last, so that the others know of the removals when it asks for their votes.
+    List<Long> members = Lists.reverse(List.copyOf(cluster.followers().keySet()));
+    for (long member : members) {
+      boolean unused = network.delivers(state.commitMessage(member));
+    }
+    long heir = members.get(members.size() - 1);
+    // It ignores the request until it has applied the removals, and then refuses the placeholder.
+    Message campaign = state.message(MessageType.MsgTimeoutNow, heir).setFrom(heir).build();
+    long deadline = System.nanoTime() + timeout.toNanos();
+    do {
+      if (System.nanoTime() - deadline > 0) {
+        throw failure(
+            "the destination has not elected a leader within " + timeout.toSeconds() + " s");
+      }
+      boolean unused = network.delivers(campaign);
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+    } while (!hasOwnLeader(destination));
+  }
+
+  /** Completes a handover that an earlier run has begun. */
+  public void resumeHandOver(EtcdConnection destination) throws IOException, InterruptedException {
+    try {
+      if (start()) {
+        handOver(destination);
+      }
+    } catch (HandedOverException expected) {
+      // A member has applied the removals. All have them, so it is elected without help.
+    }
+  }
+
+  private boolean hasOwnLeader(EtcdConnection destination) {
+    try {
+      return cluster
+          .followers()
+          .containsKey(destination.leaderKnownTo(destination.endpoints().get(0)));
+    } catch (UnavailableException e) {
+      return false; // It is asked again until the timeout.
+    }
+  }
+
+  private void await(long index) throws InterruptedException {
+    long begun = System.nanoTime();
+    long refusedSince = begun;
+    while (!state.await(index, SLICE)) {
+      checkpoint.run();
+      long now = System.nanoTime();
+      List<Long> behind = state.behind(index);
+      Optional<Long> refusing = behind.stream().filter(this::refuses).findFirst();
+      refusedSince = refusing.isPresent() ? refusedSince : now;
+      if (now - refusedSince > REFUSAL.toNanos()) {
+        throw refusal(refusing.orElseThrow());
+      }
+      if (now - begun > timeout.toNanos() && !behind.isEmpty()) {
+        throw failure(
+            "the destination's member at "
+                + url(behind.get(0))
+                + " has not answered for "
+                + timeout.toSeconds()
+                + " s");
+      }
+    }
+  }
+
+  private boolean refuses(long member) {
+    return network.link(member).lastFailure().filter(PeerClient::isRefusal).isPresent();
+  }
+
+  private LodestoneException refusal(long member) {
+    return new LodestoneException(
+            "the destination's member at "
+                + url(member)
+                + " refuses the migration: "
+                + network.link(member).lastFailure().map(Leader::reason).orElse("no reason"),
+            "start it on the directory that was written for it, and give the migration a"
+                + " certificate that the peer port accepts")
+        .remediedBy(MigrationRemedy.PEER_CERTIFICATE);
+  }
+
+  private static String reason(IOException failure) {
+    return String.valueOf(Throwables.getRootCause(failure).getMessage());
+  }
+
+  private String url(long member) {
+    return Objects.requireNonNull(cluster.followers().get(member));
+  }
+
+  private static LodestoneException failure(String message) {
+    return new LodestoneException(
+            message,
+            "see that every member runs and that its peer URL can be reached from here, then"
+                + " continue the migration")
+        .remediedBy(MigrationRemedy.RUN);
+  }
+
+  @Override
+  public void close() {
+    network.close();
+  }
+}

@@ -1,0 +1,104 @@
+package io.lodestone.migrate.shipping;
+
+import com.google.common.collect.Sets;
+import io.lodestone.api.LeaseId;
+import io.lodestone.api.raftpb.Entry;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.RetryingCalls;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Grants and revokes the destination's leases by log entries. They never expire there, since only a
+ * leader lets them.
+ *
+ * <p>A revocation must find no keys, or it would make a revision of its own. So a lease is revoked
+ * only once a revision is shipped that the source had after the lease was gone. Confined to the
+ * migration's thread.
+ */
+final class ShippedLeases {
+  private static final long FALLBACK_TTL_SECONDS = 60;
+
+  private final EtcdConnection source;
+  private final RetryingCalls calls;
+  private final Consumer<Entry> log;
+  private final Set<LeaseId> granted = new HashSet<>();
+
+  /** Leases that the source did not have at its revision {@link #endedBefore}. */
+  private final Set<LeaseId> ended = new HashSet<>();
+
+  private long endedBefore;
+
+  ShippedLeases(EtcdConnection source, RetryingCalls calls, Consumer<Entry> log) {
+    this.source = source;
+    this.calls = calls;
+    this.log = log;
+  }
+
+  /** Starts again with the leases that the destination has. */
+  void reset(Collection<LeaseId> present) {
+    granted.clear();
+    granted.addAll(present);
+    ended.clear();
+  }
+
+  /** Called for a lease that a snapshot brings. */
+  void present(LeaseId lease) {
+    granted.add(lease);
+  }
+
+  Set<LeaseId> granted() {
+    return Collections.unmodifiableSet(granted);
+  }
+
+  /** Called before a key is attached to {@code lease}, whose id may have been granted again. */
+  void require(LeaseId lease) throws InterruptedException {
+    ended.remove(lease);
+    if (lease.value() != 0 && !granted.contains(lease)) {
+      grant(
+          lease, calls.insist(() -> source.grantedTtlSeconds(lease)).orElse(FALLBACK_TTL_SECONDS));
+    }
+  }
+
+  /** Grants {@code lease} if it is missing. */
+  void grant(LeaseId lease, long ttlSeconds) {
+    if (granted.add(lease)) {
+      log.accept(LogRequests.grant(lease, ttlSeconds));
+    }
+  }
+
+  /** Revokes what has ended up to the {@code shipped} revision, and looks for more. */
+  void revokeEnded(long shipped) throws InterruptedException {
+    revokeIfDue(shipped);
+    if (ended.isEmpty() && !granted.isEmpty()) {
+      findEnded(calls.insist(source::leases));
+    }
+  }
+
+  /** Leaves the destination with the {@code live} leases, if the source is at {@code shipped}. */
+  void align(Set<LeaseId> live, long shipped) throws InterruptedException {
+    for (LeaseId lease : live) {
+      require(lease);
+    }
+    findEnded(live);
+    revokeIfDue(shipped);
+  }
+
+  private void findEnded(Set<LeaseId> live) throws InterruptedException {
+    ended.addAll(Sets.difference(granted, live));
+    if (!ended.isEmpty()) {
+      endedBefore = calls.insist(source::revision);
+    }
+  }
+
+  private void revokeIfDue(long shipped) {
+    if (shipped >= endedBefore) {
+      ended.forEach(lease -> log.accept(LogRequests.revoke(lease)));
+      granted.removeAll(ended);
+      ended.clear();
+    }
+  }
+}

@@ -1,0 +1,108 @@
+package io.lodestone.migrate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.api.etcdserverpb.Member;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.concurrent.RunningJob;
+import io.lodestone.migrate.journal.MigrationOutcome;
+import io.lodestone.migrate.journal.Phase;
+import io.lodestone.sandbox.EtcdCluster;
+import io.lodestone.sandbox.EtcdRelease;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Replaces the members of a cluster of stock etcd while a client writes. */
+@Tag("slow")
+@Tag("once")
+final class MemberReplacementTest {
+  @TempDir Path folder;
+
+  private MigrationBuilder migration(EtcdCluster source, JoiningMembers joining) {
+    return Migration.builder(
+            String.join(",", source.endpoints()), String.join(",", joining.endpoints()))
+        .directory(folder.resolve("migration"))
+        .byMembers(joining.specs())
+        .hooks(JoiningMembers.hooks(joining.startCommand()))
+        .leaseGrace(Duration.ZERO)
+        .timeout(Move.TIMEOUT);
+  }
+
+  private static void awaitPhase(Migration migration, Phase phase) {
+    await()
+        .atMost(Move.TIMEOUT)
+        .ignoreExceptionsInstanceOf(LodestoneException.class)
+        .until(
+            () ->
+                migration.report().lastFailure().isPresent()
+                    || migration.report().state().phase().equals(Optional.of(phase)));
+  }
+
+  @Test
+  void threeMembersOfOneReleaseAreReplacedByThreeOfTheNext() throws Exception {
+    try (EtcdCluster source =
+            EtcdCluster.of(EtcdRelease.of("3.4"), folder.resolve("old")).members(3).start();
+        JoiningMembers joining =
+            new JoiningMembers(EtcdRelease.of("3.5"), 3, folder.resolve("new"));
+        EtcdConnection old = Move.connect(source.endpoints());
+        EtcdConnection all =
+            Move.connect(
+                Stream.concat(source.endpoints().stream(), joining.endpoints().stream()).toList());
+        EtcdConnection fresh = Move.connect(joining.endpoints());
+        Acknowledged writer = Acknowledged.start(all)) {
+      long clusterId = old.clusterId();
+      Migration migration = migration(source, joining).cutoverWhenSteady().build();
+      assertThat(migration.plan())
+          .extracting(PreflightCheck::verdict)
+          .containsOnly(PreflightCheck.Verdict.FINE);
+
+      migration.run();
+
+      writer.stop();
+      writer.assertAllAt(fresh);
+      assertThat(fresh.clusterId()).isEqualTo(clusterId);
+      assertThat(fresh.memberList())
+          .extracting(Member::getName)
+          .containsExactlyInAnyOrder("new1", "new2", "new3");
+      assertThat(fresh.memberList()).noneMatch(Member::getIsLearner);
+      assertThat(migration.report().writersWaitedMillis()).hasValue(0);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anAbortOrARollbackLeavesTheOldMemberAlone(boolean afterCutover) throws Exception {
+    try (EtcdCluster source = EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("old")).start();
+        JoiningMembers joining =
+            new JoiningMembers(EtcdRelease.of("3.5"), 1, folder.resolve("new"));
+        EtcdConnection old = Move.connect(source.endpoints())) {
+      MigrationBuilder builder = migration(source, joining).keepRollback();
+      Migration migration = (afterCutover ? builder.cutoverWhenSteady() : builder).build();
+      RunningJob job = migration.start();
+      try (job) {
+        awaitPhase(migration, afterCutover ? Phase.REVERSE_SYNC : Phase.STEADY);
+        assertThat(old.memberList()).hasSize(2);
+      }
+
+      if (afterCutover) {
+        migration(source, joining).build().rollback();
+      } else {
+        migration(source, joining).build().abort();
+      }
+
+      assertThat(migration.report().state().outcome())
+          .contains(afterCutover ? MigrationOutcome.ROLLED_BACK : MigrationOutcome.ABORTED);
+      assertThat(old.memberList()).extracting(Member::getName).containsExactly("m1");
+      assertThat(Move.put(old, "a", "1")).isEqualTo(2);
+    }
+  }
+}
