@@ -1,11 +1,15 @@
 package io.lodestone.bench.migrate;
 
+import com.google.protobuf.ByteString;
+import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.bench.migrate.MovingWriters.Waits;
 import io.lodestone.migrate.journal.Phase;
+import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,14 +20,14 @@ import java.util.concurrent.TimeUnit;
 
 /** How long writers wait at a cutover, over many moves of clusters of so many members. */
 final class CutoverBench {
-  static final String STEPS = "fence, drain, seed, align, proof, command ms";
+  static final String STEPS = "fence, drain, seed, align, proof, handover, command ms";
 
   private static final int WRITERS = 50;
   private static final Duration STEADY = Duration.ofSeconds(3);
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  /** The first pair is moved as often as asked for, the others this many times less often. */
-  private static final int SHARE = 4;
+  /** What a value of this size takes in the database is about 1 MiB for ten. */
+  private static final ByteString BALLAST = ByteString.copyFrom(new byte[100 << 10]);
 
   private final Path lodestone;
   private final Path folder;
@@ -42,7 +46,11 @@ final class CutoverBench {
     this.out = out;
   }
 
-  void run(int migrations, int perSecond, int metricsPort) throws Exception {
+  /**
+   * @param kind the release of the source, or {@code store} for a move from 3.5 to a store
+   * @param mib how much the source holds besides the keys that are written
+   */
+  void run(String kind, int mib, int migrations, int perSecond, int metricsPort) throws Exception {
     out.printf(
         Locale.ROOT,
         "%d to %d members, %d writers, %,d writes a second, %,d keys of %d bytes%n",
@@ -52,39 +60,38 @@ final class CutoverBench {
         perSecond,
         SmallPuts.KEYS,
         SmallPuts.VALUE_BYTES);
-    out.println("| move | writers' wait ms | slowest writer's ms | " + STEPS + " |");
-    out.println("|---|---|---|---|");
-    int fewer = Math.max(1, migrations / SHARE);
-    rounds("3.5 to 3.5", "3.5", 0, migrations, perSecond, metricsPort);
-    rounds("3.4 to 3.5", "3.4", migrations, fewer, perSecond, metricsPort);
-    rounds("3.5 to one store of ours", "ours", migrations + fewer, fewer, perSecond, metricsPort);
-  }
-
-  private void rounds(
-      String what, String kind, int first, int count, int perSecond, int metricsPort)
-      throws Exception {
+    out.println(
+        "| MiB | writes/s | predicted ms | writers' wait ms | slowest writer's ms | "
+            + STEPS
+            + " | writes checked | migrator MiB |");
     List<Double> waits = new ArrayList<>();
-    for (int round = 0; round < count; round++) {
-      Path place = folder.resolve("move-" + (first + round));
+    for (int round = 0; round < migrations; round++) {
+      Path place = folder.resolve("move-" + round);
       Newcomer newcomer =
-          kind.equals("ours")
+          kind.equals("store")
               ? Newcomer.store(lodestone, place.resolve("destination"))
               : Newcomer.etcd("3.5", members, place.resolve("destination"));
-      String from = kind.equals("ours") ? "3.5" : kind;
-      waits.add(move(what, from, newcomer, place, perSecond, metricsPort));
+      waits.add(
+          move(kind.equals("store") ? "3.5" : kind, mib, newcomer, place, perSecond, metricsPort));
+      DurableFiles.deleteTree(place);
     }
     Collections.sort(waits);
     out.printf(
         Locale.ROOT,
-        "| **%s, %d times: median, worst** | **%.0f, %.0f** | | |%n",
-        what,
-        count,
+        "median %.0f ms, worst %.0f ms%n",
         waits.get(waits.size() / 2),
         waits.get(waits.size() - 1));
   }
 
+  private static PutRequest ballast(int number) {
+    return PutRequest.newBuilder()
+        .setKey(ByteString.copyFromUtf8("ballast/" + number))
+        .setValue(BALLAST)
+        .build();
+  }
+
   private double move(
-      String what, String from, Newcomer newcomer, Path place, int perSecond, int metricsPort)
+      String from, int mib, Newcomer newcomer, Path place, int perSecond, int metricsPort)
       throws Exception {
     EtcdCluster.Plan plan =
         EtcdCluster.of(EtcdRelease.of(from), place.resolve("source"))
@@ -93,6 +100,7 @@ final class CutoverBench {
     try (EtcdCluster source = plan.start();
         MoveRun run =
             new MoveRun(lodestone, place.resolve("run"), source, newcomer, metricsPort, settings)) {
+      new Burst(source).put(mib * 10, CutoverBench::ballast);
       new Burst(source).put(SmallPuts.KEYS, SmallPuts::put);
       try (MovingWriters writers =
           new MovingWriters(
@@ -103,18 +111,27 @@ final class CutoverBench {
                   perSecond,
                   SmallPuts::any)
               .start()) {
+        long predicted = run.predictedMillis();
         run.start();
         run.awaitClose();
+        long before = writers.acknowledged();
         TimeUnit.NANOSECONDS.sleep(STEADY.toNanos());
-        run.cutOver();
+        long rate = (writers.acknowledged() - before) / STEADY.toSeconds();
+        run.open();
         Waits waits = writers.awaitArrival(TIMEOUT);
+        writers.stop();
+        run.cutOver();
         out.printf(
             Locale.ROOT,
-            "| %s | %.0f | %.0f | %s |%n",
-            what,
+            "| %d | %,d | %d | %.0f | %.0f | %s | %,d | %d |%n",
+            Files.size(source.member(0).dataDir().resolve("member/snap/db")) >> 20,
+            rate,
+            predicted,
             waits.betweenAll(),
             waits.slowest(),
-            steps(run));
+            steps(run),
+            writers.writes().requireAllAt(newcomer.endpoints().get(0)),
+            run.peakBytes() >> 20);
         return waits.betweenAll();
       }
     }
@@ -124,12 +141,13 @@ final class CutoverBench {
   static String steps(MoveRun run) throws IOException {
     return String.format(
         Locale.ROOT,
-        "%d, %d, %d, %d, %d, %d",
+        "%d, %d, %d, %d, %d, %d, %d",
         run.millis(Phase.FENCE),
         run.millis(Phase.DRAIN),
         run.millis(Phase.LATE_SEED),
         run.millis(Phase.ALIGN),
         run.millis(Phase.CONSISTENCY_CHECK),
+        run.millis(Phase.HANDOVER),
         run.millis(Phase.CUTOVER));
   }
 }

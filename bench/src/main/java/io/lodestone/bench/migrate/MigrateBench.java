@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Measures {@code lodestone migrate}: writers' wait over many moves, a Kubernetes cluster's data,
@@ -15,14 +16,15 @@ import java.util.List;
  * <p>Arguments: the folder to work in; how many moves (default 20); writes a second (default
  * 1,000); a divisor of objects and backlogs (default 1); and which of {@code cutovers}, {@code
  * kubernetes}, {@code replay}, {@code backlog} to measure (default all). Among these, {@code
- * members=N} gives the clusters so many members instead of three, and {@code late} has the moves of
- * {@code cutovers} seed late.
+ * members=N} gives the clusters so many members instead of three, and for {@code cutovers}, {@code
+ * late} seeds late, {@code log} ships the log, {@code mib=N} adds so much data, and {@code
+ * from=3.4} or {@code to=store} choose other sides than etcd 3.5.
  */
 public final class MigrateBench {
   private static final List<String> ALL = List.of("cutovers", "kubernetes", "replay", "backlog");
-  private static final String MEMBERS = "members=";
-  private static final String LATE = "late";
-  private static final int USUAL_MEMBERS = 3;
+  private static final Map<String, String> SETTINGS =
+      Map.of("late", "late-seed: true", "log", "by-log: true");
+
   private static final int REPLAYED = 50_000;
   private static final int FEW_BEHIND = 10_000;
   private static final int MANY_BEHIND = 600_000;
@@ -37,21 +39,22 @@ public final class MigrateBench {
     int perSecond = arguments.length > 2 ? Integer.parseInt(arguments[2]) : 1000;
     int divisor = arguments.length > 3 ? Integer.parseInt(arguments[3]) : 1;
     List<String> words = Arrays.stream(arguments).skip(4).toList();
-    int members =
-        words.stream()
-            .filter(word -> word.startsWith(MEMBERS))
-            .mapToInt(word -> Integer.parseInt(word.substring(MEMBERS.length())))
-            .findFirst()
-            .orElse(USUAL_MEMBERS);
-    List<String> settings = words.contains(LATE) ? List.of("late-seed: true") : List.of();
-    List<String> named =
-        words.stream().filter(word -> !word.startsWith(MEMBERS) && !word.equals(LATE)).toList();
+    int members = Integer.parseInt(value(words, "members", "3"));
+    List<String> settings =
+        words.stream().filter(SETTINGS::containsKey).map(SETTINGS::get).toList();
+    List<String> named = words.stream().filter(ALL::contains).toList();
     List<String> parts = named.isEmpty() ? ALL : named;
     Files.createDirectories(folder);
     int port = FreePorts.take();
     PrintStream out = System.out;
     if (parts.contains("cutovers")) {
-      new CutoverBench(lodestone, folder, members, settings, out).run(migrations, perSecond, port);
+      new CutoverBench(lodestone, folder, members, settings, out)
+          .run(
+              value(words, "to", value(words, "from", "3.5")),
+              Integer.parseInt(value(words, "mib", "0")),
+              migrations,
+              perSecond,
+              port);
     }
     if (parts.contains("kubernetes")) {
       new KubernetesBench(lodestone, folder, members, out).run(divisor, port);
@@ -63,5 +66,13 @@ public final class MigrateBench {
       new BacklogBench(lodestone, folder, out)
           .run(FEW_BEHIND / divisor, MANY_BEHIND / divisor, port);
     }
+  }
+
+  private static String value(List<String> words, String name, String otherwise) {
+    return words.stream()
+        .filter(word -> word.startsWith(name + "="))
+        .map(word -> word.substring(name.length() + 1))
+        .findFirst()
+        .orElse(otherwise);
   }
 }

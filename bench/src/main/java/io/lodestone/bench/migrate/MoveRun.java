@@ -1,7 +1,9 @@
 package io.lodestone.bench.migrate;
 
+import io.lodestone.bench.MeasuredProcess;
 import io.lodestone.migrate.MigrationDirectory;
 import io.lodestone.migrate.MigrationReport;
+import io.lodestone.migrate.MigrationRequest;
 import io.lodestone.migrate.MigrationStatus;
 import io.lodestone.migrate.journal.JournalEntry;
 import io.lodestone.migrate.journal.JournalEntry.Event;
@@ -32,7 +34,7 @@ import java.util.function.BooleanSupplier;
  * etcd. Closing ends the process, and the destination where it was started.
  */
 final class MoveRun implements AutoCloseable {
-  static final String QUOTA = "--quota-backend-bytes=8589934592";
+  static final String QUOTA = "--quota-backend-bytes=17179869184";
 
   private static final Duration TIMEOUT = Duration.ofMinutes(15);
   private static final String HEAP = "lodestone_migrate_heap_bytes ";
@@ -46,6 +48,7 @@ final class MoveRun implements AutoCloseable {
   private final HttpClient http = HttpClient.newHttpClient();
   private Optional<ChildProcess> process = Optional.empty();
   private int entriesBefore;
+  private long peakBytes;
   private Optional<CompletableFuture<Newcomer.Started>> destination = Optional.empty();
 
   MoveRun(Path lodestone, Path folder, EtcdCluster source, Newcomer newcomer, int metricsPort)
@@ -127,13 +130,19 @@ final class MoveRun implements AutoCloseable {
   /** Waits until the destination is not far behind. */
   void awaitClose() throws IOException, InterruptedException {
     awaitPhase(Phase.STEADY);
-    await(() -> status().filter(now -> now.lagRevisions() <= 50).isPresent());
+    await(
+        () ->
+            status()
+                .filter(now -> now.lagRevisions() <= Math.max(50, now.writtenPerSecond() / 20))
+                .isPresent());
   }
 
   private void await(BooleanSupplier condition) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (!condition.getAsBoolean()) {
-      if (!process.orElseThrow().isAlive() || System.nanoTime() > deadline) {
+      peakBytes = Math.max(peakBytes, MeasuredProcess.highWaterMark(pid()));
+      if ((!process.orElseThrow().isAlive() && !condition.getAsBoolean())
+          || System.nanoTime() > deadline) {
         throw new IOException("the migration got stuck:\n" + process.orElseThrow().output());
       }
       TimeUnit.MILLISECONDS.sleep(20);
@@ -142,9 +151,27 @@ final class MoveRun implements AutoCloseable {
 
   /** Returns when the clients may write to the destination and the run has ended. */
   void cutOver() throws IOException, InterruptedException {
-    String unused =
+    directory.ask(MigrationRequest.CUTOVER);
+    await(() -> report().state().outcome().isPresent());
+  }
+
+  /** The same, but only until the clients may write there. */
+  void open() throws IOException, InterruptedException {
+    directory.ask(MigrationRequest.CUTOVER);
+    await(() -> Files.exists(moved()));
+  }
+
+  /** How many milliseconds {@code migrate plan} expects writers to wait. */
+  long predictedMillis() throws IOException, InterruptedException {
+    String plan =
         ProgramRunner.run(
-            List.of(lodestone.toString(), "migrate", "cutover", "--config", settings.toString()));
+            List.of(lodestone.toString(), "migrate", "plan", "--config", settings.toString()));
+    return Long.parseLong(plan.replaceFirst("(?s).*wait for about (\\d+) ms.*", "$1"));
+  }
+
+  /** The most memory that the process has had resident, as of the last wait for it. */
+  long peakBytes() {
+    return peakBytes;
   }
 
   List<JournalEntry> entries() {

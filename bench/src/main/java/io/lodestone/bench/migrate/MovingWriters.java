@@ -39,6 +39,7 @@ final class MovingWriters implements AutoCloseable {
   private final AtomicLongArray firstAtDestination;
   private final AtomicLong acknowledged = new AtomicLong();
   private final List<Thread> threads = new ArrayList<>();
+  private final AcknowledgedWrites writes = new AcknowledgedWrites();
   private volatile boolean stopped;
 
   /** How long clients went without an acknowledged write, in milliseconds. */
@@ -81,6 +82,10 @@ final class MovingWriters implements AutoCloseable {
     return this;
   }
 
+  AcknowledgedWrites writes() {
+    return writes;
+  }
+
   long acknowledged() {
     return acknowledged.get();
   }
@@ -93,7 +98,9 @@ final class MovingWriters implements AutoCloseable {
       boolean done = false;
       while (!done && !stopped) {
         try {
-          stub(there ? destination : source, number).put(put);
+          writes.add(
+              stub(there ? destination : source, number).put(put).getHeader().getRevision(),
+              put.getKey());
           done = true;
           note(number, there);
         } catch (StatusRuntimeException e) {
@@ -160,11 +167,16 @@ final class MovingWriters implements AutoCloseable {
     return new Waits((first - last) / NANOS_PER_MILLI, slowest / NANOS_PER_MILLI);
   }
 
-  @Override
-  public void close() {
+  /** When this returns, nothing more is written. */
+  void stop() {
     stopped = true;
     threads.forEach(Thread::interrupt);
     threads.forEach(Uninterruptibles::joinUninterruptibly);
+  }
+
+  @Override
+  public void close() {
+    stop();
     source.forEach(ManagedChannel::shutdownNow);
     destination.forEach(ManagedChannel::shutdownNow);
   }
