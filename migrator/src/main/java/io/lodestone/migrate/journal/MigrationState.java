@@ -75,15 +75,15 @@ public record MigrationState(
               source, phase, synthesizing, late, seeded, fenced, true, finalRevision, outcome);
       case ENDED -> ended(MigrationOutcome.valueOf(entry.fact("outcome")));
       case REHEARSED,
-              LEADING,
-              USERS_COPIED,
-              PROVED,
-              HANDING_OVER,
-              HANDED_OVER,
-              DIFFERED,
-              REPLACING_MEMBERS,
-              ROLLING_BACK,
-              FAILED ->
+          LEADING,
+          USERS_COPIED,
+          PROVED,
+          HANDING_OVER,
+          HANDED_OVER,
+          DIFFERED,
+          REPLACING_MEMBERS,
+          ROLLING_BACK,
+          FAILED ->
           this;
     };
   }
