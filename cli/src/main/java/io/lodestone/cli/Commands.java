@@ -203,7 +203,11 @@ final class Commands {
 
   private static CommandLine entry(Command command) {
     CommandSpec entry = CommandSpec.create().name(command.name());
-    entry.usageMessage().header(command.header()).description(command.description());
+    entry
+        .usageMessage()
+        .header(command.header())
+        .description(command.description())
+        .hidden(command.hidden());
     return new CommandLine(entry);
   }
 }
