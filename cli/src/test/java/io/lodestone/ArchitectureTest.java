@@ -298,6 +298,7 @@ final class ArchitectureTest {
         .resideOutsideOfPackages(
             "io.lodestone.client..",
             "io.lodestone.sandbox..",
+            "io.lodestone.testkit.kine",
             "io.lodestone.ports..",
             "io.lodestone.server..",
             "io.lodestone.proxy",
