@@ -37,7 +37,7 @@ public final class RestoreSourceOptions {
       paramLabel = "FILE",
       converter = Converters.Repository.class,
       description =
-          "a snapshot of any etcd v3, or a member's db file, also inside zip, gzip, zstd, tar or age; a path, '-' for standard input, or s3://bucket/name")
+          "a snapshot of any etcd v3, or a member's db file, also inside zip, gzip, bzip2, zstd, tar or age; a path, '-' for standard input, or s3://bucket/name")
   private Optional<String> snapshotFile = Optional.empty();
 
   @Option(

@@ -10,6 +10,8 @@ import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaReaderFactory;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.restore.remedy.RestoreRemedy;
 import io.lodestone.settings.InvalidConfigException;
+import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -49,7 +51,12 @@ final class AgeDecryption {
             : new StandardDecryptingChannelFactory();
     try {
       return Channels.newInputStream(
-          factory.newDecryptingChannel(new FillingChannel(in), identities(file)));
+          factory.newDecryptingChannel(
+              new FillingChannel(
+                  format == ArchiveFormat.ARMORED_AGE
+                      ? new ArmorInput(new BufferedInputStream(in))
+                      : in),
+              identities(file)));
     } catch (UnsupportedRecipientStanzaException e) {
       throw new LodestoneException(
               "no identity in " + file + " decrypts " + name,
@@ -93,7 +100,8 @@ final class AgeDecryption {
           "an age identity was given in place of its file", "write it into a file, and name that");
     }
     try (InputStream in = Files.newInputStream(file)) {
-      return new String(in.readNBytes(MAX_IDENTITY_FILE_BYTES), ISO_8859_1);
+      byte[] saved = in.readNBytes(MAX_IDENTITY_FILE_BYTES);
+      return new String(new ArmorInput(new ByteArrayInputStream(saved)).readAllBytes(), ISO_8859_1);
     } catch (IOException e) {
       throw new InvalidConfigException(
           "cannot read the age identities in " + file, "check the path and its permissions", e);

@@ -1,6 +1,8 @@
 package io.lodestone.restore.archive;
 
 import com.exceptionfactory.jagged.PayloadException;
+import com.github.luben.zstd.Zstd;
+import com.github.luben.zstd.ZstdIOException;
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
@@ -29,7 +31,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.compress.archivers.zip.UnsupportedZipFeatureException;
 import org.apache.commons.compress.archivers.zip.ZipArchiveEntry;
 import org.apache.commons.compress.archivers.zip.ZipArchiveInputStream;
-import org.apache.commons.compress.compressors.gzip.GzipCompressorInputStream;
+import org.apache.commons.compress.compressors.bzip2.BZip2CompressorInputStream;
 
 /**
  * Reads nested archives in one pass, and hands each bbolt database in them to a visitor. Reads
@@ -71,6 +73,9 @@ final class ArchiveWalker {
   interface Visitor {
     /** Throws a failure of its own as an {@link UncheckedIOException}. */
     void database(Entry entry, InputStream content) throws IOException;
+
+    /** Called for content that only {@code program} unpacks. */
+    void foreign(String program);
   }
 
   private final String name;
@@ -108,6 +113,13 @@ final class ArchiveWalker {
       throw new TruncatedDataException(
           name + " ends too early", "the copy was cut short; copy it again, or use another one", e);
     } catch (IOException | RuntimeException e) {
+      if (e instanceof ZstdIOException zstd
+          && zstd.getErrorCode() == Zstd.errFrameParameterWindowTooLarge()) {
+        throw new UnsupportedFormatException(
+            name + " was packed by zstd with a window of more than 128 MiB",
+            "unpack it with 'zstd -d --long=31', and name the snapshot itself",
+            e);
+      }
       // The decoders report some malformed headers by unchecked exceptions.
       throw new CorruptDataException(
           name + " cannot be unpacked: " + Objects.requireNonNullElse(e.getMessage(), "malformed"),
@@ -120,7 +132,9 @@ final class ArchiveWalker {
     BufferedInputStream in =
         new BufferedInputStream(new MeteredInput(content, this::count), BUFFER_BYTES);
     ArchiveFormat format = ArchiveFormat.of(in);
-    if (format == ArchiveFormat.UNKNOWN && entry.layers() == 0) {
+    format.foreignProgram().ifPresent(visitor::foreign);
+    if (entry.layers() == 0
+        && (format == ArchiveFormat.UNKNOWN || format.foreignProgram().isPresent())) {
       return;
     }
     if (format.isWrapper() && entry.layers() == limits.layers()) {
@@ -135,24 +149,24 @@ final class ArchiveWalker {
       case ZIP -> visitZip(open, entry);
       case TAR -> visitTar(open, entry);
       case GZIP -> visitGzip(open, entry);
+      case BZIP2 ->
+          visitDecoded(
+              new BZip2CompressorInputStream(new BufferedInputStream(open), true),
+              entry.decoded(Optional.empty()));
       case ZSTD -> {
         ZstdLibrary.load();
         visitDecoded(new ZstdInputStreamNoFinalizer(open), entry.decoded(Optional.empty()));
       }
       case AGE, ARMORED_AGE ->
           visitDecoded(age.open(open, format, name), entry.decoded(Optional.empty()));
-      case UNKNOWN -> {}
+      case XZ, LZ4, SEVEN_ZIP, RAR, SHORT_TEXT, UNKNOWN -> {}
     }
     in.transferTo(OutputStream.nullOutputStream());
   }
 
   private void visitGzip(InputStream in, Entry entry) throws IOException {
-    GzipCompressorInputStream gzip =
-        GzipCompressorInputStream.builder()
-            .setInputStream(in)
-            .setDecompressConcatenated(true)
-            .get();
-    visitDecoded(gzip, entry.decoded(recorded(gzip.getMetaData().getModificationInstant())));
+    GzipMembers gzip = new GzipMembers(in);
+    visitDecoded(gzip, entry.decoded(recorded(gzip.modified())));
   }
 
   private void visitDecoded(InputStream decoder, Entry entry) throws IOException {

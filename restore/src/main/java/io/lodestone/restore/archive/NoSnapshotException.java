@@ -9,7 +9,7 @@ final class NoSnapshotException extends LodestoneException {
   NoSnapshotException(String name) {
     super(
         name + " holds no etcd snapshot",
-        "name a snapshot file, which may be inside zip, gzip, zstd, tar or age; unpack any other"
+        "name a snapshot file, which may be inside zip, gzip, bzip2, zstd, tar or age; unpack any other"
             + " format first");
   }
 }

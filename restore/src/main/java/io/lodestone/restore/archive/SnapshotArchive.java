@@ -18,8 +18,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * An etcd snapshot as a distribution has left it: bare, or inside any nesting of zip, gzip, zstd,
- * tar and age.
+ * An etcd snapshot as a distribution has left it: bare, or inside any nesting of zip, gzip, bzip2,
+ * zstd, tar and age.
  *
  * <pre>{@code
  * try (UnpackedSnapshot snapshot =
@@ -88,9 +88,9 @@ public final class SnapshotArchive {
   }
 
   /**
-   * Returns the snapshot as a plain file, which the caller closes. A local file that is no archive
-   * is returned as it is, whatever its content. Anything else is streamed into a private scratch
-   * directory. Standard input can be unpacked only once.
+   * Returns the snapshot as a plain file, which the caller closes. A local file that may be a
+   * database is returned as it is, however damaged. Anything else is streamed into a private
+   * scratch directory. Standard input can be unpacked only once.
    *
    * <p>The checksums of the archive are compared, that of the snapshot is not. A damaged archive,
    * or one without a snapshot, is a {@link CorruptDataException} or a {@link
@@ -98,7 +98,7 @@ public final class SnapshotArchive {
    */
   public UnpackedSnapshot unpack() throws IOException {
     try {
-      return unpack(format -> !format.isWrapper());
+      return unpack(ArchiveFormat::mayBeDatabase);
     } catch (NoSnapshotException e) {
       throw new CorruptDataException(e.getMessage(), e.hint(), e);
     }

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Writes the only etcd database of an archive into a directory. Used once. */
@@ -31,6 +32,7 @@ final class SnapshotExtractor implements ArchiveWalker.Visitor {
   private final Path directory;
   private final ArchiveLimits limits;
   private final List<ArchiveWalker.Entry> found = new ArrayList<>();
+  private Optional<String> foreignProgram = Optional.empty();
 
   SnapshotExtractor(String name, Path directory, ArchiveLimits limits) {
     this.name = name;
@@ -54,8 +56,18 @@ final class SnapshotExtractor implements ArchiveWalker.Visitor {
     }
   }
 
+  @Override
+  public void foreign(String program) {
+    foreignProgram = Optional.of(program);
+  }
+
   /** Returns the entry that {@link #file} was read from. Fails unless there was exactly one. */
   ArchiveWalker.Entry onlySnapshot() {
+    if (found.isEmpty() && foreignProgram.isPresent()) {
+      throw new UnsupportedFormatException(
+          name + " is packed with " + foreignProgram.get() + ", which Lodestone does not read",
+          "unpack it with that program, and name the snapshot itself");
+    }
     if (found.isEmpty()) {
       throw new NoSnapshotException(name);
     }

@@ -1,11 +1,13 @@
 package io.lodestone.restore.archive;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.exceptionfactory.jagged.framework.stream.StandardEncryptingChannelFactory;
 import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
 import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaWriterFactory;
+import com.google.common.primitives.Bytes;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.TruncatedDataException;
@@ -17,6 +19,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -39,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Archives that the real programs have made, whole and damaged, and the limits of unpacking. */
 @Tag("once")
@@ -57,7 +61,13 @@ final class SnapshotArchiveTest {
 
   static List<String> fixtures() {
     return List.of(
-        "k3s.zip", "piped.zip", "kops.gz", "k0s.tar.gz", "talos.snap.zst.age", "armored.age");
+        "k3s.zip",
+        "piped.zip",
+        "kops.gz",
+        "k0s.tar.gz",
+        "talos.snap.zst.age",
+        "armored.age",
+        "snapshot.bz2");
   }
 
   @ParameterizedTest
@@ -102,6 +112,51 @@ final class SnapshotArchiveTest {
       }
       assertThat(folder.resolve("input")).hasBinaryContent(content);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+  void armorAndIdentityMayHaveBeenSavedOnWindows(Charset charset) throws IOException {
+    String key = new String(fixture("identity.txt"), UTF_8).replaceAll("(?m)^#.*\n", "");
+    Files.writeString(
+        folder.resolve("identity.txt"), "\uFEFF" + key.replace("\n", "\r\n"), charset);
+    String armor = "\uFEFF\n" + new String(fixture("armored.age"), UTF_8) + "\n\n";
+    try (UnpackedSnapshot unpacked =
+        archive(armor.replace("\n", "\r\n").getBytes(charset)).unpack()) {
+      assertThat(unpacked.file()).hasBinaryContent(snapshot);
+    }
+  }
+
+  @Test
+  void gzipMayHaveSeveralMembersAndZerosButNothingElseAtItsEnd() throws IOException {
+    byte[] members =
+        Bytes.concat(
+            gzip(Arrays.copyOf(snapshot, 5000)),
+            gzip(Arrays.copyOfRange(snapshot, 5000, snapshot.length)),
+            new byte[10_240]);
+    try (UnpackedSnapshot unpacked = archive(members).unpack()) {
+      assertThat(unpacked.file()).hasBinaryContent(snapshot);
+    }
+    assertThatThrownBy(archive(Bytes.concat(members, new byte[] {1, 2, 3}))::unpack)
+        .isInstanceOf(CorruptDataException.class);
+  }
+
+  @Test
+  void whatIsWholeButCannotBeReadIsNotCalledDamaged() throws IOException {
+    for (byte[] xz : List.of(fixture("snapshot.xz"), zip(fixture("snapshot.xz"), "snapshot.xz"))) {
+      assertThatThrownBy(archive(xz)::unpack)
+          .isInstanceOf(UnsupportedFormatException.class)
+          .hasMessageContaining("packed with xz");
+    }
+    assertThatThrownBy(archive(fixture("long.zst"))::unpack)
+        .isInstanceOf(UnsupportedFormatException.class)
+        .hasMessageContaining("window");
+  }
+
+  @Test
+  void aServersErrorInPlaceOfTheDownloadIsNoSnapshot() throws IOException {
+    byte[] page = "<Error><Code>AccessDenied</Code></Error>".getBytes(UTF_8);
+    assertThatThrownBy(archive(page)::unpack).hasMessageEndingWith("holds no etcd snapshot");
   }
 
   /** The beginning of what zstd has made of a snapshot with random values. */
