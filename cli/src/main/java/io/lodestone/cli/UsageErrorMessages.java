@@ -8,6 +8,7 @@ import io.lodestone.cli.option.SettingsFile;
 import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.IParameterExceptionHandler;
@@ -27,6 +28,11 @@ final class UsageErrorMessages implements IParameterExceptionHandler {
     err.println(
         "error: "
             + (group ? unknownCommand(misuse, name, arguments) : describe(misuse, arguments)));
+    Optional<String> meant = group ? meantBy(misuse, name) : Optional.empty();
+    if (meant.isPresent()) {
+      err.println("hint:  see 'lodestone " + meant.get() + " --help'");
+      return CommandLine.ExitCode.USAGE;
+    }
     boolean suggested = UnmatchedArgumentException.printSuggestions(misuse, err);
     if (!group) {
       err.println("hint:  " + hint(misuse, name));
@@ -34,6 +40,12 @@ final class UsageErrorMessages implements IParameterExceptionHandler {
       command.usage(err); // a short list of its commands
     }
     return CommandLine.ExitCode.USAGE;
+  }
+
+  private static Optional<String> meantBy(ParameterException misuse, String group) {
+    return misuse instanceof UnmatchedArgumentException unmatched
+        ? CommandSynonyms.of((group + " " + unmatched.getUnmatched().get(0)).split(" ", 2)[1])
+        : Optional.empty();
   }
 
   private static String hint(ParameterException misuse, String name) {
