@@ -15,7 +15,7 @@ import picocli.CommandLine.Spec;
     name = "completion",
     mixinStandardHelpOptions = true,
     description = {
-      "Prints what lets a shell complete commands, options and files.",
+      "Prints a completion script for bash, zsh or fish.",
       "The archive of scripts/package has the same files under share, for all users."
     },
     footerHeading = "%nExamples, for yourself, and again after an update:%n",

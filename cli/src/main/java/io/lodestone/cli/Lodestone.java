@@ -33,7 +33,7 @@ import picocli.CommandLine.RunLast;
     mixinStandardHelpOptions = true,
     version = "lodestone 0.1.0",
     description =
-        "Keeps etcd data safe and movable: a store, backups to any revision, restores, moves.",
+        "Backs up, restores and migrates etcd clusters, and runs an etcd-compatible store.",
     synopsisSubcommandLabel = "COMMAND",
     footerHeading = "%nExamples:%n",
     footer = {
@@ -53,7 +53,7 @@ import picocli.CommandLine.RunLast;
       "",
       "Exit codes:",
       "  0  done                            3  damage found, or a proof failed",
-      "  1  failed; the hint says what next 4  another writer holds the repository",
+      "  1  failed; see the hint            4  another writer holds the repository",
       "  2  wrong usage",
     })
 public final class Lodestone implements Program {

@@ -34,9 +34,9 @@ import picocli.CommandLine.Spec;
     name = "agent",
     mixinStandardHelpOptions = true,
     description = {
-      "Backs up many clusters by a file of settings, until it is stopped (SIGTERM).",
+      "Backs up the clusters in a settings file, until it is stopped (SIGTERM).",
       "SIGHUP makes it read the file again. Any number of agents may have the same file:",
-      "for each cluster one of them writes, and the others wait for its place."
+      "for each cluster, one of them writes and the others stand by."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -62,14 +62,12 @@ public final class BackupAgentCommand implements Callable<Integer> {
   @Option(
       names = "--check",
       description =
-          "say whether the settings hold and the folders can be written, and when schedules are due"
-              + " next; then end")
+          "check the settings and directories, show when schedules are due next, and exit")
   private boolean check;
 
   @Option(
       names = "--test-notifications",
-      description =
-          "send a test to each receiver of each cluster; then end, with 1 if one has failed")
+      description = "send a test to every receiver and exit, with code 1 if one fails")
   private boolean testNotifications;
 
   /** A request from another thread to the command's own. */

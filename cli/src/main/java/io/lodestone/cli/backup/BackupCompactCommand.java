@@ -25,7 +25,7 @@ import picocli.CommandLine.Mixin;
     mixinStandardHelpOptions = true,
     description = {
       "Merges the log's entries as they age, into entries of 30 s, 5 min and 1 h.",
-      "No point in time is lost. The agent may go on writing, and others reading, meanwhile."
+      "No point in time is lost. It can run while the agent writes and others read."
     },
     footerHeading = "%nExample:%n",
     footer = "  lodestone backup compact --repository file:/backups/prod   # from cron")

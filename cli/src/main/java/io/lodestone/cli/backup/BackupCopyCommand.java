@@ -39,10 +39,10 @@ import picocli.CommandLine.Spec;
     name = "copy",
     mixinStandardHelpOptions = true,
     description = {
-      "Brings a second repository up to where the first one is.",
+      "Copies a repository, or brings an earlier copy up to date.",
       "Every object is read whole and checked before it is stored; what is there already is not copied again. Whenever",
       "it is interrupted, the copy can be restored up to its last entry, and the next run continues there. An agent may",
-      "write to the first one meanwhile; nobody must write to the copy (exit code 4)."
+      "write to the first one meanwhile; nothing else may write to the copy (exit code 4)."
     },
     footerHeading = "%nExample:%n",
     footer =
@@ -55,7 +55,7 @@ public final class BackupCopyCommand implements Callable<Integer> {
       required = true,
       paramLabel = "URI",
       converter = Converters.Repository.class,
-      description = "the repository that is copied, an address as elsewhere")
+      description = "the repository to copy")
   private String from = "";
 
   @Option(
@@ -63,14 +63,14 @@ public final class BackupCopyCommand implements Callable<Integer> {
       required = true,
       paramLabel = "URI",
       converter = Converters.Repository.class,
-      description = "where the copy is, or is to be; credentials are found as for the first one")
+      description = "the address of the copy; credentials are found as for the first one")
   private String to = "";
 
   @Option(
       names = "--parallel",
       paramLabel = "N",
       defaultValue = "4",
-      description = "objects under way at a time, up to 32, 8 MiB of memory each; default: 4")
+      description = "objects to copy at a time, up to 32, 8 MiB of memory each; default: 4")
   private int parallel;
 
   @Option(

@@ -47,7 +47,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Shows which keys differ between two points: + added, ~ changed, - deleted from the first to the second.",
-      "A key that was changed and changed back counts as changed. JSON comes as one object a line.",
+      "A key that was changed and changed back counts as changed. JSON has one object per line.",
       "With --kubernetes, shows objects by type and namespace; of a named one, the fields, who changed them and when."
     },
     footerHeading = "%nExamples:%n",

@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
     name = "expire",
     mixinStandardHelpOptions = true,
     description = {
-      "Deletes what is older than what is to be kept. The agent may go on writing meanwhile.",
+      "Deletes old backups according to a retention policy. It can run while the agent writes.",
       "The newest base and everything after it are kept in any case, and so are marked revisions.",
       "Old entries are deleted only after the base and the log that replace them were read and found intact.",
       "Times are in UTC and counted back from now, or from the end of the log if that is earlier."
@@ -51,7 +51,7 @@ public final class BackupExpireCommand implements Callable<Integer> {
       description =
           "what to keep, for example 'any point for 48 h, hourly for 7 d, daily for 30 d, weekly for a year'; "
               + "also: monthly, and '7 bases' for every point since the seventh newest base. "
-              + "What one part keeps stays, whatever the others say")
+              + "A point stays if any of these keeps it")
   private RetentionPolicy keep = new RetentionPolicy(Duration.ZERO, List.of());
 
   @Option(names = "--dry-run", description = "print the plan, and delete nothing")

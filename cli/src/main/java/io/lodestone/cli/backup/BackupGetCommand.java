@@ -46,7 +46,7 @@ import picocli.CommandLine.Spec;
       "Shows keys or Kubernetes objects as they were, straight from the repository.",
       "Objects are named as for kubectl, and -o yaml or -o json shows them as kubectl does.",
       "Keys with a prefix come in the order of their names, as etcdctl lists them.",
-      "Ends with 1 where there is no such key or object."
+      "Exits with 1 if there is no such key or object."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -73,7 +73,7 @@ public final class BackupGetCommand implements Callable<Integer> {
   @Option(names = "--prefix", paramLabel = "P", description = "all keys that begin with this")
   private Optional<ByteString> prefix = Optional.empty();
 
-  @Option(names = "--keys-only", description = "no values; for people, one key a line")
+  @Option(names = "--keys-only", description = "leave out values; the table has one key per line")
   private boolean keysOnly;
 
   @Mixin private final ObjectQueryOptions objects = new ObjectQueryOptions();

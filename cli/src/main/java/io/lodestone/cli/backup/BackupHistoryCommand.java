@@ -44,9 +44,9 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Shows every version of a key or Kubernetes object that the repository has, oldest first.",
-      "Versions that only a base has have no time. JSON comes as one object a line; JSON and YAML have the values.",
+      "Versions from a base have no time. JSON has one object per line. JSON and YAML include the values.",
       "The version with which the deletion of an object began is marked.",
-      "Ends with 1 where there is none."
+      "Exits with 1 if there is none."
     },
     footerHeading = "%nExamples:%n",
     footer = {

@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
     name = "import",
     mixinStandardHelpOptions = true,
     description = {
-      "Makes a repository of snapshot files, one base each, in the order of their revisions.",
+      "Imports snapshot files into a repository, one base each, in the order of their revisions.",
       "Snapshots may be inside zip, gzip, bzip2, zstd, tar and age. Each cluster gets a lineage of its own.",
       "Run it again to add new ones. Files that hold no snapshot are named and skipped."
     },

@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
     name = "keygen",
     mixinStandardHelpOptions = true,
     description = {
-      "Writes a new keyset for --keyset, readable for its owner only.",
+      "Writes a new keyset for --keyset, readable only by its owner.",
       "With --rotate adds a key to one, which then encrypts what is new. Older keys stay: what they have encrypted",
       "needs them.",
       "With --wrap, AWS KMS, Vault or OpenBao encrypts the file, and is asked whenever a command reads it.",

@@ -46,7 +46,7 @@ final class BackupOptions {
       names = "--spool-dir",
       paramLabel = "DIR",
       description =
-          "where a snapshot and a backlog are kept meanwhile; default: the system's temporary"
+          "scratch directory for a snapshot and for changes that wait; default: the system's temporary"
               + " directory")
   private Optional<Path> spoolDirectory = Optional.empty();
 
@@ -54,8 +54,7 @@ final class BackupOptions {
       names = "--prefix",
       paramLabel = "P",
       description =
-          "back up the keys that begin with P only, for a user who may read no others: 'restore"
-              + " keys' can put them back, no whole state can be made of them")
+          "back up only the keys that begin with P, as a user who may read no others; 'restore keys' can put them back, but a cluster cannot be restored from them")
   private Optional<ByteString> prefix = Optional.empty();
 
   @Option(

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description = {
       "Backs up a cluster continuously, with a lag of seconds, until it is stopped (SIGTERM).",
-      "Begins with a base; a later run continues where the repository ends."
+      "Starts with a full backup (a base). A later run continues where the repository ends."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -40,7 +40,8 @@ public final class BackupRunCommand implements Callable<Integer> {
       names = {"--flush-size", "--seal-size"},
       paramLabel = "MIB",
       converter = Converters.Mebibytes.class,
-      description = "how much of changes may wait, in MiB or as 8 MB; default: 8")
+      description =
+          "store waiting changes once they reach this size, in MiB or as 8 MB; default: 8")
   private long sealSize = FlushPolicy.DEFAULT.sizeBytes();
 
   @Option(
@@ -55,8 +56,7 @@ public final class BackupRunCommand implements Callable<Integer> {
       paramLabel = "TIME",
       converter = Converters.OrNever.class,
       description =
-          "how often to keep the source's own HashKV of what is durable, beside at each base, for 'restore drill' "
-              + "and 'backup verify' to find again; never: not at all; default: 1h")
+          "how often to record the source's HashKV, in addition to each base, for 'restore drill' and 'backup verify' to compare with; or never; default: 1h")
   private Duration hashInterval = SourceHashPolicy.DEFAULT.interval().orElseThrow();
 
   @Option(
@@ -64,13 +64,13 @@ public final class BackupRunCommand implements Callable<Integer> {
       paramLabel = "MIB",
       converter = Converters.MebibytesAtMost.class,
       description =
-          "ask no member with more than this in use for its HashKV: it answers no writes while it computes it, about "
+          "do not ask a member for HashKV if it has more MiB than this in use; hashing blocks its writes, about "
               + "two seconds for each GiB; default: 256")
   private long hashMaxSize = SourceHashPolicy.DEFAULT.maxBytes();
 
   @Option(
       names = "--until-caught-up",
-      description = "end once everything is durable that the cluster had at the start")
+      description = "exit once everything that the cluster had at the start is stored")
   private boolean untilCaughtUp;
 
   @Override

@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
     name = "snapshot",
     mixinStandardHelpOptions = true,
     description =
-        "Takes one base of a cluster into a repository and ends. If an agent backs it up, that one is asked to.",
+        "Takes one full backup (a base) and exits. If an agent is running, it takes the base.",
     footerHeading = "%nExample:%n",
     footer =
         "  lodestone backup snapshot --endpoints 10.0.0.1:2379 --repository file:/backups/prod")

@@ -28,8 +28,8 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description = {
       "Makes a new base out of the newest one and the log after it, without reading the source.",
-      "It is proved by a digest that is found in another way before it counts. Restores get shorter, and 'backup",
-      "expire' can let the old base go. Ends with 4 while an agent writes: the repository has one writer."
+      "It is checked against an independently computed digest. Restores get shorter, and 'backup",
+      "expire' can delete the old base. Exits with 4 while an agent writes: the repository has one writer."
     },
     footerHeading = "%nExample:%n",
     footer = "  lodestone backup synthesize --repository file:/backups/prod")
@@ -43,7 +43,7 @@ public final class BackupSynthesizeCommand implements Callable<Integer> {
       names = "--spool-dir",
       paramLabel = "DIR",
       description =
-          "where rows wait that do not fit into memory; default: the system's temporary directory")
+          "scratch directory for rows that do not fit in memory; default: the system's temporary directory")
   private Optional<Path> spoolDirectory = Optional.empty();
 
   @Override

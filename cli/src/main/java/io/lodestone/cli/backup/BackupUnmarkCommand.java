@@ -20,7 +20,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "unmark",
     mixinStandardHelpOptions = true,
-    description = "Leaves a marked revision to retention again; 'backup describe' lists the marks.",
+    description =
+        "Removes a mark, so that the revision can expire; 'backup describe' lists the marks.",
     footerHeading = "%nExample:%n",
     footer = "  lodestone backup unmark --repository file:/backups/prod 48213")
 public final class BackupUnmarkCommand implements Callable<Integer> {

@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
     description = {
       "Reads every object of a repository, and checks every hash, every link of the chain and every record's place.",
       "Then checks that the newest state for which the source returned a HashKV has the same hash here.",
-      "Records the result in the repository, and ends with 3 where anything is not as it was written."
+      "Records the result in the repository, and exits with 3 if anything is damaged."
     },
     footerHeading = "%nExample:%n",
     footer = "  lodestone backup verify --repository file:/backups/prod")

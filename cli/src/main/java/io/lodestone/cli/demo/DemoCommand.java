@@ -42,8 +42,7 @@ public final class DemoCommand implements Callable<Integer> {
   @Option(
       names = "--console",
       description =
-          "instead: serve the console with clusters under writes, their backups, a replica and a"
-              + " migration, until it is stopped (Ctrl+C)")
+          "serve the console instead, with busy clusters, their backups, a replica and a migration, until stopped (Ctrl+C)")
   private boolean console;
 
   @Override

@@ -69,8 +69,8 @@ import picocli.CommandLine.Spec;
     name = "inspect",
     mixinStandardHelpOptions = true,
     description = {
-      "Looks at a cluster, and with --repository at its backups, and changes nothing.",
-      "Inspects health, alarms, consistency, backup, requests and keys. Exit code 3 where there is a problem, 0 for",
+      "Checks a cluster for problems, and with --repository its backups too. Changes nothing.",
+      "Inspects health, alarms, consistency, backup, requests and keys. Exit code 3 if there is a problem, 0 for",
       "warnings only."
     },
     footerHeading = "%nExamples:%n",
@@ -144,20 +144,21 @@ public final class InspectCommand implements Callable<Integer> {
       paramLabel = "TIME",
       defaultValue = "30s",
       description =
-          "how long keys may read the cluster; it says so if that is not enough; default: 30s")
+          "how long the inspection 'keys' may read the cluster; it says so if that is not enough; default: 30s")
   private Duration scanTime = Duration.ofSeconds(30);
 
   @Option(
       names = "--watch-time",
       paramLabel = "TIME",
       defaultValue = "5s",
-      description = "how long requests watches the cluster, or the clients of proxies; default: 5s")
+      description =
+          "how long the inspection 'requests' watches the cluster, or the clients of proxies; default: 5s")
   private Duration watchTime = Duration.ofSeconds(5);
 
   @Option(
       names = "--prefix",
       paramLabel = "P",
-      description = "keys and requests read only the cluster's keys that begin with P")
+      description = "the inspections 'keys' and 'requests' read only keys that begin with P")
   private Optional<ByteString> prefix = Optional.empty();
 
   @Mixin private final OutputOption output = new OutputOption();

@@ -22,7 +22,7 @@ final class DestinationOptions {
       split = ",",
       preprocessor = CommaList.class,
       paramLabel = "HOST:PORT",
-      description = "client addresses of every member of the destination, by commas")
+      description = "client addresses of every member of the destination, comma-separated")
   private List<String> endpoints = List.of();
 
   @Option(
@@ -34,7 +34,7 @@ final class DestinationOptions {
   @Option(
       names = "--to-cert",
       paramLabel = "FILE",
-      description = "our client certificate there; default: --cert")
+      description = "the client certificate for it; default: --cert")
   private Optional<Path> certificateFile = Optional.empty();
 
   @Option(names = "--to-key", paramLabel = "FILE", description = "its private key; default: --key")

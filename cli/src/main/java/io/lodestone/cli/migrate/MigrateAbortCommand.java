@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
     name = "abort",
     mixinStandardHelpOptions = true,
     description = {
-      "Gives a migration up before its cutover: the source takes writes again, if it was fenced.",
+      "Abandons a migration before its cutover: the source takes writes again, if it was fenced.",
       "The destination and its data stay where they are, to be stopped and removed by hand. Asks the running migrate",
       "run first."
     },

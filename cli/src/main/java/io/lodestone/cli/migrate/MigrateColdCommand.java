@@ -34,9 +34,9 @@ import picocli.CommandLine.Spec;
     name = "cold",
     mixinStandardHelpOptions = true,
     description = {
-      "Moves what a stopped cluster has left into a cluster that runs and is empty, through its API.",
-      "What is left may be a snapshot file, a member's directory or a repository. Every revision keeps its number, one",
-      "transaction for each. Users and roles are not taken over. May be killed and run again. Where the destination may",
+      "Loads the data of a stopped cluster into a running, empty one, through its API.",
+      "The source may be a snapshot file, a member's directory or a repository. Every revision keeps its number, one",
+      "transaction for each. Users and roles are not copied. It can be killed and run again. If the destination can",
       "be started on new data, use lodestone restore instead, which is faster and keeps users."
     },
     footerHeading = "%nExamples:%n",
@@ -47,7 +47,7 @@ import picocli.CommandLine.Spec;
 public final class MigrateColdCommand implements Callable<Integer> {
   @Spec private CommandSpec command;
 
-  @ArgGroup(exclusive = false, heading = "From where%n")
+  @ArgGroup(exclusive = false, heading = "Source%n")
   private final RestoreSourceOptions source = new RestoreSourceOptions();
 
   @Mixin private final ClusterOptions destination = new ClusterOptions();

@@ -84,7 +84,7 @@ public final class MigrateCopyCommand implements Callable<Integer> {
           "copied keys stay until they are deleted; else this command keeps their leases alive")
   private boolean withoutLeases;
 
-  @Option(names = "--once", description = "make both sides equal as of now, and end")
+  @Option(names = "--once", description = "make both sides equal as of now, and exit")
   private boolean once;
 
   @Option(

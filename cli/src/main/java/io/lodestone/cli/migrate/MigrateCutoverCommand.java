@@ -18,9 +18,9 @@ import picocli.CommandLine.Mixin;
     mixinStandardHelpOptions = true,
     description = {
       "Stops writes on the source, proves that both sides are equal, and sends the clients over.",
-      "Repeats the last writes before the proof, and runs the command that sends the clients over after it. Asks the",
-      "running migrate run to do so, or does it itself where none runs.",
-      "Where anything goes wrong before the proof, the source takes writes again."
+      "Replays the last writes before the proof, and runs the command that sends the clients over after it. Asks the",
+      "running migrate run to do so, or does it itself if none is running.",
+      "If anything goes wrong before the proof, the source takes writes again."
     },
     footerHeading = "%nExample:%n",
     footer = "  lodestone migrate cutover --config migration.yaml")

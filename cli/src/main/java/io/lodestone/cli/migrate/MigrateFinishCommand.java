@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
     name = "finish",
     mixinStandardHelpOptions = true,
     description = {
-      "Says that the way back is not needed any more: the process that keeps it open ends, and the migration is done.",
+      "Completes a migration, and gives up the rollback that --keep-rollback has kept possible.",
       "The source stays fenced, and can be switched off. Point the backup agent at the destination, if that is not done."
     },
     footerHeading = "%nExample:%n",

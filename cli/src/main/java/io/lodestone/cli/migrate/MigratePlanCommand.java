@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
     name = "plan",
     mixinStandardHelpOptions = true,
     description = {
-      "Looks whether a migration can succeed, and changes nothing. Exit code 1 where it cannot."
+      "Checks whether a migration can succeed, and changes nothing. Exit code 1 if it cannot."
     },
     footerHeading = "%nExample:%n",
     footer = {

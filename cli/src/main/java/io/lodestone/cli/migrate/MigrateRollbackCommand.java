@@ -20,9 +20,9 @@ import picocli.CommandLine.Option;
     name = "rollback",
     mixinStandardHelpOptions = true,
     description = {
-      "Takes a cutover back: the destination is fenced, the source takes writes again, and --rollback-command is run.",
+      "Reverts a cutover: the destination is fenced, the source takes writes again, and --rollback-command is run.",
       "With --keep-rollback, the destination's later writes are replayed on the source first, and verified.",
-      "Without it, or where clients still wrote to the source, that is refused; then --merge brings the destination's",
+      "Without it, or if clients still wrote to the source, that is refused; then --merge brings the destination's",
       "changes to the source key by key."
     },
     footerHeading = "%nExample:%n",
@@ -37,7 +37,7 @@ public final class MigrateRollbackCommand implements Callable<Integer> {
   @Option(
       names = "--merge",
       description =
-          "where the source cannot repeat the destination's revisions, write what differs to it: keys that only "
+          "if the source cannot replay the destination's revisions, write what differs to it: keys that only "
               + "one side has changed get that side's value; where both have, the destination's counts, and the "
               + "source's is kept in overwritten.jsonl in --dir. The source continues above the destination's revision")
   private boolean merge;

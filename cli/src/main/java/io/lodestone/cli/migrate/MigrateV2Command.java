@@ -24,10 +24,10 @@ import picocli.CommandLine.Option;
     name = "v2",
     mixinStandardHelpOptions = true,
     description = {
-      "Takes keys of etcd's v2 API over into v3.",
+      "Copies keys from etcd's v2 API to v3.",
       "The source is etcd 3.4 or older, started with --enable-v2. A key /a/b becomes the key /a/b after --to-prefix;",
       "what is left of a time to live, its own or its directory's, becomes a lease.",
-      "Writers must have stopped; where one has not, the command says so at its end. Hidden nodes (_name) are seen only",
+      "Writers must have stopped; if one has not, the command says so at the end. Hidden nodes (_name) are seen only",
       "where --path names them."
     },
     footerHeading = "%nExamples:%n",
@@ -43,14 +43,14 @@ public final class MigrateV2Command implements Callable<Integer> {
       preprocessor = CommaList.class,
       paramLabel = "URL",
       description =
-          "client URLs of members that serve v2, by commas; the first that answers is read")
+          "client URLs of members that serve v2, comma-separated; the first that answers is read")
   private List<URI> members = List.of();
 
   @Option(
       names = "--path",
       paramLabel = "DIR",
       defaultValue = "",
-      description = "take over what is in this directory, for example /config; default: everything")
+      description = "copy only this directory, for example /config; default: everything")
   private String path = "";
 
   @Option(

@@ -31,9 +31,9 @@ import picocli.CommandLine.Option;
     name = "verify",
     mixinStandardHelpOptions = true,
     description = {
-      "Compares any two clusters at one revision, while both live.",
-      "Compares HashKV on every member of both sides, leases, users and roles. Where hashes differ, a digest over a",
-      "snapshot of each names the keys. Exit code 3 where they differ. A member of etcd answers no writes while it",
+      "Compares any two running clusters at one revision.",
+      "Compares HashKV on every member of both sides, leases, users and roles. If hashes differ, a digest over a",
+      "snapshot of each names the keys. Exit code 3 if they differ. A member of etcd answers no writes while it",
       "computes its HashKV, about two seconds for each GiB."
     },
     footerHeading = "%nExamples:%n",

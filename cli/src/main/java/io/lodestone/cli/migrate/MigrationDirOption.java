@@ -9,8 +9,7 @@ final class MigrationDirOption {
   @Option(
       names = "--dir",
       paramLabel = "DIR",
-      description =
-          "where the migration keeps its journal and what is on its way; default: default.migration")
+      description = "directory for the migration's journal and spool; default: default.migration")
   private Path path = MigrationBuilder.DEFAULT_DIRECTORY;
 
   Path path() {

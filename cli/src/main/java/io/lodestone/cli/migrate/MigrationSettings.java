@@ -91,14 +91,13 @@ public final class MigrationSettings {
       names = "--stop-command",
       paramLabel = "COMMAND",
       description =
-          "stops the destination, and returns; needed where its data have to be written anew: the source turns "
-              + "out faster than the destination can repeat, or an attempt with --late-seed failed")
+          "stops the destination, and returns; needed if it must be seeded again: the source turns out faster than the destination can replay, or an attempt with --late-seed failed")
   private Optional<String> stopCommand = Optional.empty();
 
   @Option(
       names = "--late-seed",
       description =
-          "for a source that writes faster than a destination can repeat: the destination is written and "
+          "for a source that writes faster than a destination can replay: the destination is written and "
               + "started only once the source is fenced, from a copy kept until then; writers wait for that")
   private boolean lateSeed;
 
@@ -120,7 +119,7 @@ public final class MigrationSettings {
   @Option(
       names = "--unfence-command",
       paramLabel = "COMMAND",
-      description = "lets them go on, where the cutover is given up")
+      description = "lets them continue if the cutover is abandoned")
   private Optional<String> unfenceCommand = Optional.empty();
 
   @Option(
@@ -135,7 +134,7 @@ public final class MigrationSettings {
       preprocessor = CommaList.class,
       paramLabel = "URL",
       description =
-          "every lodestone proxy of the clients, by commas: they hold writes at a cutover or rollback, and "
+          "every lodestone proxy of the clients, comma-separated: they hold writes at a cutover or rollback, and "
               + "are then switched; https:// for TLS with the source's options")
   private List<String> proxies = List.of();
 
@@ -154,7 +153,7 @@ public final class MigrationSettings {
   @Option(
       names = {"--keep-rollback", "--keep-way-back"},
       description =
-          "after the cutover, go on running and copy every write back to the source, so that migrate rollback "
+          "after the cutover, keep running and record the destination's writes, so that migrate rollback "
               + "loses nothing; ends with migrate rollback or migrate finish")
   private boolean keepWayBack;
 
@@ -176,7 +175,7 @@ public final class MigrationSettings {
       names = "--lease-grace",
       paramLabel = "TIME",
       description =
-          "after the cutover, how long leases are kept for clients on their way; default: 30s")
+          "after the cutover, how long leases are kept alive for clients that are still switching; default: 30s")
   private Duration leaseGrace = MigrationBuilder.DEFAULT_LEASE_GRACE;
 
   @Option(

@@ -59,7 +59,7 @@ final class StrategyOptions {
   @Option(
       names = "--to-peer-cert",
       paramLabel = "FILE",
-      description = "our certificate at those ports; default: --to-cert")
+      description = "the client certificate for those ports; default: --to-cert")
   private Optional<Path> peerCertificate = Optional.empty();
 
   @Option(
@@ -75,7 +75,7 @@ final class StrategyOptions {
       paramLabel = "[USER@]HOST",
       description =
           "in place of --start-command: the machines of the new members, in the order of --to-initial-cluster; "
-              + "their data are copied there by ssh, and their units of systemd are started")
+              + "their data are copied there by ssh, and their systemd units are started")
   private List<String> hosts = List.of();
 
   @Mixin private final SshOptions ssh = new SshOptions();

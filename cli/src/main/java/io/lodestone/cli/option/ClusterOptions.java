@@ -29,8 +29,7 @@ public final class ClusterOptions {
       preprocessor = CommaList.class,
       paramLabel = "HOST:PORT",
       description =
-          "client addresses of the cluster's members, by commas; without http:// or https://, TLS is used if one of"
-              + " its options is given; default: ETCDCTL_ENDPOINTS, else 127.0.0.1:2379")
+          "client addresses of the members, comma-separated; without http:// or https://, TLS is used if a TLS option is given; default: ETCDCTL_ENDPOINTS, else 127.0.0.1:2379")
   private List<String> endpoints = List.of();
 
   @Option(
@@ -42,7 +41,7 @@ public final class ClusterOptions {
   @Option(
       names = "--cert",
       paramLabel = "FILE",
-      description = "PEM file with our client certificate")
+      description = "PEM file with the client certificate")
   private Optional<Path> certificateFile = Optional.empty();
 
   @Option(names = "--key", paramLabel = "FILE", description = "PEM file with its private key")
@@ -57,7 +56,7 @@ public final class ClusterOptions {
   @Option(
       names = "--insecure-skip-tls-verify",
       description =
-          "accept any server certificate: whoever answers gets our password and sends us data")
+          "do not verify the server's certificate; an impostor could then read the password and send false data")
   private boolean skipVerification;
 
   @Mixin private final LoginOptions login = new LoginOptions();

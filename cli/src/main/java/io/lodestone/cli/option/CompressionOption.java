@@ -18,7 +18,7 @@ public final class CompressionOption {
       names = "--compression-level",
       paramLabel = "N",
       defaultValue = "1",
-      description = "zstd's, 1 (fastest) to 19 (smallest); default: 1")
+      description = "zstd level, 1 (fastest) to 19 (smallest); default: 1")
   private int level;
 
   public WriterSettings applyTo(WriterSettings settings) {

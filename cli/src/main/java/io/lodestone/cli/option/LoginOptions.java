@@ -18,13 +18,15 @@ final class LoginOptions {
   @Option(
       names = "--user",
       paramLabel = "USER[:PASSWORD]",
-      description = "user to log in as; backups and replicas need root where auth is on")
+      description =
+          "user to log in as; backups and replicas need the root role if authentication is on")
   private Optional<String> user = Optional.empty();
 
   @Option(
       names = "--password",
       paramLabel = "PASSWORD",
-      description = "as etcdctl has it; other users of this machine can see it: better is a file")
+      description =
+          "the password; other users of this machine can see it, so prefer --password-file")
   private Optional<String> password = Optional.empty();
 
   @Option(

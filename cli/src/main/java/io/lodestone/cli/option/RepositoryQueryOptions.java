@@ -32,7 +32,7 @@ public final class RepositoryQueryOptions {
       names = "--spool-dir",
       paramLabel = "DIR",
       description =
-          "where rows wait that do not fit into memory; default: the system's temporary directory")
+          "scratch directory for rows that do not fit in memory; default: the system's temporary directory")
   private Optional<Path> spoolDirectory = Optional.empty();
 
   /** One lineage of an open repository, and the point in it that was asked for. */

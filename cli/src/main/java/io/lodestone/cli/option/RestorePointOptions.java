@@ -19,8 +19,7 @@ public final class RestorePointOptions {
       names = "--to-time",
       paramLabel = "T",
       description =
-          "the state at this time, for example 2026-11-01T12:00:00Z; only of what tells times:"
-              + " repositories, and Gardener's chains")
+          "the state at this time, for example 2026-11-01T12:00:00Z; only for repositories and Gardener's backups")
   private Optional<Instant> time = Optional.empty();
 
   @Option(
@@ -29,9 +28,7 @@ public final class RestorePointOptions {
       description = "a revision, a time, 'before the last mass deletion' or 'before the last loss'")
   private Optional<PointInTime> at = Optional.empty();
 
-  @Option(
-      names = "--latest",
-      description = "the newest state, which is also taken where no point is named")
+  @Option(names = "--latest", description = "the newest state; this is the default")
   private boolean latest;
 
   /** What is wrong with the options, if anything. */

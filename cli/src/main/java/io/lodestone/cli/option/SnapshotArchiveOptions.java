@@ -23,7 +23,7 @@ public final class SnapshotArchiveOptions {
       names = "--unpack-dir",
       paramLabel = "DIR",
       description =
-          "where snapshots are unpacked, and what else is read and does not fit into memory; default: the"
+          "scratch directory for unpacked snapshots and other large data; default: the"
               + " system's temporary directory")
   private Optional<Path> unpackDirectory = Optional.empty();
 

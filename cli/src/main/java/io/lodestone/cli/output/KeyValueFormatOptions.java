@@ -25,7 +25,7 @@ public final class KeyValueFormatOptions {
       description = "values as they are stored; without it, Kubernetes' objects are decoded")
   private boolean raw;
 
-  @Option(names = "--hex", description = "keys and values as hex bytes, for people")
+  @Option(names = "--hex", description = "show keys and values as hex bytes in the table")
   private boolean hex;
 
   @Mixin private final ShowSecretsOption secrets = new ShowSecretsOption();

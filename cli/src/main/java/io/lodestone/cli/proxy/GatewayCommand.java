@@ -31,8 +31,8 @@ import picocli.CommandLine.TypeConversionException;
     name = "gateway",
     mixinStandardHelpOptions = true,
     description = {
-      "Hands each connection to one of several members, in turn, as etcd's gateway does.",
-      "Bytes pass as they are, TLS and all. A member that cannot be connected to is passed over. Runs until it is",
+      "Forwards each connection to one of several members, in turn, as etcd's gateway does.",
+      "Bytes pass unchanged, including TLS. A member that cannot be reached is skipped. Runs until it is",
       "stopped (SIGTERM)."
     },
     footerHeading = "%nExample:%n",
@@ -53,7 +53,7 @@ public final class GatewayCommand implements Callable<Integer> {
       split = ",",
       preprocessor = CommaList.class,
       paramLabel = "HOST:PORT",
-      description = "client addresses of the members, by commas; default: ETCDCTL_ENDPOINTS")
+      description = "client addresses of the members, comma-separated; default: ETCDCTL_ENDPOINTS")
   private List<String> endpoints = List.of();
 
   @Option(

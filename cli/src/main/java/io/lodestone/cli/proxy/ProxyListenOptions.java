@@ -67,7 +67,7 @@ final class ProxyListenOptions {
       split = ",",
       preprocessor = CommaList.class,
       paramLabel = "SUITE",
-      description = "for TLS 1.2, by commas; default: the JDK's")
+      description = "for TLS 1.2, comma-separated; default: the JDK's")
   private List<String> cipherSuites = List.of();
 
   @Option(

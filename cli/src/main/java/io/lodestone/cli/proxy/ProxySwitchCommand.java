@@ -29,7 +29,7 @@ public final class ProxySwitchCommand implements Callable<Integer> {
       preprocessor = CommaList.class,
       paramLabel = "URL",
       description =
-          "the new cluster's members as the proxies reach them, by commas; https:// for TLS")
+          "the new cluster's members as the proxies reach them, comma-separated; https:// for TLS")
   private List<String> endpoints = List.of();
 
   @Option(

@@ -70,7 +70,7 @@ final class MachineOptions {
       names = "--cert",
       paramLabel = "FILE",
       description =
-          "a client certificate on the member's machine, if the member's own serves no clients")
+          "a client certificate on the member's machine, if the member's own is not valid for clients")
   private Optional<Path> certificate = Optional.empty();
 
   @Option(names = "--key", paramLabel = "FILE", description = "its private key")

@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
     name = "recover",
     mixinStandardHelpOptions = true,
     description = {
-      "Brings a lost cluster back in one step: restores, stops what must stop, exchanges the data, starts, and proves.",
+      "Recovers a lost cluster in one step: restores its data, restarts its members, and verifies them.",
       "Finds out how etcd runs (kubeadm, systemd, k3s, RKE2, k0s, a store), shows its plan, and asks. Run it as root.",
       "Never deletes data. After an interruption, the same command continues."
     },
@@ -103,7 +103,7 @@ public final class RecoverCommand implements Callable<Integer> {
 
   @Option(
       names = "--replace-running",
-      description = "go on although the cluster still has a quorum")
+      description = "continue even if the cluster still has a quorum")
   private boolean replaceRunning;
 
   @Option(

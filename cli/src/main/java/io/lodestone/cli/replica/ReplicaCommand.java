@@ -37,7 +37,7 @@ import picocli.CommandLine.Unmatched;
     mixinStandardHelpOptions = true,
     description = {
       "Keeps a copy of a running cluster and serves it, until it is stopped (SIGTERM).",
-      "Reads and watches are answered from the copy; what changes something is handed to the cluster.",
+      "Reads and watches are answered from the copy; writes are forwarded to the cluster.",
       "Its listeners are set by etcd's own flags: see lodestone store --help."
     },
     synopsisSubcommandLabel = "[COMMAND]",
@@ -75,7 +75,8 @@ public final class ReplicaCommand implements Callable<Integer> {
   @Option(
       names = "--listen-client-urls",
       paramLabel = "URLS",
-      description = "where to serve, by commas, each with a port; default: http://127.0.0.1:2389")
+      description =
+          "where to serve, comma-separated, each with a port; default: http://127.0.0.1:2389")
   private String listen = ReplicaBuilder.DEFAULT_LISTEN_CLIENT_URLS;
 
   @Option(
@@ -85,8 +86,8 @@ public final class ReplicaCommand implements Callable<Integer> {
       defaultValue = "true",
       fallbackValue = "true",
       description = {
-        "hand what changes something to the cluster; default: true.",
-        "--forward=false refuses it, as etcd's learners do"
+        "forward writes to the cluster; default: true.",
+        "--forward=false refuses them, as etcd's learners do"
       })
   private boolean forward = true;
 
@@ -110,7 +111,7 @@ public final class ReplicaCommand implements Callable<Integer> {
       paramLabel = "URI",
       converter = Converters.Repository.class,
       description = {
-        "take the first base from these backups of the cluster; it then gives only what came later.",
+        "take the first base from these backups, and only later changes from the cluster; the address is",
         RepositoryOption.HELP
       })
   private Optional<String> fromRepository = Optional.empty();

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description = {
       "Removes a replica that runs, or ran, with --mode raft from its cluster's members.",
-      "Where it runs, it ends by itself. Its copy stays: started again, it joins as a new learner and continues after it."
+      "A running replica then exits. Its copy stays: started again, it joins as a new learner and continues after it."
     },
     footerHeading = "%nExample:%n",
     footer =

@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
     name = "promote",
     mixinStandardHelpOptions = true,
     description = {
-      "Makes a store, the only member of a new cluster, of what a stopped replica had copied.",
+      "Turns the data of a stopped replica into a store, the only member of a new cluster.",
       "Refuses while the source answers. Revisions continue above all that clients can have seen, leases start again",
       "with their granted TTL. The replica's directory stays as it is.",
       "For data directories of stock etcd: lodestone restore --from-replica-dir."
@@ -67,13 +67,12 @@ public final class ReplicaPromoteCommand implements Callable<Integer> {
       defaultValue = "1000000",
       description =
           "continue N revisions higher and mark everything below as compacted, since the source may "
-              + "have acknowledged writes that the replica never saw; default: 1000000. 0 where the "
-              + "replica is known to have everything: then watches of clients continue where they were")
+              + "have acknowledged writes that the replica never saw; default: 1000000. Use 0 if the replica is known to have everything; clients' watches then continue")
   private long bumpRevision = 1_000_000;
 
   @Option(
       names = "--force",
-      description = "do not ask the source: it is known that no client reaches it")
+      description = "do not check the source; use this only if no client can reach it")
   private boolean force;
 
   @Mixin private final ClusterOptions source = new ClusterOptions();

@@ -20,7 +20,7 @@ import picocli.CommandLine.Mixin;
     mixinStandardHelpOptions = true,
     description = {
       "Compares a replica with its source at one revision, and names the keys that differ.",
-      "Asks each of --endpoints. A side that is stuck at an earlier revision differs. By HashKV; where the hashes differ, by a digest over a snapshot of each. Exit code 3 where the two do.",
+      "Asks each of --endpoints. A side that is stuck at an earlier revision differs. By HashKV; where the hashes differ, by a digest over a snapshot of each. Exit code 3 if they differ.",
       "A member of etcd answers no writes while it computes its HashKV, about two seconds for each GiB."
     },
     footerHeading = "%nExample:%n",

@@ -39,7 +39,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Restores a cluster to any revision or time in the backup, into data directories for stock etcd, a store, or a snapshot file.",
-      "It takes another way if an object is damaged, and asks for --lineage if the cluster has lost its data.",
+      "It works around damaged objects where it can, and asks for --lineage if the cluster has lost its data.",
       "The target becomes complete in one step, even if it is a mounted volume; one that is not empty is refused."
     },
     footerHeading = "%nExamples:%n",
@@ -66,10 +66,10 @@ import picocli.CommandLine.Spec;
 public final class RestoreCommand implements Callable<Integer> {
   @Spec private CommandSpec command;
 
-  @ArgGroup(exclusive = false, heading = "From where%n")
+  @ArgGroup(exclusive = false, heading = "Source%n")
   private final RestoreSourceOptions source = new RestoreSourceOptions();
 
-  @ArgGroup(exclusive = false, heading = "Whereto%n")
+  @ArgGroup(exclusive = false, heading = "Target%n")
   private final RestoreTargetOptions target = new RestoreTargetOptions();
 
   @Mixin private final LineageOption lineage = new LineageOption();

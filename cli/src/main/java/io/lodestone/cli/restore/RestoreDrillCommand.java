@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
       "Restores a point into a scratch store and a scratch etcd member directory, and compares the two.",
       "By default it restores the newest point. The two are compared by HashKV and key by key, and with the last",
       "HashKV that the source reported up to that point; with --compare-source also with the running source's hash.",
-      "Records the result in the repository. Exit code 3 where anything differs or is damaged."
+      "Records the result in the repository. Exit code 3 if anything differs or is damaged."
     },
     footerHeading = "%nExamples:%n",
     footer = {

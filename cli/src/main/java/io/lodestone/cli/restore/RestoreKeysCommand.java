@@ -41,8 +41,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Puts selected keys, as they were, back into a running cluster.",
-      "Without further words only keys that are missing are created. Each write holds only if the key is still",
-      "as it was when it was compared. If it breaks off, run it again. For Kubernetes, use 'restore objects'."
+      "By default it only creates missing keys. Each write succeeds only if the key is still",
+      "as it was when it was compared. If it is interrupted, run it again. For Kubernetes, use 'restore objects'."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -58,7 +58,7 @@ import picocli.CommandLine.Spec;
 public final class RestoreKeysCommand implements Callable<Integer> {
   @Spec private CommandSpec command;
 
-  @ArgGroup(exclusive = false, heading = "From where%n")
+  @ArgGroup(exclusive = false, heading = "Source%n")
   private final RestoreSourceOptions source = new RestoreSourceOptions();
 
   @Mixin private final LineageOption lineage = new LineageOption();
@@ -84,9 +84,7 @@ public final class RestoreKeysCommand implements Callable<Integer> {
               + "as \\x3d where it is part of one of them")
   private List<Rename> renames = List.of();
 
-  @Option(
-      names = "--overwrite",
-      description = "put back keys that have another value now, which is newer")
+  @Option(names = "--overwrite", description = "also restore keys that have a different value now")
   private boolean overwrite;
 
   @Option(
@@ -96,8 +94,7 @@ public final class RestoreKeysCommand implements Callable<Integer> {
 
   @Option(
       names = "--with-leases",
-      description =
-          "restore keys that hung on a lease, on new leases with the granted TTL; else they are left out")
+      description = "also restore keys that had a lease, on new leases with the granted TTL")
   private boolean withLeases;
 
   @Option(names = "--dry-run", description = "show the differences and change nothing")
@@ -107,14 +104,14 @@ public final class RestoreKeysCommand implements Callable<Integer> {
       names = "--show",
       paramLabel = "N",
       defaultValue = "50",
-      description = "list at most so many of the keys that differ; default: 50")
+      description = "the most differing keys to list; default: 50")
   private int show = 50;
 
   @Option(
       names = "--spool-dir",
       paramLabel = "DIR",
       description =
-          "where the selected keys are kept meanwhile; default: the system's temporary directory")
+          "scratch directory for the selected keys; default: the system's temporary directory")
   private Optional<Path> spoolDirectory = Optional.empty();
 
   @Mixin private final ClusterOptions cluster = new ClusterOptions();

@@ -49,8 +49,8 @@ import picocli.CommandLine.Spec;
     description = {
       "Puts Kubernetes objects back as they were, through the API server of a kubeconfig.",
       "Creates those that are missing, in an order that works, and deletes none. It never writes into etcd.",
-      "What acts once, such as an EtcdRestore or a finished Job, comes only if you name it.",
-      "Lists what it does, and what it cannot put back and why; it then ends with 1. If it breaks off, run it again."
+      "One-off objects, such as an EtcdRestore or a finished Job, are restored only if you name them.",
+      "Lists what it does, and what it cannot put back and why; it then exits with 1. If it is interrupted, run it again."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -90,9 +90,7 @@ public final class RestoreObjectsCommand implements Callable<Integer> {
       description = "its context; default: the current one")
   private Optional<String> context = Optional.empty();
 
-  @Option(
-      names = "--overwrite",
-      description = "change objects back that exist and differ; else they stay as they are")
+  @Option(names = "--overwrite", description = "also restore objects that exist and differ")
   private boolean overwrite;
 
   @Option(

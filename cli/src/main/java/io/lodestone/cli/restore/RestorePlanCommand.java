@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
     name = "plan",
     mixinStandardHelpOptions = true,
     description = {
-      "Tells what a restore will read, and how long that may take.",
+      "Shows what a restore will read, and how long that may take.",
       "Shows the base, the changes after it, objects and bytes; the time is estimated from the speed of the last drill.",
       "Reads a few headers and lists names."
     },

@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Saves the keys of damaged databases, logs and snapshots of one cluster, as a snapshot file.",
-      "Says which revisions are missing and which keys may be stale, and then ends with 3. Never writes to its inputs."
+      "Says which revisions are missing and which keys may be stale, and then exits with 3. Never writes to its inputs."
     },
     footerHeading = "%nExamples:%n",
     footer = {

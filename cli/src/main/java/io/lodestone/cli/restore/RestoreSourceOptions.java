@@ -62,9 +62,7 @@ public final class RestoreSourceOptions {
   @Option(
       names = "--include-uncommitted",
       description =
-          "take the member's log to its last entry: right for the only member of a cluster, "
-              + "which commits them all when it starts; else entries may be among them that no client "
-              + "was told of")
+          "take the member's log to its last entry: correct for a single-member cluster; otherwise it may include writes that no client saw succeed")
   private boolean includeUncommitted;
 
   @Option(

@@ -99,8 +99,7 @@ public final class RestoreTargetOptions {
       defaultValue = "0",
       converter = BumpConverter.class,
       description =
-          "continue N revisions higher, and mark everything below as compacted; for clients of "
-              + "the old cluster that live on and saw later revisions than the one restored. auto: a million"
+          "continue N revisions higher, and mark everything below as compacted; needed if clients of the old cluster keep running and have seen later revisions. auto: a million"
               + " above the last revision that the repository knows of")
   private RevisionBump bump = RevisionBump.NONE;
 

@@ -49,8 +49,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Sets up scheduled, encrypted backups of this machine's etcd, or of the one that you name.",
-      "Tries cluster and repository, makes a key, takes the first backup, proves it by a drill, and writes the",
-      "settings that other commands then read. On a terminal it asks for what is not given."
+      "Checks the cluster and the repository, makes a key, takes and test-restores the first backup, and writes the",
+      "settings that other commands then read. On a terminal it asks for anything that is missing."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -69,7 +69,10 @@ public final class InitCommand implements Callable<Integer> {
       description = RepositoryOption.HELP)
   private Optional<String> repository = Optional.empty();
 
-  @Option(names = "--cluster", paramLabel = "NAME", description = "its name; default: default")
+  @Option(
+      names = "--cluster",
+      paramLabel = "NAME",
+      description = "the cluster's name in the settings; default: default")
   private String name = "default";
 
   @Option(
@@ -92,33 +95,39 @@ public final class InitCommand implements Callable<Integer> {
       description = "encrypt with these keys; default: a new one")
   private Optional<String> keyset = Optional.empty();
 
-  @Option(names = "--no-encryption", description = "store the backup as it is")
+  @Option(names = "--no-encryption", description = "do not encrypt the backup")
   private boolean plain;
 
-  @Option(names = "--webhook", paramLabel = "URL", description = "post problems there, as JSON")
+  @Option(
+      names = "--webhook",
+      paramLabel = "URL",
+      description = "post problems to this URL, as JSON")
   private Optional<String> webhook = Optional.empty();
 
-  @Option(names = "--slack", paramLabel = "URL", description = "post them to a webhook of Slack")
+  @Option(
+      names = "--slack",
+      paramLabel = "URL",
+      description = "post problems to this Slack webhook")
   private Optional<String> slack = Optional.empty();
 
   @Option(
       names = "--notify-command",
       paramLabel = "FILE",
-      description = "run this program for each")
+      description = "run this program for each problem")
   private Optional<Path> program = Optional.empty();
 
   @Option(
       names = "--ping",
       paramLabel = "URL",
-      description = "request it each minute while all is well")
+      description = "request this URL every minute while the backup is healthy")
   private Optional<String> ping = Optional.empty();
 
-  @Option(names = "--service", description = "install the agent as a unit of systemd, and start it")
+  @Option(names = "--service", description = "install the agent as a systemd unit, and start it")
   private boolean service;
 
   @Option(
       names = {"-y", "--yes"},
-      description = "ask nothing")
+      description = "do not ask questions")
   private boolean yes;
 
   @Option(

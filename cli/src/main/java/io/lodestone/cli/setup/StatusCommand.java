@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
     name = "status",
     mixinStandardHelpOptions = true,
     description = {
-      "Says for each cluster of the settings what can be restored, and what needs a person.",
+      "Shows what can be restored for each configured cluster, and what needs attention.",
       "Reads only the repositories. Exit code 3 if a backup cannot be relied on, or cannot be read."
     },
     footerHeading = "%nExamples:%n",
