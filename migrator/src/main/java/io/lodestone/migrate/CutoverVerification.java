@@ -1,8 +1,10 @@
 package io.lodestone.migrate;
 
+import io.lodestone.api.LeaseId;
 import io.lodestone.api.Remedy;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.compare.ComparisonResult;
+import io.lodestone.concurrent.BackgroundTask;
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.migrate.proof.RunningProof;
@@ -11,6 +13,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -116,9 +119,11 @@ final class CutoverVerification implements AutoCloseable {
     tracker.checkRequests();
   }
 
-  private void align() throws InterruptedException {
-    receiver.compactLike(source);
-    receiver.alignLeases(source.leases());
+  private void align() throws IOException, InterruptedException {
+    try (BackgroundTask<Set<LeaseId>> live = BackgroundTask.start("migrate-ask", source::leases)) {
+      receiver.compactLike(source);
+      receiver.alignLeases(live.result());
+    }
   }
 
   private void compare(long last) throws IOException, InterruptedException {
@@ -156,15 +161,19 @@ final class CutoverVerification implements AutoCloseable {
     }
   }
 
-  private void requireStandstill(long last) {
-    long head = source.revision();
+  private void requireStandstill(long last) throws IOException, InterruptedException {
+    long head;
+    long reached;
+    try (BackgroundTask<Long> ofSource = BackgroundTask.start("migrate-ask", source::revision)) {
+      reached = destination.revision();
+      head = ofSource.result();
+    }
     if (head != last) {
       throw new VerificationException(
               "the source went on to revision " + head + " behind its fence, which was at " + last,
               "stop all writers, and leases that expire, or fence the source with an alarm")
           .remediedBy(MigrationRemedy.ALARM_FENCE);
     }
-    long reached = destination.revision();
     if (reached != last) {
       throw new VerificationException(
           "the destination is at revision "

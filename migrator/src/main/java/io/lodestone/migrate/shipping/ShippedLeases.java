@@ -1,6 +1,5 @@
 package io.lodestone.migrate.shipping;
 
-import com.google.common.collect.Sets;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.raftpb.Entry;
 import io.lodestone.client.EtcdConnection;
@@ -88,7 +87,8 @@ final class ShippedLeases {
   }
 
   private void findEnded(Set<LeaseId> live) throws InterruptedException {
-    ended.addAll(Sets.difference(granted, live));
+    ended.addAll(granted);
+    ended.removeAll(live);
     if (!ended.isEmpty()) {
       endedBefore = calls.insist(source::revision);
     }
