@@ -300,6 +300,13 @@ final class Move implements AutoCloseable {
 
   /** Starts the destination as soon as its data are there; fails if the run ends before. */
   EtcdCluster startDestination() throws IOException, InterruptedException {
+    launchDestination();
+    destination().awaitReady();
+    return destination();
+  }
+
+  /** The same, but returns before the members answer, which they may do only with a leader. */
+  void launchDestination() throws IOException {
     await()
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(20))
@@ -310,8 +317,7 @@ final class Move implements AutoCloseable {
               }
               return seed().targets().stream().allMatch(Files::exists);
             });
-    destination = Optional.of(plan.start());
-    return destination.get();
+    destination = Optional.of(plan.startWithoutWaiting());
   }
 
   /** Stops the destination and starts it again, with further flags. */

@@ -159,7 +159,7 @@ final class RandomKillsTest {
             move.directory.toString(),
             move.plan().dataDir("m1").getParent().toString());
     try (ChildProcess first = start(settings, Phase.CATCH_UP.name(), 300)) {
-      move.startDestination();
+      move.launchDestination();
       first.waitFor(TIMEOUT_SECONDS);
     }
     int kills = 0;

@@ -126,7 +126,8 @@ public final class EtcdCluster implements AutoCloseable {
       return cluster;
     }
 
-    private EtcdCluster startWithoutWaiting() throws IOException {
+    /** Starts every member, and returns before any answers. */
+    public EtcdCluster startWithoutWaiting() throws IOException {
       Files.createDirectories(folder);
       String initial =
           peerUrls().entrySet().stream()
