@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.testkit.CertificateAuthority;
 import io.lodestone.testkit.Kubernetes;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -116,6 +118,30 @@ final class RestoreObjectsTest {
         .isEqualTo(cluster.kubectl("get wg/web -n shop -o jsonpath={.metadata.uid}"));
     assertThat(restore("ns/shop --all --at " + then).succeeded().json().findValuesAsText("result"))
         .containsOnly("same", "skipped");
+  }
+
+  @Test
+  void aDeletedNamespaceComesBackFromAPackedSnapshot() throws Exception {
+    createApplications("packed");
+    String then = now();
+    Path snapshot = folder.resolve("snapshot.db");
+    cluster.etcd.etcdctl("snapshot", "save", snapshot.toString());
+    Path packed = folder.resolve("snapshot.db.gz");
+    try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(packed))) {
+      Files.copy(snapshot, out);
+    }
+    cluster.kubectl("delete namespace packed");
+
+    Cli.run(
+            "restore",
+            "objects",
+            "ns/packed",
+            "--all",
+            "--repository=" + packed,
+            "--kubeconfig=" + cluster.kubernetes.kubeconfig())
+        .succeeded();
+
+    checkOnlyUidsAndTimesDiffer("packed", then);
   }
 
   @Test
