@@ -63,6 +63,8 @@
     <!-- The phase in which jars are made. -->
     <jar.phase>package</jar.phase>
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <!-- The tags of the execution slow-tests. -->
+    <test.slow>slow</test.slow>
     <test.tmpdir>${java.io.tmpdir}</test.tmpdir>
     <lint>all,-processing,-serial,-classfile,-options</lint>
 
@@ -448,7 +450,7 @@
               <id>slow-tests</id>
               <phase>none</phase>
               <configuration>
-                <groups>slow</groups>
+                <groups>${test.slow}</groups>
               </configuration>
             </execution>
           </executions>

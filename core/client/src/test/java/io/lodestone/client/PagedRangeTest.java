@@ -19,10 +19,12 @@ import java.util.Random;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Pages of a real member. */
+@Tag("once")
 final class PagedRangeTest {
   private static final int KEYS_PER_TXN = 128;
 

@@ -9,8 +9,10 @@ import io.lodestone.revisions.RevisionRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("once")
 final class DifferencesTest {
   private static final int KEYS = 60_000;
 
