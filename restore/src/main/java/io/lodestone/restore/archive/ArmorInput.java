@@ -5,7 +5,8 @@ import java.io.InputStream;
 
 /**
  * Reads armored text as it was written, whatever an editor or a shell has made of it: drops
- * indents, empty lines, carriage returns, byte order marks and the zeros of UTF-16.
+ * indents, empty lines, byte order marks and the zeros of UTF-16, and ends each line with a line
+ * feed.
  */
 final class ArmorInput extends InputStream {
   private final InputStream in;
@@ -19,9 +20,12 @@ final class ArmorInput extends InputStream {
   @Override
   public int read() throws IOException {
     for (int next = in.read(); next >= 0; next = in.read()) {
-      boolean kept = (next > ' ' && next <= '~') || (inLine && (next == ' ' || next == '\n'));
-      if (kept) {
-        inLine = next != '\n';
+      if (inLine && (next == '\r' || next == '\n')) {
+        inLine = false;
+        return '\n';
+      }
+      if ((next > ' ' && next <= '~') || (inLine && next == ' ')) {
+        inLine = true;
         return next;
       }
     }

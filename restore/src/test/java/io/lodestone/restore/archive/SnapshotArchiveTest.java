@@ -128,6 +128,16 @@ final class SnapshotArchiveTest {
   }
 
   @Test
+  void linesOfAnIdentityMayEndWithCarriageReturnsAlone() throws IOException {
+    Files.writeString(
+        folder.resolve("identity.txt"),
+        new String(fixture("identity.txt"), UTF_8).replace('\n', '\r'));
+    try (UnpackedSnapshot unpacked = archive(fixture("armored.age")).unpack()) {
+      assertThat(unpacked.file()).hasBinaryContent(snapshot);
+    }
+  }
+
+  @Test
   void gzipMayHaveSeveralMembersAndZerosButNothingElseAtItsEnd() throws IOException {
     byte[] members =
         Bytes.concat(
