@@ -37,7 +37,7 @@ final class GzipMembers extends InputStream {
   @Override
   public int read(byte[] buffer, int offset, int length) throws IOException {
     int count = member.read(buffer, offset, length);
-    while (count < 0 && skipZeros()) {
+    while (count < 0 && hasNextMember()) {
       member.close();
       member = nextMember();
       count = member.read(buffer, offset, length);
@@ -50,15 +50,21 @@ final class GzipMembers extends InputStream {
     return new GzipCompressorInputStream(in);
   }
 
-  /** Returns false if nothing else follows. */
-  private boolean skipZeros() throws IOException {
-    int next;
-    do {
-      in.mark(1);
+  /** Zeros that something follows are a hole in the file, not padding. */
+  private boolean hasNextMember() throws IOException {
+    in.mark(1);
+    int next = in.read();
+    if (next > 0) {
+      in.reset();
+      return true;
+    }
+    while (next == 0) {
       next = in.read();
-    } while (next == 0);
-    in.reset();
-    return next > 0;
+    }
+    if (next > 0) {
+      throw new IOException("a part of it is zeros");
+    }
+    return false;
   }
 
   @Override

@@ -21,9 +21,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Writes the only etcd database of an archive into a directory. Used once. */
 final class SnapshotExtractor implements ArchiveWalker.Visitor {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotExtractor.class);
   private static final int BUFFER_BYTES = 64 << 10;
   private static final int CHECK_SPACE_EVERY_BYTES = 16 << 20;
   private static final int MOST_NAMED = 10;
@@ -74,6 +77,14 @@ final class SnapshotExtractor implements ArchiveWalker.Visitor {
     if (found.size() > 1) {
       throw several();
     }
+    foreignProgram.ifPresent(
+        program ->
+            LOG.atWarn()
+                .addKeyValue("archive", name)
+                .addKeyValue("taken", KeyText.visible(String.join("/", found.get(0).names())))
+                .addKeyValue("packedWith", program)
+                .log(
+                    "another file in the archive cannot be read; if it is the snapshot that you mean, unpack it"));
     return found.get(0);
   }
 

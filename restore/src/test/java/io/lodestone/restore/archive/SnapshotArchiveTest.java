@@ -152,6 +152,14 @@ final class SnapshotArchiveTest {
   }
 
   @Test
+  void zerosBetweenMembersOfGzipAreDamage() throws IOException {
+    byte[] holed = Bytes.concat(gzip(snapshot), new byte[4096], gzip(new byte[32]));
+    assertThatThrownBy(archive(holed)::unpack)
+        .isInstanceOf(CorruptDataException.class)
+        .hasMessageContaining("zeros");
+  }
+
+  @Test
   void whatIsWholeButCannotBeReadIsNotCalledDamaged() throws IOException {
     for (byte[] xz : List.of(fixture("snapshot.xz"), zip(fixture("snapshot.xz"), "snapshot.xz"))) {
       assertThatThrownBy(archive(xz)::unpack)
