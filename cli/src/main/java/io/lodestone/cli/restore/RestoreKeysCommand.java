@@ -104,7 +104,7 @@ public final class RestoreKeysCommand implements Callable<Integer> {
       names = "--show",
       paramLabel = "N",
       defaultValue = "50",
-      description = "the most differing keys to list; default: 50")
+      description = "list at most this many of the keys that differ; default: 50")
   private int show = 50;
 
   @Option(
