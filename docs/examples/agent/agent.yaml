@@ -1,4 +1,4 @@
-# An agent's settings. 'lodestone backup agent --config agent.yaml --check' says whether they hold; docs/backup-agent.md explains them.
+# An agent's settings. 'lodestone backup agent --config agent.yaml --check' says whether they hold; docs/guides/backup-agent.md explains them.
 
 listen: 127.0.0.1:9379                  # /metrics and /health
 spool-directory: /var/lib/lodestone     # snapshots and backlogs, meanwhile

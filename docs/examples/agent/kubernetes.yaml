@@ -1,5 +1,5 @@
 # The backup agent beside the etcd of a cluster that kubeadm has set up: one on each control plane, of which one writes. Before you apply this:
-#   - build the image (docs/install.md), and put its name below;
+#   - build the image (docs/guides/install.md), and put its name below;
 #   - put the address of your repository below, and its credentials into a secret:
 #     kubectl create secret generic lodestone-agent --namespace kube-system --from-literal AWS_ACCESS_KEY_ID=... --from-literal AWS_SECRET_ACCESS_KEY=...
 apiVersion: v1

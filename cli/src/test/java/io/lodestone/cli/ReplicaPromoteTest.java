@@ -127,7 +127,7 @@ final class ReplicaPromoteTest {
     }
   }
 
-  /** As docs/replica.md tells it. */
+  /** As docs/guides/replica.md tells it. */
   @Test
   void whatWasPromotedGrowsToSeveralMembers() throws Exception {
     try (EtcdCluster cluster = EtcdCluster.of(ETCD, folder.resolve("source")).start()) {

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ApiTest {
   private static final String PROD = "/clusters/prod";
-  private static final Path DOCUMENT = Path.of("../docs/console-api.md");
+  private static final Path DOCUMENT = Path.of("../docs/reference/console-api.md");
 
   private Stage stage;
   private Script api;

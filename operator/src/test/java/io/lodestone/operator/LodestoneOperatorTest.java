@@ -337,7 +337,7 @@ final class LodestoneOperatorTest {
             + ("[{'op':'add','path':'" + description + "','value':'outdated'}]")
                 .replace('\'', '"'));
     String documented =
-        Files.readAllLines(Path.of("../docs/operator.md")).stream()
+        Files.readAllLines(Path.of("../docs/guides/operator.md")).stream()
             .filter(line -> line.startsWith("kubectl apply") && line.contains("helm"))
             .findFirst()
             .orElseThrow();

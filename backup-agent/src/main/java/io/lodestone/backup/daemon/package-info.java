@@ -7,6 +7,6 @@
  * tries; the epoch alone protects the log, whatever happens to the lease.
  *
  * <p>Clusters share nothing but the schedules' clock, so that what fails for one leaves the others
- * alone. The threads are in {@code docs/threads.md}.
+ * alone. The threads are in {@code docs/internals/threads.md}.
  */
 package io.lodestone.backup.daemon;

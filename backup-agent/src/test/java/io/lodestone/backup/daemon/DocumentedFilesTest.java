@@ -76,7 +76,7 @@ class DocumentedFilesTest {
 
   @Test
   void thePageNamesEveryMetricAndNoOther() throws Exception {
-    String page = Files.readString(DOCS.resolve("backup-agent.md"));
+    String page = Files.readString(DOCS.resolve("guides/backup-agent.md"));
 
     assertThat(METRICS.inTable(page)).containsExactlyElementsOf(told());
   }

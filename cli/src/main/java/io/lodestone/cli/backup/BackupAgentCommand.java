@@ -55,7 +55,7 @@ public final class BackupAgentCommand implements Callable<Integer> {
       names = "--config",
       paramLabel = "FILE",
       description =
-          "the settings: see docs/backup-agent.md; default: LODESTONE_CONFIG, else agent.yaml in"
+          "the settings: see docs/guides/backup-agent.md; default: LODESTONE_CONFIG, else agent.yaml in"
               + " ~/.config/lodestone or /etc/lodestone")
   private Optional<Path> config = Optional.empty();
 

@@ -60,7 +60,7 @@ public final class ConsoleCommand implements Callable<Integer> {
       names = "--config",
       paramLabel = "FILE",
       description =
-          "an agent's settings, for all its clusters, with users and TLS below 'console': see docs/console.md")
+          "an agent's settings, for all its clusters, with users and TLS below 'console': see docs/guides/console.md")
   private Optional<Path> configFile = Optional.empty();
 
   @Option(

@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Runs the backups, restores, replicas and migrations that are declared in Kubernetes, until"
           + " it is stopped.",
-      "The Helm chart starts it: see docs/operator.md. Any number of operators may serve the same"
+      "The Helm chart starts it: see docs/guides/operator.md. Any number of operators may serve the same"
           + " resources."
     },
     synopsisSubcommandLabel = "[COMMAND]",

@@ -46,7 +46,7 @@ public final class Actions {
       case "rollback" -> new RollbackAction(cluster);
       default ->
           throw RequestException.notFound(
-              "there is no action '" + name + "'", "see docs/console-api.md");
+              "there is no action '" + name + "'", "see docs/reference/console-api.md");
     };
   }
 

@@ -4,7 +4,8 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Makes named threads, and starts none of them. {@code docs/threads.md} has a row for each name.
+ * Makes named threads, and starts none of them. {@code docs/internals/threads.md} has a row for
+ * each name.
  *
  * <pre>{@code
  * Thread reader = Threads.daemon("read-ahead", this::read);

@@ -1,6 +1,7 @@
 /**
  * Ships the source's revisions to a new cluster of stock etcd as entries of its Raft log. Start
- * reading at {@link io.lodestone.migrate.shipping.ShippingSink}; docs/adr/0025 has the reasons.
+ * reading at {@link io.lodestone.migrate.shipping.ShippingSink}; docs/internals/adr/0025 has the
+ * reasons.
  *
  * <p>The members are seeded together with as many {@link
  * io.lodestone.migrate.shipping.Placeholders}, voters that never run. So they cannot elect a

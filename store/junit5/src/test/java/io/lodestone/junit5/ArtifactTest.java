@@ -43,7 +43,7 @@ final class ArtifactTest {
   @Test
   void theCoordinatesInTheDocumentsAreItsOwn() throws Exception {
     Element project = pom("pom.xml").getDocumentElement();
-    assertThat(Files.readString(Path.of("..", "..", "docs", "embedded.md")))
+    assertThat(Files.readString(Path.of("..", "..", "docs", "guides", "embedded.md")))
         .contains("<groupId>" + text(project, "groupId") + "</groupId>")
         .contains("<version>" + text(project, "version") + "</version>")
         .contains("lodestone-junit5");
