@@ -7,6 +7,8 @@
  * tries; the epoch alone protects the log, whatever happens to the lease.
  *
  * <p>Clusters share nothing but the schedules' clock, so that what fails for one leaves the others
- * alone. The threads are in {@code docs/internals/threads.md}.
+ * alone. Each cluster has one thread that writes the backup, one that renews the lease, one for its
+ * scheduled tasks, and one for inspections, which also run while the cluster is down. Each receiver
+ * of notifications has its own thread, so that none delays a backup or another receiver.
  */
 package io.lodestone.backup.daemon;

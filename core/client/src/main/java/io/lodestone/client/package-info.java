@@ -14,5 +14,15 @@
  * revisions leave the spool, each once, without a gap; a watch is resumed after the last complete
  * revision and never at the compact revision; every answer is checked to be of the same cluster;
  * the thread that reads a watch never waits for the reader of the stream.
+ *
+ * <p>A user whose only role has one prefix may, on etcd 3.4.23 and 3.5.30, read and watch below it
+ * at any revision, request progress, list and grant leases, read their TTLs, list members and
+ * alarms, and read its own user and role. It may not take snapshots, ask for HashKV, or list users
+ * and roles. 3.5, unlike 3.4, also refuses Status, the auth revision and compactions.
+ *
+ * <p>The thread that reads a watch never waits for its consumer, since etcd sends a backlog slowly:
+ * 16 MiB wait in memory, then up to 8 GiB in the spool, and then the stream fails. A second thread
+ * polls leases, the compact revision and users, and a third downloads a snapshot while the watch
+ * goes on.
  */
 package io.lodestone.client;

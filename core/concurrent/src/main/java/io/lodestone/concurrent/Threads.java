@@ -4,8 +4,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Makes named threads, and starts none of them. {@code docs/internals/threads.md} has a row for
- * each name.
+ * Makes named threads, and starts none of them.
  *
  * <pre>{@code
  * Thread reader = Threads.daemon("read-ahead", this::read);

@@ -8,5 +8,10 @@
  * arrives waits in one bounded {@link io.lodestone.peer.PeerInbox}, in front of one thread.
  *
  * <p>Invariant: lengths that peers send are checked before anything is allocated.
+ *
+ * <p>Each inbound stream has a thread that waits for room in the inbox (32 MiB), so that the
+ * sending member waits too. One database is received at a time. Each member has one posted message
+ * in flight; beyond 64 waiting ones, the oldest is dropped. A stream that is silent for 5 s is
+ * broken and opened again.
  */
 package io.lodestone.peer;

@@ -7,6 +7,11 @@
  *
  * <p>Formats are recognized by content. The names of an archive's entries appear in messages only:
  * no file is ever created under one. Everything runs on the calling thread.
+ *
+ * <p>{@code ArchiveWalker} reads the nested layers once, and {@code SnapshotExtractor} writes only
+ * the database, never under its entry's name. {@code ImportedLineages} finds a snapshot's lineage
+ * by {@code BaseComparison}. Front ends open a repository through {@code RepositoryOrSnapshot},
+ * which imports a snapshot into a {@code TemporaryStore}.
  */
 @NullMarked
 package io.lodestone.restore.archive;

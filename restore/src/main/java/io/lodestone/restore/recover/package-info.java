@@ -5,6 +5,11 @@
  * <p>A recovery leads each {@code RecoveryHost} through the same steps. Each host has a {@code
  * Journal}, and every step may be repeated, so the same command continues after a kill. Nothing is
  * stopped before every host has its new data on disk, and old data are only renamed.
+ *
+ * <p>{@code Recovery} connects to each {@code RecoveryHost}: a {@code LocalHost}, or another
+ * machine through {@code HostProtocol}. {@code RecoveryPlanner} continues, joins or makes the plan.
+ * {@code RecoveryRun} leads all hosts through each step, in which {@code LocalHost} writes the
+ * {@code Journal}, {@code DataSwap} renames, and {@code MemberProbe} proves.
  */
 @NullMarked
 package io.lodestone.restore.recover;

@@ -12,5 +12,9 @@
  *
  * <p>Threads: {@code watch} owns all watchers and calls all sinks; {@code watch-history} reads
  * storage; the apply thread only hands over.
+ *
+ * <p>The apply thread never waits for watchers: up to 64 MiB of changes wait for the watch thread,
+ * and the rest is read from history. That happens on another thread, for one group of at most 512
+ * watchers at a time.
  */
 package io.lodestone.mvcc.watch;
