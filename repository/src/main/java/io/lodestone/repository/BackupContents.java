@@ -8,6 +8,7 @@ import io.lodestone.repository.detour.LineageReader;
 import io.lodestone.repository.lookup.KeyHistory;
 import io.lodestone.repository.lookup.StateDiff;
 import io.lodestone.repository.point.RecoveryPointIndex;
+import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.spill.EntryCursor;
 import io.lodestone.revisions.spill.SpillingMap;
@@ -138,6 +139,26 @@ public final class BackupContents {
     RecoveryPointIndex recoveryPoints = RecoveryPointIndex.read(log);
     recoveryPoints.newest().ifPresent(range -> range.requireKept(KeyRange.single(key)));
     new KeyHistory(reader, log, KeyRange.single(key), last).visit(recoveryPoints, after, visitor);
+  }
+
+  /**
+   * Visits the puts and deletions in a range with revisions in {@code (after, last]}, oldest first.
+   * Reads no base, so it skips the revisions that only a base has.
+   */
+  public void loggedChanges(KeyRange keys, long after, long last, VersionVisitor visitor)
+      throws IOException {
+    RecoveryPointIndex recoveryPoints = RecoveryPointIndex.read(log);
+    long visited = after;
+    for (RecoverableRange range : recoveryPoints.recoverable()) {
+      long from = Math.max(visited, range.base().state().revision());
+      long to = Math.min(last, range.end().revision());
+      if (from < to) {
+        range.requireKept(keys);
+        new KeyHistory(reader, log, keys, to)
+            .visit(recoveryPoints, from, (version, row) -> visitor.version(version));
+        visited = to;
+      }
+    }
   }
 
   /**

@@ -68,6 +68,11 @@ public final class PagedRange {
     return new PagedRange(cluster, range, false, true);
   }
 
+  /** Reads from any one member, which needs no quorum. */
+  public PagedRange withoutQuorum() {
+    return new PagedRange(cluster, range, keysOnly, true);
+  }
+
   boolean isOfKine() {
     return cluster.identity().isKine();
   }

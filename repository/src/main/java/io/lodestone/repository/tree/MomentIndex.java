@@ -203,6 +203,12 @@ final class MomentIndex implements AutoCloseable {
     return new IndexedLevel(level, changesRead);
   }
 
+  /** The first keys of a range below a prefix; empty if it does not have that revision yet. */
+  synchronized Optional<List<IndexedKey>> keys(
+      long revision, ByteString below, KeyRange range, int size) throws IOException {
+    return has(revision, below) ? Optional.of(keys.keys(revision, range, size)) : Optional.empty();
+  }
+
   /** Breaks the pass off, and deletes the temporary files. */
   @Override
   public synchronized void close() {

@@ -3,6 +3,7 @@ package io.lodestone.repository.tree;
 import com.google.common.base.Throwables;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
+import io.lodestone.api.KeyRange;
 import io.lodestone.repository.BackupContents;
 import io.lodestone.repository.BackupState;
 import io.lodestone.repository.Lineage;
@@ -112,6 +113,19 @@ public final class MomentIndexes implements AutoCloseable {
       forget(use);
       throw e;
     }
+  }
+
+  /**
+   * Returns the first {@code size} keys of a range below {@code prefix}, at any depth. Empty unless
+   * {@link #level} has indexed that revision and prefix.
+   */
+  public Optional<List<IndexedKey>> keys(
+      Backup backup, long revision, ByteString prefix, KeyRange range, int size)
+      throws IOException {
+    Optional<Use> ready = find(backup, index -> index.has(revision, prefix));
+    return ready.isPresent()
+        ? ready.get().index.keys(revision, prefix, range, size)
+        : Optional.empty();
   }
 
   /** Indexes the newest moments on the calling thread, and pauses after {@code longest}. */

@@ -1,6 +1,5 @@
 package io.lodestone.repository.tree;
 
-import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.tree.TreeEntry;
@@ -16,8 +15,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Which keys existed at each revision from a first one on, with their mod revisions, in key order.
- * May be larger than memory. Confined to one thread at a time.
+ * Which keys existed at each revision from a first one on, with their mod revisions and value
+ * sizes, in key order. May be larger than memory. Confined to one thread at a time.
  *
  * <p>An entry's name is the key, in a form that keeps its order, and the complement of the revision
  * from which it holds. So the versions of a key lie together, the newest first. In the key, a zero
@@ -56,8 +55,11 @@ final class VersionedKeys implements AutoCloseable {
     if (row.tombstone() && row.main() <= firstRevision) {
       versions.remove(name);
     } else {
-      versions.put(
-          name, ByteString.copyFrom(Longs.toByteArray(row.tombstone() ? DELETED : row.main())));
+      ByteBuffer version =
+          ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
+              .putLong(row.tombstone() ? DELETED : row.main())
+              .putInt(row.keyValue().getValue().size());
+      versions.put(name, ByteString.copyFrom(version.flip()));
     }
   }
 
@@ -126,6 +128,20 @@ final class VersionedKeys implements AutoCloseable {
     return entries;
   }
 
+  /** The first keys of a range, at any depth. */
+  List<IndexedKey> keys(long revision, KeyRange range, int most) throws IOException {
+    Scan scan = new Scan(revision, range.start());
+    List<IndexedKey> keys = new ArrayList<>();
+    while (keys.size() < most && scan.nextKey() && range.contains(scan.key)) {
+      if (scan.modRevision != DELETED) {
+        keys.add(new IndexedKey(scan.key, scan.modRevision, scan.valueBytes));
+      } else {
+        scan.skipEmptyZones();
+      }
+    }
+    return keys;
+  }
+
   /** Goes from key to key, and tells how each was at one revision. */
   private final class Scan {
     private final long revision;
@@ -133,6 +149,7 @@ final class VersionedKeys implements AutoCloseable {
     private boolean hasEntry;
     private ByteString key = ByteString.EMPTY;
     private long modRevision;
+    private int valueBytes;
 
     Scan(long revision, ByteString firstKey) throws IOException {
       this.revision = revision;
@@ -161,6 +178,8 @@ final class VersionedKeys implements AutoCloseable {
       advanceTo(name(key, revision));
       ByteString end = name(key, 0);
       modRevision = isBefore(end) ? modRevision(cursor) : DELETED;
+      valueBytes =
+          modRevision == DELETED ? 0 : cursor.value().asReadOnlyByteBuffer().getInt(Long.BYTES);
       advanceTo(end);
       return true;
     }
