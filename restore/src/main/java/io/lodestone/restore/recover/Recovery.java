@@ -179,6 +179,15 @@ public final class Recovery implements AutoCloseable {
     return overview.get();
   }
 
+  /**
+   * Returns the plan for a repository or a snapshot without looking at any machine, so it needs no
+   * root and works anywhere. The members are those that the source has recorded. {@link #plan} may
+   * differ: it also continues or joins a recovery that has begun.
+   */
+  public RecoveryPlan preview() throws IOException, InterruptedException {
+    return RecoveryPlanner.preview(source, target, askedAs, clock.instant());
+  }
+
   /** Members usually serve clients on the same port, each at the host of its peer URL. */
   private static List<String> clientUrls(RecoveryOverview made) {
     URI own = URI.create(made.hosts().get(0).installation().access().endpoint());

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -169,7 +170,26 @@ final class RecoveryPlanner {
             .filter(journal -> journal.stage() == Journal.Stage.DONE)
             .map(journal -> journal.plan().newRevision())
             .reduce(highestKnown, Math::max);
+    return revisionAbove(highest);
+  }
+
+  private static long revisionAbove(long highest) {
     return (highest / STRIDE + 2) * STRIDE;
+  }
+
+  /** The plan as far as the source alone decides it. */
+  static RecoveryPlan preview(
+      RecoverySource source, RecoveryTarget target, String askedAs, Instant now)
+      throws IOException, InterruptedException {
+    RecoverySource.Offer offer = source.offer(target);
+    return new RecoveryPlan(
+        now,
+        askedAs,
+        offer.point(),
+        revisionAbove(offer.highestRevision()),
+        source.members(offer.point()).stream()
+            .sorted(Comparator.comparing(MemberSpec::name))
+            .toList());
   }
 
   /** One machine takes the others from the source. Several machines are the whole cluster. */
