@@ -103,7 +103,7 @@ final class ConsoleDemo {
           base: 0 0/5 * * * ?
           compact: 0 2/5 * * * ?
           expire: 0 0 4 * * ?
-          drill: 20 0/2 * * * ?
+          drill: 5/30 * * * * ?
           inspect: 10/30 * * * * ?
       clusters:
         shop: {source: {endpoints: [%2$s]}, repository: 'file:%1$s/backups/shop'}
