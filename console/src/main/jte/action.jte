@@ -5,12 +5,12 @@
 @import io.lodestone.console.web.Frame
 @param Frame frame
 @param ActionPage page
-@template.part.layout(frame = frame, title = page.title(), section = "", slider = "none", content = @`
+@template.part.layout(frame = frame, title = page.title(), section = "", content = @`
   <div class="narrow">
     <h1>${page.title()}</h1>
     <p class="lead data muted"><bdi>${Formats.shortened(page.subject(), 160)}</bdi></p>
     <section class="card" aria-labelledby="effects-title">
-      <h2 id="effects-title">What it does, and what it costs</h2>
+      <h2 id="effects-title">What this will do</h2>
       <div class="padded stack">
         <ul class="effects">
           @for(String effect : page.plan().effects())
@@ -23,7 +23,7 @@
             @for(var option : page.options())
               <label><input id="option-${option.getKey()}" type="checkbox" name="${option.getKey()}" value="true" checked="${new Parameters(page.parameters()).flag(option.getKey())}"> ${option.getValue()}</label>
             @endfor
-            <noscript><button>Plan again</button></noscript>
+            <noscript><button>Update the plan</button></noscript>
           </form>
         @endif
         @if(!page.conditions().isEmpty())
@@ -37,11 +37,11 @@
       </div>
     </section>
     @if(page.plan().diff().isPresent())
-      <section class="card" aria-labelledby="diff-title"><h2 id="diff-title">From now to afterwards</h2>@template.part.diff(diff = page.plan().diff().get())</section>
+      <section class="card" aria-labelledby="diff-title"><h2 id="diff-title">Changes to the value</h2>@template.part.diff(diff = page.plan().diff().get())</section>
     @endif
     @if(!page.plan().items().isEmpty())
       <section class="card" aria-labelledby="items-title">
-        <h2 id="items-title">What will happen to each</h2>
+        <h2 id="items-title">Affected items</h2>
         <ul class="tree changes">
           @for(var item : page.plan().items())
             <li><div><span class="badge ${item.result()}">${item.result()}</span> <span><bdi class="data">${item.name()}</bdi>@if(!item.note().isEmpty())<span class="hint muted">${item.note()}</span>@endif</span></div></li>
@@ -50,7 +50,7 @@
       </section>
     @endif
     @if(page.plan().command().isPresent())
-      <h2>The same in a shell</h2>
+      <h2>Equivalent command</h2>
       @template.part.command(text = page.plan().command().get())
     @endif
   </div>

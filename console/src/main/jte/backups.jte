@@ -12,7 +12,7 @@
       <p class="row">
         @if(frame.mayChange())
           <a class="button" href="${frame.action("verify").href()}">Verify…</a>
-          <a class="button" href="${frame.action("drill").href()}">Drill…</a>
+          <a class="button" href="${frame.action("drill").href()}">Run a drill…</a>
         @endif
         <a class="button primary" href="${frame.to("restore").href()}">Plan a restore</a>
       </p>
@@ -20,38 +20,38 @@
   </div>
   @if(page.backup().isPresent())
     !{var verdict = page.backup().get().backupVerdict();}
+    <section id="verdict" class="card padded" aria-labelledby="restore-title">@template.part.readiness(readiness = page.backup().get().readiness())</section>
     @for(var finding : verdict.findings())
-      <p class="notice ${finding.kind().isProblem() ? "problem" : "warning"}"><b>${Formats.sentence(finding.text())}</b> <span>${Formats.sentence(finding.hint())}@if(finding.remedies().contains(RepositoryRemedy.ACCEPT)) <code>lodestone backup accept</code> accepts it.@endif</span></p>
+      <p class="notice ${finding.kind().isProblem() ? "problem" : "warning"}"><b>${Formats.sentence(finding.text())}</b> <span>${Formats.sentence(finding.hint())}@if(finding.remedies().contains(RepositoryRemedy.ACCEPT)) To accept this, run <code>lodestone backup accept</code>.@endif</span></p>
     @endfor
-    <p class="notice" id="verdict">The backup ${verdict.summary()}.</p>
   @endif
   @if(page.repository().isEmpty())
     <div class="card empty">
       <h2>This cluster has no backup</h2>
-      <p>With one, the console shows every key at every moment, and brings back what was lost. Start one, and tell the console:</p>
+      <p>With a backup, the console can show any key at any point in time and bring back what was lost. Start one, and point the console at it:</p>
       @template.part.command(text = "lodestone backup run --endpoints HOST:2379 --repository file:/backups\nlodestone console --endpoints HOST:2379 --repository file:/backups")
     </div>
   @elseif(page.backup().filter(known -> !known.restorable().isEmpty()).isEmpty())
     <div class="card empty">
-      <h2>${page.backup().filter(known -> !known.backupVerdict().damage().isEmpty()).isPresent() ? "Nothing of this lineage can be restored" : "The repository has nothing of this cluster yet"}</h2>
+      <h2>${page.backup().filter(known -> !known.backupVerdict().damage().isEmpty()).isPresent() ? "Nothing in this lineage can be restored" : "The repository has no backup of this cluster yet"}</h2>
       <p>Start <code>lodestone backup agent</code> with the same settings. If the cluster was lost or replaced, its backup is one of the lineages below.</p>
     </div>
   @else
     !{var backup = page.backup().get();}
     @template.part.timeline(backup = backup)
     <dl class="card facts">
-      <div><dt>Newest revision</dt><dd>${Formats.number(backup.restorable().get(backup.restorable().size() - 1).lastRevision())}</dd></div>
       <div><dt>Stored</dt><dd>${Formats.bytes((double) backup.storedBytes())} <span class="muted">in ${Formats.count(backup.objects(), "object")}</span></dd></div>
-      <div><dt>Restore proved</dt><dd>@if(backup.proof().isPresent())@template.part.time(frame = frame, at = backup.proof().get().provedAt()) <span class="muted">at revision ${Formats.number(backup.proof().get().revision())}</span>@else never @endif</dd></div>
+      <div><dt>Last drill</dt><dd>@if(backup.proof().isPresent())@template.part.time(frame = frame, at = backup.proof().get().provedAt()) <span class="muted">at revision ${Formats.number(backup.proof().get().revision())}</span>@else never @endif</dd></div>
+      <div><dt>Last matched a snapshot</dt><dd>@if(backup.backupVerdict().matchedSnapshot().isPresent())@template.part.time(frame = frame, at = backup.backupVerdict().matchedSnapshot().get().at()) <span class="muted">at revision ${Formats.number(backup.backupVerdict().matchedSnapshot().get().revision())}</span>@else not compared yet @endif</dd></div>
       <div><dt>Written by</dt><dd><bdi>${backup.writer().orElse("no agent")}</bdi></dd></div>
       <div class="full"><dt>Repository</dt><dd class="data">${page.repository().get()}</dd></div>
     </dl>
     @for(var gap : backup.gaps())
-      <p class="notice warning"><b>Revisions ${Formats.number(gap.firstRevision())} to ${Formats.number(gap.lastRevision())} cannot be restored.</b> <span>The cluster compacted them before an agent read them, between ${Formats.time(gap.from())} and ${Formats.time(gap.to())}.</span></p>
+      <p class="notice warning"><b>Revisions ${Formats.number(gap.firstRevision())} to ${Formats.number(gap.lastRevision())} cannot be restored.</b> <span>The cluster compacted them before an agent could read them, between ${Formats.time(gap.from())} and ${Formats.time(gap.to())}.</span></p>
     @endfor
     <div class="columns">
       <section class="card" aria-labelledby="bases-title">
-        <h2 id="bases-title">Bases</h2>
+        <h2 id="bases-title">Bases <span class="muted">· full snapshots</span></h2>
         <table class="bases">
           <thead><tr><th>Taken</th><th class="number">Revision</th><th class="number">Size</th></tr></thead>
           <tbody>
@@ -69,11 +69,11 @@
             @if(backup.retention().isPresent())
               !{var retention = backup.retention().get();}
               <p>Keeps <b>${retention.keep().isEmpty() ? "the newest base" : retention.keep()}</b>.</p>
-              <p>${retention.objects() == 0 ? "The next expiry has nothing to delete." : "The next expiry deletes " + Formats.count(retention.objects(), "object") + " with " + Formats.bytes((double) retention.bytes()) + "."}</p>
+              <p>${retention.keepsAllPoints() ? "The next expiry removes no restore points." : "The next expiry deletes " + Formats.count(retention.objects(), "object") + " (" + Formats.bytes((double) retention.bytes()) + ")."}</p>
             @elseif(backup.backupVerdict().has(BackupVerdict.Kind.NEWEST_DAMAGED))
               <p>Nothing expires while the newest point is damaged.</p>
             @else
-              <p>Everything is kept. To delete old states, write <code>keep</code> and a schedule for <code>expire</code> into the agent's settings.</p>
+              <p>Everything is kept. To delete old restore points, add <code>keep</code> and an <code>expire</code> schedule to the agent's settings.</p>
             @endif
           </div>
         </section>
@@ -83,12 +83,12 @@
             @for(var mark : backup.marks())
               <p class="ends"><span><a href="${frame.to("keys").with("at", mark.revision()).href()}">Revision ${Formats.number(mark.revision())}</a> <span class="muted">marked @template.part.time(frame = frame, at = mark.markedAt())</span></span>@if(frame.mayChange())<a href="${frame.action("unmark").with("at", mark.revision()).href()}">Unmark…</a>@endif</p>
             @else
-              <p>A marked moment is kept whatever the retention says, such as the one before an upgrade.</p>
+              <p>Mark a point in time to keep it regardless of retention, for example before an upgrade.</p>
             @endfor
             @if(frame.mayChange())
               <form class="row search" action="${frame.action("mark").path()}">
                 @template.part.hidden(values = frame.action("mark").parameters())
-                <input name="at" aria-label="Time or revision to mark" placeholder="A time, or a revision" required autocomplete="off">
+                <input name="at" aria-label="Time or revision to mark" placeholder="Time or revision" required autocomplete="off">
                 <button>Mark…</button>
               </form>
             @endif

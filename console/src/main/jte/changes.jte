@@ -1,53 +1,81 @@
 @import io.lodestone.console.page.ChangesPage
 @import io.lodestone.console.text.Formats
 @import io.lodestone.console.web.Frame
+@import io.lodestone.repository.KeyChange.Kind
 @import java.util.List
 @import java.util.Map
 @param Frame frame
 @param ChangesPage page
-@template.part.layout(frame = frame, title = "Changes", section = "changes", slider = "here", content = @`
+@template.part.layout(frame = frame, title = "Changes", section = "changes", content = @`
   <div class="heading">
     <h1>Changes</h1>
-    @if(page.deleted() + page.changed() > 0)
+    @if(page.deleted() + page.changed() > 0 && frame.parameter("text").isEmpty())
       @template.part.bringBack(frame = frame, prefix = page.prefix(), kubernetes = page.kubernetes())
     @endif
   </div>
+  @template.part.moment(frame = frame)
   @if(page.from().isEmpty())
     <div class="card empty">
       @if(frame.timeline().isPresent())
-        <h2>What has changed since a moment?</h2>
-        <p>Choose it with the slider, or take one of these.</p>
+        <h2>What has changed, and when?</h2>
+        <p>Drag the slider to a starting point, or pick one:</p>
         <p class="row">
           @for(var since : List.of(Map.entry(1, "1 minute ago"), Map.entry(10, "10 minutes ago"), Map.entry(60, "1 hour ago"), Map.entry(1440, "1 day ago")))
             @if(frame.now().minusSeconds(60L * since.getKey()).isAfter(frame.timeline().get().from()))
               <a class="button" href="${frame.here().with("at", since.getValue()).href()}">${since.getValue()}</a>
             @endif
           @endfor
-          <a class="button" href="${frame.here().with("at", frame.timeline().get().from()).href()}">The backup's beginning</a>
+          <a class="button" href="${frame.here().with("at", frame.timeline().get().from()).href()}">Start of the backup</a>
         </p>
       @else
-        <h2>Changes are read from a backup</h2>
-        <p>This cluster has none that the console can read. <a href="${frame.to("backups").href()}">Set one up</a>, or <a href="${frame.to("watch").href()}">watch changes as they happen</a>.</p>
+        <h2>This page needs a backup</h2>
+        <p>The console cannot read one for this cluster. <a href="${frame.to("backups").href()}">Set one up</a>, or <a href="${frame.to("watch").href()}">watch changes as they happen</a>.</p>
       @endif
     </div>
+    @if(frame.timeline().isPresent())
+      @template.part.deletions(frame = frame)
+    @endif
   @else
-    @template.part.prefixForm(target = frame.then("changes"), prefix = page.prefix(), button = "Filter")
+    <form class="row search" action="${frame.here().path()}" role="search">
+      @template.part.hidden(values = frame.here().without("prefix").without("text").parameters())
+      <input class="data" name="prefix" aria-label="Key prefix" placeholder="Key prefix" autocomplete="off" autocapitalize="off" spellcheck="false" value="${frame.parameter("prefix")}">
+      <input id="prefix" class="data" name="text" aria-label="Part of a key name" placeholder="Any part of a key name" autocomplete="off" autocapitalize="off" spellcheck="false" value="${frame.parameter("text")}">
+      <button>Filter</button>
+    </form>
     <div class="card">
       <div class="bar-top">
-        <p class="counts"><span class="badge ${page.deleted() > 0 ? "deleted" : ""}">${Formats.number(page.deleted())} deleted</span> <span class="badge ${page.changed() > 0 ? "changed" : ""}">${Formats.number(page.changed())} changed</span> <span class="badge ${page.added() > 0 ? "added" : ""}">${Formats.number(page.added())} added</span></p>
-        <span class="muted">revision ${Formats.number(page.from().get())} to ${Formats.number(page.to().get())}</span>
+        <nav class="segments" aria-label="Kind of change">
+          <a href="${frame.here().without("kind").href()}" aria-current="${frame.parameter("kind").isEmpty() ? "true" : null}">All</a>
+          @for(Kind kind : List.of(Kind.DELETED, Kind.CHANGED, Kind.ADDED))
+            <a href="${frame.here().with("kind", Formats.token(kind)).href()}" aria-current="${frame.parameter("kind").equals(Formats.token(kind)) ? "true" : null}">${Formats.number(page.count(kind))} ${Formats.words(kind)}</a>
+          @endfor
+        </nav>
+        <span class="muted">from revision ${Formats.number(page.from().get())} to ${Formats.number(page.to().get())}</span>
       </div>
       @if(page.changes().isEmpty())
-        <div class="empty"><h2>No key differs</h2><p>Choose an earlier moment, or a shorter prefix.</p></div>
+        <div class="empty"><h2>No changes</h2><p>Choose an earlier point in time, or remove a filter.</p></div>
       @else
-        <ul class="tree changes">
-          @for(var change : page.changes())
-            <li><a href="${frame.to("compare").with("key", change.key()).with("from", page.from().get()).with("to", page.to().get()).href()}"><span class="badge ${Formats.token(change.kind())}">${Formats.words(change.kind())}</span> <bdi class="data">${Formats.key(change.key())}</bdi></a></li>
+        <ul class="log">
+          @for(var group : page.groups())
+            !{var write = group.write();}
+            !{boolean kubernetes = page.ofKubernetes().test(group.path());}
+            <li>
+              <span class="stamp">@if(write.isPresent())${write.get().at().map(at -> Formats.shortTime(at, frame.now())).orElse("")} <span class="muted">revision ${Formats.number(write.get().revision())}</span>@else<span class="muted">time not recorded</span>@endif</span>
+              <div class="keys">
+                @for(var change : group.changes().subList(0, group.shown()))
+                  <a href="${frame.to("compare").with("key", change.key()).with("from", page.from().get()).with("to", page.to().get()).href()}"><span class="badge ${Formats.token(change.kind())}">${Formats.words(change.kind())}</span> <bdi class="data">${Formats.key(change.key())}</bdi></a>
+                @endfor
+                @if(group.changes().size() > group.shown())<p class="muted">and ${Formats.number(group.changes().size() - group.shown())} more</p>@endif
+              </div>
+              @if(frame.mayChange() && group.hasEarlierState())
+                <a class="undo" href="${frame.bringBack(group.path(), group.changes().size(), write.get().revision() - 1, kubernetes).with("overwrite", group.has(Kind.DELETED) ? "" : "true").href()}">Bring back the state before this…</a>
+              @endif
+            </li>
           @endfor
         </ul>
       @endif
-      @if(page.total() > page.changes().size())
-        <p class="foot muted">These are the first ${page.changes().size()} of ${Formats.number(page.total())}. Filter by a prefix to see the others.</p>
+      @if(page.matching() > page.changes().size())
+        <p class="foot muted">Showing ${page.matching() > ChangesPage.MOST_SORTED || frame.parameter("sort").equals("name") ? "only" : "the newest"} ${page.changes().size()} of ${Formats.number(page.matching())} keys. Use a filter to see the others.</p>
       @endif
     </div>
   @endif

@@ -2,7 +2,7 @@
 @import io.lodestone.console.web.Frame
 @param Frame frame
 @param ComparePage page
-@template.part.layout(frame = frame, title = "Difference", section = "keys", slider = "none", content = @`
+@template.part.layout(frame = frame, title = "Compare", section = "keys", content = @`
   <div class="title-row">
     <div>
       @template.part.keyHeading(frame = frame, key = page.key())

@@ -2,8 +2,11 @@
 @import io.lodestone.console.web.Frame
 @param Frame frame
 @param Failure page
-@template.part.layout(frame = frame, title = "This did not work", section = "", slider = frame.here().path().matches(".*/(keys?|changes|restore)") ? "here" : "", content = @`
-  <h1>This did not work</h1>
+@template.part.layout(frame = frame, title = "That did not work", section = "", content = @`
+  <h1>That did not work</h1>
+  @if(frame.here().path().matches(".*/(keys?|search|changes|restore)"))
+    @template.part.moment(frame = frame)
+  @endif
   <div id="failure">@template.part.failure(failure = page)</div>
   <p class="row">
     @if(frame.cluster().filter(known -> known.answering() == 0).isPresent() && frame.timeline().isPresent() && frame.parameter("at").isEmpty())

@@ -22,10 +22,10 @@
             <b>${Formats.time(run.at())}</b>
             @if(run.problems() > 0)<span class="badge problem">${Formats.count(run.problems(), "problem")}</span>@endif
             @if(run.warnings() > 0)<span class="badge warning">${Formats.count(run.warnings(), "warning")}</span>@endif
-            @if(run.problems() + run.warnings() == 0)<span class="badge fine">fine</span>@endif
+            @if(run.problems() + run.warnings() == 0)<span class="badge fine">no issues</span>@endif
           </summary>
           <table class="stacks">
-            <thead><tr><th>Inspection</th><th>Subject</th><th>Finding</th></tr></thead>
+            <thead><tr><th>Check</th><th>Subject</th><th>Finding</th></tr></thead>
             <tbody>
               @for(var finding : run.findings())
                 <tr>
@@ -41,8 +41,8 @@
     </div>
   @else
     <div class="card empty">
-      <h2>This cluster was not inspected yet</h2>
-      <p>An agent inspects it each hour if its settings say so, and keeps the findings with the backup:</p>
+      <h2>This cluster has not been inspected yet</h2>
+      <p>To inspect it every hour and store the findings with the backup, add this to the agent's settings:</p>
       @template.part.command(text = "schedules:\n  inspect: 0 0 * * * ?")
     </div>
   @endif

@@ -14,7 +14,7 @@
       @elseif(page.state() == Job.State.DONE)
         <p class="notice fine"><b>Done.</b> <span>${page.text()}</span></p>
       @else
-        <p class="notice running"><b>Running…</b> <span>${page.text().isEmpty() ? "You may leave this page." : page.text()}</span></p>
+        <p class="notice running"><b>Running…</b> <span>${page.text().isEmpty() ? "You can leave this page." : page.text()}</span></p>
       @endif
     </div>
     <p class="row"><a class="button primary" href="${page.resultPage().href()}">Continue</a> <a class="button" href="/activity">Activity</a></p>

@@ -6,11 +6,11 @@
 @import io.lodestone.console.web.Frame
 @param Frame frame
 @param KeyPage page
-@template.part.layout(frame = frame, title = Formats.shortened(KeyText.of(page.key()), 60), section = "keys", slider = "here", content = @`
+@template.part.layout(frame = frame, title = Formats.shortened(KeyText.of(page.key()), 60), section = "keys", content = @`
   <div class="title-row">
     <div>
       @template.part.keyHeading(frame = frame, key = page.key())
-      <p class="muted">${page.revision().map(revision -> "As of revision " + Formats.number(revision) + (page.presentRevision().isEmpty() ? "." : !page.differsFromPresent() ? ", and the same now." : page.presentRevision().get() == 0 ? ". It was deleted since." : ". It has changed since.")).orElse(page.kubernetes() ? "It belongs to Kubernetes: change it with kubectl." : "")}</p>
+      <p class="muted">${page.revision().map(revision -> "As of revision " + Formats.number(revision) + (page.presentRevision().isEmpty() ? "." : !page.differsFromPresent() ? ". It has not changed since." : page.presentRevision().get() == 0 ? ". It has since been deleted." : ". It has changed since.")).orElse(page.kubernetes() ? "Kubernetes owns this key. Use kubectl to change it." : "")}</p>
     </div>
     <p class="row">
       <a class="button" href="${frame.to("history").with("key", page.key()).href()}">History</a>
@@ -27,8 +27,9 @@
       @endif
     </p>
   </div>
+  @template.part.moment(frame = frame)
   @if(page.stored().isEmpty())
-    <div class="card empty"><h2>The key ${page.revision().isPresent() ? "did not exist then" : "does not exist"}</h2><p>Its history shows whether it ever did, and brings back any version.</p></div>
+    <div class="card empty"><h2>This key ${page.revision().isPresent() ? "did not exist at that point" : "does not exist"}</h2><p>Open its history to see whether it ever existed, and to bring back any version.</p></div>
   @else
     !{var stored = page.stored().get();}
     !{var value = stored.value();}
@@ -36,8 +37,8 @@
       @if(value.object().isPresent())
         <div class="double"><dt>Object</dt><dd class="data"><bdi>${Formats.shortened(value.object().get(), 160)}</bdi></dd></div>
       @endif
-      <div><dt>Changed at revision</dt><dd>${Formats.number(stored.modRevision())}</dd></div>
-      <div><dt>Created at revision</dt><dd>${Formats.number(stored.createRevision())}</dd></div>
+      <div class="double"><dt>Last modified</dt><dd>revision ${Formats.number(stored.modRevision())} <span id="changed-at" class="muted" data-details="${frame.hasRepository() && frame.parameter("details").isEmpty() ? frame.here().without("reveal").with("details", "true").href() : null}">${stored.changedAt().map(at -> "at " + Formats.shortTime(at, frame.now())).orElse("")}</span></dd></div>
+      <div><dt>Created</dt><dd>revision ${Formats.number(stored.createRevision())}</dd></div>
       <div><dt>Version</dt><dd>${Formats.number(stored.version())}</dd></div>
       <div><dt>Size</dt><dd>${Formats.bytes((double) stored.sizeBytes())}</dd></div>
       <div><dt>Lease</dt><dd class="${stored.lease().isPresent() ? "data" : ""}">${stored.lease().orElse("none")}</dd></div>
@@ -71,7 +72,7 @@
         </div>
       @endif
       @if(value.truncated())
-        <p class="foot muted">This is the beginning of the value. The download has all of it.</p>
+        <p class="foot muted">The value is truncated. Download it to get all of it.</p>
       @endif
     </section>
   @endif

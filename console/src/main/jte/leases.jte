@@ -6,22 +6,22 @@
 @template.part.layout(frame = frame, title = "Leases", section = "leases", content = @`
   <div class="heading"><h1>Leases</h1><p class="muted">${Formats.count(page.total(), "lease")}</p></div>
   @if(page.leases().isEmpty())
-    <div class="card empty"><h2>No leases</h2><p>Clients take leases for keys that shall vanish with them, such as locks and registrations. They show here with those keys.</p></div>
+    <div class="card empty"><h2>No leases</h2><p>Clients attach leases to keys that should disappear when the client does, such as locks and service registrations.</p></div>
   @else
     <div class="card">
       <table class="stacks">
-        <thead><tr><th>Lease</th><th class="number">Granted</th><th>Remaining</th><th>Held for</th></tr></thead>
+        <thead><tr><th>Lease</th><th class="number">TTL</th><th>Remaining</th><th>Keys</th></tr></thead>
         <tbody>
           @for(var lease : page.leases())
             <tr>
               <th scope="row" class="data whole-word">${lease.id()}</th>
-              <td data-label="Granted" class="number">${Formats.seconds((double) lease.grantedSeconds())}</td>
+              <td data-label="TTL" class="number">${Formats.seconds((double) lease.grantedSeconds())}</td>
               <td data-label="Remaining"><span class="space"><span>${Formats.seconds((double) lease.remainingSeconds())}</span>@template.part.bar(share = (double) lease.remainingSeconds() / Math.max(1, lease.grantedSeconds()))</span></td>
-              <td data-label="Held for" class="wide grow">
+              <td data-label="Keys" class="wide grow">
                 @for(var key : lease.keys())
                   <a class="data line" href="${frame.to("key").with("key", key).href()}"><bdi>${Formats.key(key)}</bdi></a>
                 @endfor
-                <span class="muted">${lease.keyCount().map(count -> count == 0 ? "no key; a backup agent takes its turn by such a lease" : count > lease.keys().size() ? "and " + Formats.number(count - lease.keys().size()) + " more" : "").orElse("too many keys to list")}</span>
+                <span class="muted">${lease.keyCount().map(count -> count == 0 ? "no keys (backup agents use such a lease to elect the active one)" : count > lease.keys().size() ? "and " + Formats.number(count - lease.keys().size()) + " more" : "").orElse("too many keys to list")}</span>
               </td>
             </tr>
           @endfor

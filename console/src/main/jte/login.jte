@@ -13,9 +13,9 @@
   @endif
   <div class="card padded stack">
     @if(page.byLink())
-      <p>To get in, open the link that the console has printed where it was started. Each link works once.</p>
+      <p>To log in, open the link that the console printed in its terminal. Each link works once.</p>
       @if(page.linkPrinted())
-        <p class="notice fine" role="status">A new link is in that terminal now.</p>
+        <p class="notice fine" role="status">A new link has been printed in that terminal.</p>
       @endif
       <form class="stack" method="post" action="/login/link"><button class="primary">Print a new link</button></form>
     @endif

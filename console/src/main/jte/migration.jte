@@ -10,7 +10,7 @@
     <div class="heading"><h1>Migration</h1></div>
     <div class="card empty">
       <h2>No migration is set up</h2>
-      <p>A migration moves this cluster to a new one while clients write. Start it with <code>lodestone migrate run --config FILE</code> on this machine, and name that file in the console's settings:</p>
+      <p>A migration moves this cluster to a new one while clients keep writing. Start it with <code>lodestone migrate run --config FILE</code> on this machine, and add that file to the console's settings:</p>
       @template.part.command(text = "console:\n  clusters:\n    " + frame.cluster().get().name() + ": {migration: /etc/lodestone/migration.yaml}")
     </div>
   @else
@@ -26,13 +26,15 @@
         @endif
       </div>
       <dl class="card facts">
-        <div><dt>Lag</dt><dd>${migration.replay().map(replay -> Formats.count(replay.lagRevisions(), "revision")).orElse(Formats.UNKNOWN)}</dd></div>
-        <div><dt>Written</dt><dd>${migration.replay().map(replay -> Formats.decimal(replay.writtenPerSecond()) + " /s").orElse(Formats.UNKNOWN)}</dd></div>
-        <div><dt>Replayed</dt><dd>${migration.replay().map(replay -> Formats.decimal(replay.replayedPerSecond()) + " /s").orElse(Formats.UNKNOWN)}</dd></div>
-        <div><dt>Caught up in</dt><dd>${migration.estimate()}</dd></div>
-        <div><dt>Rehearsal</dt><dd>${migration.rehearsedMillis().isPresent() ? "equal, in " + Formats.number(migration.rehearsedMillis().getAsLong()) + " ms" : "at the cutover"}</dd></div>
-        <div><dt>Proof</dt><dd>${migration.proof().map(proof -> proof.equals("HASH_KV") ? "equal by HashKV" : "equal by digest").orElse(Formats.UNKNOWN)}</dd></div>
-        <div><dt>Writers waited</dt><dd>${migration.writersWaitedMillis().isPresent() ? Formats.number(migration.writersWaitedMillis().getAsLong()) + " ms" : Formats.UNKNOWN}</dd></div>
+        @if(!migration.cutOver())
+          <div><dt>Lag</dt><dd>${migration.replay().map(replay -> Formats.count(replay.lagRevisions(), "revision")).orElse(Formats.UNKNOWN)}</dd></div>
+          <div><dt>Source writes</dt><dd>${migration.replay().map(replay -> Formats.decimal(replay.writtenPerSecond()) + "/s").orElse(Formats.UNKNOWN)}</dd></div>
+          <div><dt>Replay rate</dt><dd>${migration.replay().map(replay -> Formats.decimal(replay.replayedPerSecond()) + "/s").orElse(Formats.UNKNOWN)}</dd></div>
+          <div><dt>Catch-up</dt><dd>${migration.estimate()}</dd></div>
+        @endif
+        <div><dt>Pre-cutover check</dt><dd>${migration.rehearsedMillis().isPresent() ? "passed in " + Formats.seconds(migration.rehearsedMillis().getAsLong() / 1000.0) : "not run yet"}</dd></div>
+        <div><dt>Final check</dt><dd>${migration.proof().map(proof -> proof.equals("HASH_KV") ? "HashKV matches" : "digests match").orElse("not run yet")}</dd></div>
+        <div><dt>Writes paused for</dt><dd>${migration.writersWaitedMillis().isPresent() ? Formats.seconds(migration.writersWaitedMillis().getAsLong() / 1000.0) : Formats.UNKNOWN}</dd></div>
       </dl>
       <div class="columns">
         <section class="card" aria-labelledby="phases-title">
@@ -50,10 +52,12 @@
               <div class="padded stack">
                 @if(action.getKey().equals("cutover") && migration.cutOver())
                   <p>The cutover is done.</p>
+                @elseif(action.getKey().equals("rollback") && !migration.cutOver())
+                  <p class="muted">A rollback becomes available after the cutover.</p>
                 @elseif(migration.gaveUpRollback())
-                  <p>The migration is finished, so the destination's writes are no longer kept for a rollback. To go back all the same, run <code>lodestone migrate rollback --merge</code>.</p>
+                  <p>The migration is finished, so the destination's writes are no longer kept for a rollback. To go back anyway, run <code>lodestone migrate rollback --merge</code>.</p>
                 @else
-                  @template.part.conditions(conditions = action.getValue(), notYet = action.getKey().equals("rollback") && !migration.cutOver())
+                  @template.part.conditions(conditions = action.getValue())
                 @endif
                 @if(frame.mayChange() && action.getValue().stream().allMatch(condition -> condition.met()))
                   <p><a class="button primary" href="${frame.action(action.getKey()).href()}">${action.getKey().equals("cutover") ? "Cut over…" : "Roll back…"}</a></p>

@@ -7,30 +7,30 @@
 @template.part.layout(frame = frame, title = "Usage", section = "usage", content = @`
   <div class="heading"><h1>Usage</h1></div>
   <form class="row search" action="${frame.to("usage").path()}">
-    <input id="prefix" class="data" name="prefix" aria-label="Prefix of keys" placeholder="All keys, or those that begin with…" autocomplete="off" autocapitalize="off" spellcheck="false" value="${KeyText.of(page.prefix())}">
+    <input id="prefix" class="data" name="prefix" aria-label="Key prefix" placeholder="Key prefix, or empty for all keys" autocomplete="off" autocapitalize="off" spellcheck="false" value="${KeyText.of(page.prefix())}">
     <button name="measure" value="size">Measure sizes</button>
     <button name="measure" value="writes">Count writes</button>
   </form>
   @if(page.database().isPresent())
     !{var database = page.database().get();}
     <section class="card" aria-labelledby="database-title">
-      <h2 id="database-title">The database of the fullest member</h2>
+      <h2 id="database-title">Database of the fullest member</h2>
       <dl class="facts">
-        <div><dt>File</dt><dd>@template.part.space(size = database.sizeBytes(), quota = database.quotaBytes())</dd></div>
+        <div><dt>File size</dt><dd>@template.part.space(size = database.sizeBytes(), quota = database.quotaBytes())</dd></div>
         @if(page.currentBytes().isPresent())
           <div><dt>Current keys and values</dt><dd>${Formats.bytes((double) page.currentBytes().get())}</dd></div>
           <div><dt>History and overhead</dt><dd>${Formats.bytes((double) Math.max(0, database.inUseBytes() - page.currentBytes().get()))}</dd></div>
         @else
           <div><dt>Keys, values and their history</dt><dd>${Formats.bytes((double) database.inUseBytes())}</dd></div>
         @endif
-        <div><dt>Free pages</dt><dd>${Formats.bytes((double) Math.max(0, database.sizeBytes() - database.inUseBytes()))}</dd></div>
+        <div><dt>Reclaimable</dt><dd>${Formats.bytes((double) Math.max(0, database.sizeBytes() - database.inUseBytes()))}</dd></div>
       </dl>
-      <p class="foot muted">History is the old versions of keys, deleted ones too. A compaction turns it into free pages, and a defragmentation takes those out of the file.@if(frame.mayChange()) <a href="${frame.action("free-space").href()}">Free space…</a>@endif</p>
+      <p class="foot muted">History means old versions and deleted keys. Compaction frees its pages, and defragmentation then shrinks the file.@if(frame.mayChange()) <a href="${frame.action("free-space").href()}">Free space…</a>@endif</p>
     </section>
   @endif
   @if(page.size().isPresent())
     !{var size = page.size().get();}
-    <p class="notice ${size.complete() ? "" : "warning"}">${Formats.count(size.keys(), "key")} with ${Formats.bytes((double) size.bytes())} at revision ${Formats.number(size.revision())}.${size.complete() ? "" : " The time ran out, so these are only the first keys: measure a longer prefix."}</p>
+    <p class="notice ${size.complete() ? "" : "warning"}">${Formats.count(size.keys(), "key")} totaling ${Formats.bytes((double) size.bytes())} at revision ${Formats.number(size.revision())}.${size.complete() ? "" : " Time ran out before all keys were read. Try a longer prefix."}</p>
     <div class="columns">
       @template.part.shares(title = "Largest prefixes", unit = "Size", rows = @`
         @for(var share : size.prefixes())
@@ -60,8 +60,8 @@
     </div>
   @else
     <div class="card empty">
-      <h2>Where are the bytes, and who writes?</h2>
-      <p>Measuring sizes reads the keys in small pages, for ${UsagePage.SCAN_BUDGET.toSeconds()} seconds at most. Counting writes watches them for ${UsagePage.WATCH_LENGTH.toSeconds()} seconds. Neither needs a backup.</p>
+      <h2>Which keys use the most space, and which are written most?</h2>
+      <p>Measuring sizes reads the keys in small pages, for up to ${UsagePage.SCAN_BUDGET.toSeconds()} seconds. Counting writes watches them for ${UsagePage.WATCH_LENGTH.toSeconds()} seconds. Neither needs a backup.</p>
     </div>
   @endif
 `)

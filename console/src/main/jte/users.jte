@@ -7,12 +7,12 @@
   @if(page.users().isEmpty() && page.roles().isEmpty())
     <div class="card empty">
       <h2>The cluster has no users</h2>
-      <p>Whoever can connect to it may read and write every key. To change that, begin with:</p>
+      <p>Anyone who can connect can read and write every key. To turn on authentication:</p>
       @template.part.command(text = "etcdctl user add root\netcdctl user grant-role root root\netcdctl auth enable")
     </div>
   @else
     @if(page.truncated())
-      <p class="notice warning">There are more than these. List them all with etcdctl.</p>
+      <p class="notice warning">This list is truncated. Use etcdctl to see all users and roles.</p>
     @endif
     <section class="card" aria-labelledby="users-title">
       <h2 id="users-title">Users</h2>
@@ -28,13 +28,13 @@
     <section class="card" aria-labelledby="roles-title">
       <h2 id="roles-title">Roles</h2>
       <table class="stacks">
-        <thead><tr><th>Name</th><th>Permissions</th><th>Held by</th></tr></thead>
+        <thead><tr><th>Name</th><th>Permissions</th><th>Users</th></tr></thead>
         <tbody>
           @for(var role : page.roles())
             <tr>
               <th scope="row" class="data"><bdi>${role.name()}</bdi></th>
               <td data-label="Permissions" class="wide">@for(var grant : role.permissions())<div><span class="badge">${grant.access()}</span> <bdi class="data">${grant.keys()}</bdi></div>@else<span class="muted">none</span>@endfor</td>
-              <td data-label="Held by" class="wide data">@for(String user : role.users())<bdi>${user}</bdi> @else<span class="muted">nobody</span>@endfor</td>
+              <td data-label="Users" class="wide data">@for(String user : role.users())<bdi>${user}</bdi> @else<span class="muted">nobody</span>@endfor</td>
             </tr>
           @endfor
         </tbody>

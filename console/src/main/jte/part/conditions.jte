@@ -2,9 +2,8 @@
 @import io.lodestone.console.text.Formats
 @import java.util.List
 @param List<Condition> conditions
-@param boolean notYet = false
-<ul class="conditions ${notYet ? "not-yet" : ""}">
+<ul class="conditions">
   @for(Condition condition : conditions)
-    <li><span class="check ${condition.met() ? "met" : "unmet"}" role="img" aria-label="${condition.met() ? "holds" : "does not hold"}"></span><span>${condition.text()}@if(!condition.met())<span class="muted hint">${Formats.sentence(condition.hint())}</span>@endif</span></li>
+    <li><span class="check ${condition.met() ? "met" : "unmet"}" role="img" aria-label="${condition.met() ? "met" : "not met"}"></span><span>${condition.text()}@if(!condition.met())<span class="muted hint">${Formats.sentence(condition.hint())}</span>@endif</span></li>
   @endfor
 </ul>

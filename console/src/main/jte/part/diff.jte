@@ -2,7 +2,7 @@
 @import io.lodestone.console.text.Formats
 @param ValueDiff diff
 @if(diff.lines().isEmpty())
-  <p class="empty">${diff.equal() ? "The values are equal." : diff.masked() ? "The values differ only in masked data." : diff.truncated() ? "The values differ only beyond what is shown." : "The values differ only in their white space or their encoding."}</p>
+  <p class="empty">${diff.equal() ? "The values are identical." : diff.masked() ? "The values differ only in masked data." : diff.truncated() ? "The values differ only in the part that is too long to show." : "The values differ only in whitespace or encoding."}</p>
 @else
   <div class="code diff">
     @for(var line : diff.lines())
@@ -16,6 +16,6 @@
     @endfor
   </div>
   @if(diff.truncated())
-    <p class="foot muted">Only the beginnings of these long values are compared.</p>
+    <p class="foot muted">These values are long, so only their first parts are compared.</p>
   @endif
 @endif

@@ -7,5 +7,5 @@
 @template.part.crumbs(path = key, target = frame.then("keys"))
 <h1 class="data"><bdi>${Formats.key(key)}</bdi></h1>
 @if(!Formats.key(key).equals(KeyText.of(key)))
-  <details class="whole"><summary>The whole key, ${Formats.bytes((double) key.size())}</summary><p class="data"><bdi>${KeyText.of(key)}</bdi></p></details>
+  <details class="whole"><summary>Show the full key (${Formats.bytes((double) key.size())})</summary><p class="data"><bdi>${KeyText.of(key)}</bdi></p></details>
 @endif

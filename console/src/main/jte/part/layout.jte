@@ -9,13 +9,12 @@
 @param String title
 @param String section
 @param Content content
-@param String slider = ""
 !{var cluster = frame.cluster();}
 <!DOCTYPE html>
 <html lang="en" data-theme="${frame.theme()}">
 @template.part.head(frame = frame, title = title + cluster.map(known -> " · " + known.name()).orElse(""))
 <body>
-<a class="skip" href="#main">Skip to the content</a>
+<a class="skip" href="#main">Skip to content</a>
 <header class="top">
   <a class="brand" href="/"><img src="${frame.asset("icon.svg")}" alt="" width="20" height="20"><span>Lodestone</span></a>
   <nav aria-label="Console">
@@ -54,10 +53,7 @@
   </nav>
 @endif
 <main id="main" tabindex="-1">
-  <p id="offline" class="notice problem" role="alert" hidden>The console does not answer. This page shows what was last known.</p>
-  @if(cluster.isPresent() && frame.hasRepository() && !slider.equals("none"))
-    @template.part.moment(frame = frame, target = slider.equals("here") ? frame.here().without("from").without("version").without("reveal") : frame.to("keys"))
-  @endif
+  <p id="offline" class="notice problem" role="alert" hidden>The console is not responding. This page may be out of date.</p>
   ${content}
 </main>
 </div>

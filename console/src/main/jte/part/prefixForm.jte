@@ -6,6 +6,6 @@
 @param String button
 <form class="row search" action="${target.path()}" role="search">
   @template.part.hidden(values = target.parameters())
-  <input id="prefix" class="data" name="prefix" aria-label="Prefix of keys" placeholder="Keys that begin with…" autocomplete="off" autocapitalize="off" spellcheck="false" value="${KeyText.of(prefix)}">
+  <input id="prefix" class="data" name="prefix" aria-label="Key prefix" placeholder="Key prefix" autocomplete="off" autocapitalize="off" spellcheck="false" value="${KeyText.of(prefix)}">
   <button>${button}</button>
 </form>

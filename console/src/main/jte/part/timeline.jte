@@ -22,13 +22,13 @@
       <svg x="${axis.x(axis.timeOf(mark.revision()))}"><path class="mark" d="M0,43l6,10h-12z"><title>Mark at revision ${Formats.number(mark.revision())}</title></path></svg>
     @endfor
     @if(backup.proof().isPresent())
-      <circle class="proof" cx="${axis.x(axis.timeOf(backup.proof().get().revision()))}" cy="32" r="6"><title>Proved at revision ${Formats.number(backup.proof().get().revision())}</title></circle>
+      <circle class="proof" cx="${axis.x(axis.timeOf(backup.proof().get().revision()))}" cy="32" r="6"><title>Drill passed at revision ${Formats.number(backup.proof().get().revision())}</title></circle>
     @endif
   </svg>
   <p class="ends muted"><span>${Formats.time(axis.from())}</span><span>${Formats.time(axis.to())}</span></p>
   <figcaption class="legend muted">
     @for(String kind : List.of("restorable", "gap", "expired", "base", "mark", "proof"))
-      <span class="${kind}">${kind}</span>
+      <span class="${kind}">${kind.equals("proof") ? "last drill" : kind}</span>
     @endfor
   </figcaption>
 </figure>

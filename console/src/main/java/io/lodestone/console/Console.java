@@ -91,9 +91,9 @@ public final class Console implements AutoCloseable {
       LOG.atWarn()
           .addKeyValue(
               "hint",
-              "set cert and key below 'console', or let only a proxy with TLS reach this port")
+              "set cert and key under 'console', or make sure that only a TLS proxy can reach this port")
           .log(
-              "the console listens beyond loopback without TLS: passwords, cookies and values can be read on the way");
+              "the console is reachable from other hosts without TLS, so passwords, cookies and values are sent in plain text");
     }
   }
 

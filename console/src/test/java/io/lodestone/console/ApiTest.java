@@ -1,5 +1,6 @@
 package io.lodestone.console;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -7,9 +8,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.testkit.FlakyTcpProxy;
 import java.io.IOException;
+import java.net.URLEncoder;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,9 +23,11 @@ import java.util.TreeSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -68,6 +75,7 @@ final class ApiTest {
     first = etcd.put("/a/key", "1");
     stage.awaitBackup("backups", first);
     etcd.putWithLease("/a/key", "2");
+
     stage.awaitBackup("backups", etcd.connection().revision());
     stage.console();
     api = Script.loggedIn(stage.link());
@@ -107,14 +115,16 @@ final class ApiTest {
             "users",
             "leases",
             "replicas",
-            "keys",
+            "keys?prefix=/a/&details=true",
             "key?key=/a/key",
             "history?key=/a/key",
             "compare?key=/a/key&from=" + first,
             "changes?at=" + first,
             "usage?measure=size",
             "backups",
-            "restore")) {
+            "moments",
+            "search?text=key",
+            "restore?target=recover")) {
       answers.put("…/" + path.replaceFirst("\\?.*", ""), api.json(PROD + "/" + path));
     }
 
@@ -128,10 +138,10 @@ final class ApiTest {
                   .orElseThrow(() -> new AssertionError(route));
           String fields = row.substring(row.lastIndexOf(" | "));
           Set<String> documented =
-              Pattern.compile("`(\\w+)`")
+              Pattern.compile("\\w+")
                   .matcher(fields)
                   .results()
-                  .map(name -> name.group(1))
+                  .map(MatchResult::group)
                   .collect(Collectors.toSet());
           assertThat(names(answer, new TreeSet<>()))
               .as(route)
@@ -154,6 +164,146 @@ final class ApiTest {
   }
 
   @Test
+  void theOverviewSaysWhetherTheClusterCanBeRestored() throws Exception {
+    JsonNode backedUp =
+        await()
+            .atMost(Stage.PATIENCE)
+            .until(
+                () -> api.json(PROD).path("restore"),
+                found -> found.path("answer").asText().equals("yes"));
+
+    assertThat(Instant.parse(backedUp.path("oldest").asText()))
+        .isBefore(Instant.parse(backedUp.path("newest").asText()));
+    assertThat(api.json("/clusters/slow").at("/restore/answer").asText()).isEqualTo("no");
+  }
+
+  @Test
+  void keysAreMeasuredAndSearchedNowAndAtACompactedRevision() throws Exception {
+    etcd.fill("/sized/many/", 5000);
+    etcd.put("/sized/few/App1", "12345");
+    etcd.put("/sized/few/deep/b", "123");
+    etcd.put("/sized/secret", "{\"kind\":\"Secret\",\"data\":{}}");
+    long then = etcd.put("/sized/text-app1", "hello");
+    String sizes = PROD + "/keys?prefix=/sized/&details=true";
+
+    assertThat(
+            rows(api.json(sizes).path("details"), "path", "keys", "bytes", "precision", "preview"))
+        .containsExactly(
+            "/sized/few/ 2 8 exact",
+            "/sized/many/ 5000 0 estimated",
+            "/sized/secret 1 27 exact",
+            "/sized/text-app1 1 5 exact hello");
+    assertSearches("");
+
+    etcd.deletePrefix("/sized/few/");
+    long deleted = etcd.deletePrefix("/sized/text-app1");
+    stage.awaitBackup("backups", deleted);
+    etcd.connection().compact(deleted);
+
+    assertThat(api.json(PROD + "/search?text=app1").path("matches")).isEmpty();
+    assertSearches("&at=" + then);
+    assertThat(
+            rows(
+                api.json(sizes + "&at=" + then).path("details"),
+                "path",
+                "keys",
+                "bytes",
+                "precision"))
+        .containsExactly(
+            "/sized/few/ 2 8 exact",
+            "/sized/many/ 5000 0 exact",
+            "/sized/secret 1 27 exact",
+            "/sized/text-app1 1 5 exact");
+  }
+
+  private void assertSearches(String moment) throws Exception {
+    assertThat(searchToTheEnd("text=aPP1" + moment))
+        .containsExactly("/sized/few/App1", "/sized/text-app1");
+    assertThat(searchToTheEnd("text=app1&prefix=/sized/few/" + moment))
+        .containsExactly("/sized/few/App1");
+    assertThat(searchToTheEnd("text=y/49" + moment)).hasSize(111).doesNotHaveDuplicates();
+  }
+
+  private List<String> searchToTheEnd(String query) throws Exception {
+    List<String> keys = new ArrayList<>();
+    for (String from = ""; ; ) {
+      JsonNode page =
+          api.json(PROD + "/search?" + query + "&from=" + URLEncoder.encode(from, UTF_8));
+      assertThat(page.path("matches")).hasSizeLessThanOrEqualTo(100);
+      keys.addAll(page.findValuesAsText("key"));
+      if (page.path("next").isNull()) {
+        return keys;
+      }
+      from = page.path("next").asText();
+    }
+  }
+
+  /** Some fields of each object in an array, joined by blanks. */
+  private static List<String> rows(JsonNode array, String... fields) {
+    return array
+        .valueStream()
+        .map(
+            row ->
+                Stream.of(fields)
+                    .map(field -> row.at("/" + field).asText())
+                    .collect(Collectors.joining(" "))
+                    .strip())
+        .toList();
+  }
+
+  @Test
+  void changesHaveTimesAndFiltersAndTheirDeletionsAreMoments() throws Exception {
+    etcd.fill("/log/gone/", 3);
+    long before = etcd.put("/log/kept", "1");
+    Instant began = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+    long changed = etcd.put("/log/kept", "2");
+    long deleted = etcd.deletePrefix("/log/gone/");
+    long added = etcd.put("/log/new", "1");
+    stage.awaitBackup("backups", added);
+    String changes = PROD + "/changes?prefix=/log/&at=" + before;
+
+    JsonNode newestFirst = api.json(changes + "&sort=time").path("changes");
+    JsonNode filtered = api.json(changes + "&kind=deleted&text=E/1");
+
+    assertThat(rows(newestFirst, "key", "last/revision"))
+        .containsExactly(
+            "/log/new " + added,
+            "/log/gone/0 " + deleted,
+            "/log/gone/1 " + deleted,
+            "/log/gone/2 " + deleted,
+            "/log/kept " + changed);
+    assertThat(rows(newestFirst, "last/at"))
+        .map(Instant::parse)
+        .allMatch(at -> !at.isBefore(began));
+    assertThat(api.json(PROD + "/key?key=/log/new&details=true").at("/stored/changedAt"))
+        .isEqualTo(newestFirst.at("/0/last/at"));
+    assertThat(filtered.findValuesAsText("key")).containsExactly("/log/gone/1");
+    assertThat(api.json(changes + "&kind=added").findValuesAsText("key"))
+        .containsExactly("/log/new");
+    assertThat(rows(api.json(PROD + "/moments").path("moments"), "kind", "revision", "text"))
+        .contains("deletion " + changed + " 3 keys deleted in /log/gone/");
+  }
+
+  @Test
+  void aRecoveryIsPlannedWithTheMembersOfTheBackup() throws Exception {
+    etcd.fill("/mass/", 200);
+    long deleted = etcd.deletePrefix("/mass/");
+    stage.awaitBackup("backups", deleted);
+
+    JsonNode page =
+        api.json(PROD + "/restore?target=recover&hosts=a,+b&at=before+the+last+mass+deletion");
+
+    assertThat(page.at("/recovery/point/revision").asLong()).isEqualTo(deleted - 1);
+    assertThat(page.at("/recovery/point/lostRevisions").asLong()).isEqualTo(1);
+    assertThat(page.at("/recovery/newRevision").asLong()).isEqualTo(2_000_000_000L);
+    assertThat(rows(page.at("/recovery/members"), "name")).containsExactly("m1");
+    assertThat(page.path("command").asText())
+        .startsWith("lodestone recover")
+        .contains("--at " + (deleted - 1), "--hosts a,b")
+        .doesNotContain("--replace-running");
+  }
+
+  @Test
   void aPutHoldsOnlyForTheRevisionThatWasSeen() throws Exception {
     Map<String, String> form =
         Map.of("key", "\\xff", "value", "\\x00\\r\\n", "encoding", "escaped", "revision", "0");
@@ -162,7 +312,8 @@ final class ApiTest {
     HttpResponse<String> again = api.post("/api/v1" + PROD + "/key", form);
 
     assertThat(again.statusCode()).isEqualTo(409);
-    assertThat(Script.parse(again).at("/error/hint").asText()).contains("somebody has changed it");
+    assertThat(Script.parse(again).at("/error/hint").asText())
+        .contains("someone else has changed it");
     assertThat(api.get("/api/v1" + PROD + "/value?key=%5Cxff").body()).isEqualTo("\0\r\n");
   }
 

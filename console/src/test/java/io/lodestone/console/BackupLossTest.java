@@ -51,6 +51,8 @@ final class BackupLossTest {
           summary ->
               summary.toString().contains("no-agent")
                   && summary.path("recoveryPointSeconds").asDouble(-1) == 0);
+      assertThat(api.json("/clusters/prod").at("/restore/answer").asText())
+          .isEqualTo("not-the-latest");
       store.put("not stored", "1");
 
       awaitSummary(api, summary -> summary.path("recoveryPointSeconds").asDouble() > 1);
@@ -101,6 +103,8 @@ final class BackupLossTest {
                   .at("/backup/backupVerdict/findings/0/kind")
                   .asText())
           .isEqualTo("newest-damaged");
+      assertThat(api.json("/clusters/prod").at("/restore/answer").asText())
+          .isIn("no", "needs-attention");
       assertThat(api.get("/clusters/prod/backups").body()).contains("needs a damaged object");
 
       Files.write(part, intact);
@@ -182,7 +186,8 @@ final class BackupLossTest {
 
       try (EmbeddedStore empty =
           EmbeddedStore.builder().port(port).flags("--initial-cluster-token=new").start()) {
-        awaitSummary(api, summary -> summary.toString().contains("no backup of it was found"));
+        awaitSummary(
+            api, summary -> summary.toString().contains("no backup of this cluster was found"));
         api.post(
             "/api/v1/clusters/prod/actions/restore-prefix",
             Map.of("at", Long.toString(revision), "lineage", lineage));

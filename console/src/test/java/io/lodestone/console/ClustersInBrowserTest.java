@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -47,7 +48,7 @@ final class ClustersInBrowserTest {
       stage.console();
       try (Visitor visitor = chromium.visit(stage.link())) {
         visitor.sees("No clusters yet", "lodestone console --endpoints").inspect("fleet-0");
-        visitor.follow("Activity").sees("Nothing was changed").picture("activity-0");
+        visitor.follow("Activity").sees("No activity yet").picture("activity-0");
       }
     }
   }
@@ -102,25 +103,24 @@ final class ClustersInBrowserTest {
       stage.awaitBackup("backups", client.put("precious", "kept"));
       stage.console();
       try (Visitor visitor = chromium.visit(stage.link())) {
-        visitor.sees("3 with warnings", "nothing", "everything");
+        visitor.sees("3 with warnings", "Data at risk", "all");
         assertThat(visitor.page().locator("tbody th a").allInnerTexts())
             .containsExactly("edge", "lab", "prod");
 
         etcd.member(0).kill();
-        visitor.sees("no member answers").inspect("fleet-3");
+        visitor.sees("no member is responding").inspect("fleet-3");
         assertThat(visitor.page().locator("tbody th a").allInnerTexts())
             .containsExactly("prod", "edge", "lab");
         visitor.follow("prod").sees("unreachable").inspect("cluster-down");
-        assertThat(visitor.page().locator(".reading").allInnerTexts().subList(0, 4))
-            .containsOnly("–");
+        assertThat(visitor.page().locator(".reading").allInnerTexts()).containsOnly("–");
         visitor
             .follow("Keys")
-            .sees("No member of prod answers")
+            .sees("No member of prod is responding")
             .picture("keys-down")
             .follow("Show the keys in the backup")
             .sees("many/")
             .follow("Restore")
-            .follow("look at its keys")
+            .follow("browse its keys")
             .choose("precious")
             .sees("kept");
         await()
@@ -133,8 +133,8 @@ final class ClustersInBrowserTest {
         visitor.sees("none of the members").inspect("inspections").follow("Clusters");
 
         etcd.member(0).start();
-        visitor.seesNo("no member answers").follow("prod").follow("Keys").sees("precious");
-        visitor.follow("Activity").sees("prod", "No member answered for").picture("outage");
+        visitor.seesNo("no member is responding").follow("prod").follow("Keys").sees("precious");
+        visitor.follow("Activity").sees("prod", "No member responded for").picture("outage");
       }
     }
   }
@@ -151,7 +151,13 @@ final class ClustersInBrowserTest {
         visitor.follow("prod").sees("leader", "follower", "of 4 MiB");
         moveLeader(visitor, client);
         fillUp(client);
-        visitor.sees("Alarm NOSPACE").seesNo("No measurements yet").inspect("cluster");
+        visitor.sees("blocked by the NOSPACE alarm").seesNo("No data yet").inspect("cluster");
+        PlaywrightAssertions.assertThat(
+                visitor.page().locator(".chart:has-text('Database size') .values"))
+            .hasText(Pattern.compile("(4 MiB2|8 MiB4) MiB0"));
+        assertThat(visitor.page().locator(".chart .times span").allInnerTexts())
+            .isNotEmpty()
+            .allMatch(time -> time.matches("\\d\\d:\\d\\d:\\d\\d"));
 
         visitor
             .follow("Disarm NOSPACE…")
@@ -159,14 +165,17 @@ final class ClustersInBrowserTest {
             .follow("Cancel")
             .sees("Members");
         String revision = Long.toString(client.connection().revision());
-        visitor.press("Compact…").sees("for good").confirm("Compact at revision " + revision);
+        visitor
+            .press("Compact…")
+            .sees("Permanently discards")
+            .confirm("Compact at revision " + revision);
         for (int member = 0; member < 3; member++) {
           visitor.follow("Continue").page().getByText("Defragment…").nth(member).click();
-          visitor.sees("answers no requests meanwhile").confirm("Defragment m" + (member + 1));
+          visitor.sees("serves no requests").confirm("Defragment m" + (member + 1));
         }
         visitor
             .follow("Continue")
-            .seesNo("of the quota are used")
+            .seesNo("of its quota")
             .follow("Disarm NOSPACE…")
             .inspect("action")
             .confirm("Disarm NOSPACE");
@@ -174,7 +183,7 @@ final class ClustersInBrowserTest {
         fillUp(client);
         visitor
             .follow("Continue")
-            .sees("Alarm NOSPACE")
+            .sees("blocked by the NOSPACE alarm")
             .follow("Usage")
             .press("Measure sizes")
             .sees("History and overhead")
@@ -194,7 +203,7 @@ final class ClustersInBrowserTest {
         client.put("key", "accepted again");
         visitor
             .follow("Continue")
-            .seesNo("Alarm NOSPACE")
+            .seesNo("blocked by the NOSPACE alarm")
             .follow("Inspections")
             .follow("Inspect now…")
             .confirm("Inspect prod")
@@ -236,6 +245,7 @@ final class ClustersInBrowserTest {
       stage.console();
       try (Visitor visitor = chromium.visit(stage.link())) {
         moveLeader(visitor.follow("ours"), client);
+        visitor.sees("This cluster has no backup");
         visitor.follow("Defragment…").confirm("Defragment m1").follow("Continue");
         String newest = Long.toString(client.put("/app/key", "value"));
         PlaywrightAssertions.assertThat(
@@ -247,9 +257,10 @@ final class ClustersInBrowserTest {
             .follow("Continue")
             .follow("Keys");
 
+        visitor.sees("app/", "value", "5 B"); // the first level that branches
         visitor.page().keyboard().press("/");
-        visitor.page().keyboard().type("/app/\n");
-        visitor.page().waitForURL("**/keys?prefix=*");
+        visitor.page().keyboard().type("PP/k\n");
+        visitor.page().waitForURL("**/search?*");
         for (int tabs = 0; visitor.page().locator(".leaf:focus").count() == 0; tabs++) {
           assertThat(tabs).isLessThan(40);
           visitor.page().keyboard().press("Tab");
@@ -272,7 +283,7 @@ final class ClustersInBrowserTest {
         }
         visitor.inspect("empty");
         stores.stop("m3");
-        visitor.follow("Overview").sees("No answer from m3");
+        visitor.follow("Overview").sees("No response from m3");
       }
     }
   }
@@ -328,22 +339,25 @@ final class ClustersInBrowserTest {
             .follow("Replicas")
             .sees("0 revisions", "just now")
             .inspect("replicas");
-        visitor.follow("Migration").sees("not begun", "lodestone migrate run").seesNo("Cut over…");
+        visitor
+            .follow("Migration")
+            .sees("not started", "lodestone migrate run")
+            .seesNo("Cut over…");
 
         Migration migration = Migration.builder(options).build();
         runUntilClosed(stage, migration::run, migration::stop);
         visitor
-            .sees("it keeps up")
+            .sees("0 revisions", "Cut over…")
             .inspect("migration")
             .follow("Cut over…")
             .sees("a rollback loses nothing")
             .confirm("Cut over");
-        visitor.follow("Continue").sees("equal by HashKV", "equal, in", "The cutover is done");
+        visitor.follow("Continue").sees("HashKV matches", "passed in", "The cutover is done");
         visitor.picture("migration-done");
         assertThatThrownBy(() -> source.put("moved", "too late"))
             .isInstanceOf(StoreException.class);
 
-        visitor.follow("Overview").sees("A migration has stopped its writes").seesNo("CORRUPT");
+        visitor.follow("Overview").sees("A migration has stopped writes").seesNo("CORRUPT");
         visitor
             .follow("Clusters")
             .sees("migration fence")
@@ -383,10 +397,10 @@ final class ClustersInBrowserTest {
             .sees("The migration is finished")
             .seesNo("Roll back…")
             .picture("migration-finished");
-        visitor.follow("Overview").sees("A migration has stopped its writes");
+        visitor.follow("Overview").sees("A migration has stopped writes");
 
         old.etcdctl("alarm", "disarm");
-        visitor.seesNo("A migration has stopped its writes");
+        visitor.seesNo("A migration has stopped writes");
       }
     }
   }

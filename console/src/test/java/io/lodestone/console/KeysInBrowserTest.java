@@ -78,7 +78,7 @@ final class KeysInBrowserTest {
     IntStream.range(0, 130)
         .forEach(i -> etcd.put(String.format(Locale.ROOT, "/tree/many/k%03d", i), "v"));
     try (Visitor visitor = visit("/keys")) {
-      visitor.choose("/").choose("tree/").sees("many/", "web/").seesNo("limits").inspect("keys");
+      visitor.choose("tree/").sees("many/", "130 keys", "web/").seesNo("limits").inspect("keys");
       visitor
           .choose("many/")
           .sees("k099")
@@ -90,8 +90,12 @@ final class KeysInBrowserTest {
           .follow("First page")
           .sees("k000");
       visitor
-          .type("Prefix of keys", "/tree/w")
+          .type("Part of a key name", "K12")
           .press("Search")
+          .sees("10 found in 130 keys", "/tree/many/k129")
+          .inspect("search")
+          .type("Part of a key name", "/tree/w")
+          .press("Open as prefix")
           .seesNo("many/")
           .choose("web/")
           .choose("limits");
@@ -123,7 +127,7 @@ final class KeysInBrowserTest {
 
       visitor
           .follow("Delete…")
-          .sees("Deletes this one key", "two")
+          .sees("Deletes this key", "two")
           .inspect("delete")
           .confirm("Delete the key")
           .inspect("job");
@@ -150,6 +154,15 @@ final class KeysInBrowserTest {
                   unchanged.getModRevision(),
                   "started"));
       visitor.follow("Activity").sees("delete-key", "put-key").inspect("activity");
+      visitor
+          .open("/clusters/prod/history?key=/first")
+          .follow("Console activity")
+          .sees("No matching activity");
+      visitor
+          .type("Key, user, action or cluster", "Delete")
+          .press("Filter")
+          .sees("/edit/a")
+          .seesNo("put-key");
     }
   }
 
@@ -157,18 +170,18 @@ final class KeysInBrowserTest {
   void theSwitchBetweenTextAndEscapedKeepsEveryByte() throws Exception {
     etcd.put("/switch", "C:\\new\r\nsecond\r\n");
     try (Visitor visitor = visit("/edit?key=/switch")) {
-      Locator value = visitor.sees("CR LF").page().locator("#value");
+      Locator value = visitor.sees("CRLF").page().locator("#value");
       visitor.page().locator("#view-escaped").click();
       PlaywrightAssertions.assertThat(value).hasValue("C:\\\\new\\r\\n\nsecond\\r\\n\n");
       visitor.picture("edit-escaped").page().waitForLoadState();
       visitor.page().locator("#view-text").click();
       PlaywrightAssertions.assertThat(value).hasValue("C:\\new\nsecond\n");
-      visitor.press("Save…").sees("The values are equal").press("Save").sees("Download");
+      visitor.press("Save…").sees("The values are identical").press("Save").sees("Download");
       assertThat(etcd.get("/switch")).contains("C:\\new\r\nsecond\r\n");
 
       etcd.put("/switch", "a\0b");
       visitor.follow("Edit").page().locator("#view-text").click();
-      visitor.sees("The value stays escaped").press("Save…").sees("The values are equal");
+      visitor.sees("The value stays escaped").press("Save…").sees("The values are identical");
     }
   }
 
@@ -185,7 +198,7 @@ final class KeysInBrowserTest {
           .containsExactly("{\"limit\": 1}", "{\"limit\": 2,}");
       assertThat(etcd.get("/json")).contains("{\"limit\": 1}");
 
-      visitor.press("Edit again");
+      visitor.press("Keep editing");
       assertThat(visitor.page().locator("#value").inputValue()).isEqualTo("{\"limit\": 2,}");
       visitor
           .type("Value", "{\"limit\": 2}")
@@ -206,7 +219,7 @@ final class KeysInBrowserTest {
       second
           .type("Value", "of the second")
           .press("Save…")
-          .sees("Somebody else has written", "of the first")
+          .sees("Someone else changed", "of the first")
           .inspect("conflict");
       assertThat(etcd.get("/shared")).contains("of the first");
 
@@ -214,7 +227,7 @@ final class KeysInBrowserTest {
 
       assertThat(etcd.get("/shared")).contains("of the second");
       assertThat(etcd.row("/shared").orElseThrow().getLease()).isEqualTo(lease);
-      first.follow("Delete…").sees("Somebody has changed it meanwhile");
+      first.follow("Delete…").sees("Someone else has changed it");
       assertThat(first.button("Delete the key").isDisabled()).isTrue();
     }
   }
@@ -256,7 +269,7 @@ final class KeysInBrowserTest {
     etcd.deletePrefix("/lost/");
     stage.awaitBackup("backups", etcd.put("/lost/c", "newer"));
     try (Visitor visitor = visit("/keys?prefix=/lost/")) {
-      visitor.seesNo("deep/").page().getByLabel("Moment in the backup").fill(Long.toString(second));
+      visitor.seesNo("deep/").page().getByLabel("Point in the backup").fill(Long.toString(second));
       visitor.sees("Past", "deep/").inspect("keys-past");
       visitor.page().keyboard().press("ArrowRight");
       visitor
@@ -264,7 +277,7 @@ final class KeysInBrowserTest {
           .waitForURL(
               url -> url.contains(String.format(Locale.ROOT, "%02d+UTC", (second + 1) % 60)));
       visitor
-          .follow("Changes since")
+          .follow("Changes since then")
           .sees("2 deleted", "1 changed", "/lost/deep/b")
           .inspect("changes");
 
@@ -285,6 +298,56 @@ final class KeysInBrowserTest {
   }
 
   @Test
+  void aDeletionIsATickAndIsUndoneFromChanges() throws Exception {
+    etcd.fill("/undo/gone/", 12);
+    long before = etcd.put("/undo/edited", "old");
+    long edited = etcd.put("/undo/edited", "new");
+    stage.awaitBackup("backups", etcd.deletePrefix("/undo/gone/"));
+    try (Visitor visitor = visit("/changes")) {
+      visitor.sees("Largest recent deletions", "12 keys", "/undo/gone/").picture("deletions");
+      visitor.page().locator(".tick.deletion[title$='12 keys deleted in /undo/gone/']").click();
+      visitor
+          .sees("from revision " + edited, "12 deleted")
+          .follow("Bring back the state before this…")
+          .sees("Creates 12 missing keys")
+          .confirm("Bring back");
+      stage.awaitBackup("backups", etcd.connection().revision());
+      visitor
+          .open("/clusters/prod/changes?prefix=/undo/&at=" + before)
+          .follow("13 changed")
+          .sees("/undo/edited");
+      visitor.type("Part of a key name", "edit").press("Filter").seesNo("/undo/gone/");
+      visitor.follow("Bring back the state before this…").confirm("Bring back");
+    }
+    assertThat(etcd.get("/undo/gone/11")).isPresent();
+    assertThat(etcd.get("/undo/edited")).contains("old");
+  }
+
+  @Test
+  void aDeletionOfMoreKeysThanChangesShowsIsUndoneAsAWhole() throws Exception {
+    etcd.fill("/many/a/", 310);
+    long before = etcd.put("/many/b", "last");
+    stage.awaitBackup("backups", etcd.deletePrefix("/many/"));
+    try (Visitor visitor = visit("/changes?at=" + before)) {
+      visitor
+          .sees("and 11 more")
+          .follow("Bring back the state before this…")
+          .sees("Creates 311 missing keys");
+    }
+  }
+
+  @Test
+  void theOverviewBeginsWithTheBackupAndOnlyPagesAboutThePastHaveTheSlider() throws Exception {
+    try (Visitor visitor = visit("")) {
+      visitor.sees("Yes.", "Data at risk").inspect("overview");
+      assertThat(visitor.page().locator("main h2").first().innerText()).isEqualTo("Can I restore?");
+      assertThat(visitor.page().locator(".tabs a").allInnerTexts())
+          .filteredOn(tab -> visitor.follow(tab).page().locator("#moment").count() > 0)
+          .containsExactly("Keys", "Changes", "Restore");
+    }
+  }
+
+  @Test
   void aWatchShowsChangesAsTheyHappen() throws Exception {
     try (Visitor visitor = visit("/watch?prefix=/live/")) {
       visitor.sees("Watching");
@@ -292,7 +355,7 @@ final class KeysInBrowserTest {
       etcd.put("/live/<img src=x onerror=alert(1)>", "<script>alert(2)</script>");
       etcd.deletePrefix("/live/");
       visitor
-          .sees("2 seen", "delete", "<img src=x onerror=alert(1)>", "<script>alert(2)</script>")
+          .sees("2 changes", "delete", "<img src=x onerror=alert(1)>", "<script>alert(2)</script>")
           .seesNo("elsewhere")
           .inspect("watch");
     }
@@ -315,9 +378,9 @@ final class KeysInBrowserTest {
       visitor
           .sees("\\u202egpj.exe", "\\x00\\x1b[2J\\n", "\"><script>alert(1)</")
           .inspect("ugly-keys");
-      visitor.choose("longlong").sees("The whole key").inspect("ugly-key");
+      visitor.choose("longlong").sees("Show the full key").inspect("ugly-key");
       visitor.follow("History").picture("ugly-history");
-      visitor.follow("As it is now").follow("Delete…").picture("ugly-delete");
+      visitor.follow("Current value").follow("Delete…").picture("ugly-delete");
       for (String key : keys) {
         visitor
             .open(Link.to("/clusters/prod/key").with("key", key).href())
@@ -345,14 +408,14 @@ final class KeysInBrowserTest {
       visitor
           .type("Time in UTC, or revision", "2001-01-01 12:00")
           .press("Go")
-          .sees("This did not work", "2001-01-01");
+          .sees("That did not work", "2001-01-01");
       visitor
           .type("Time in UTC, or revision", "99,999,999")
           .press("Go")
-          .sees("This did not work", "99999999");
+          .sees("That did not work", "99999999");
       visitor
           .follow("Now")
-          .type("Prefix of keys", "C:\\data")
+          .type("Part of a key name", "C:\\data")
           .press("Search")
           .sees("has a backslash");
       visitor
@@ -392,27 +455,34 @@ final class KeysInBrowserTest {
     stage.awaitBackup("backups", revision);
     try (Visitor visitor = visit("/backups")) {
       visitor
-          .sees("Keeps any point for 2 d", "The next expiry")
+          .sees("Keeps any point for 2 d", "removes no restore points")
           .follow("Verify…")
-          .sees("asks the cluster nothing")
+          .sees("no load on the cluster")
           .confirm("Verify the backup")
-          .sees("Intact");
+          .sees("is intact");
       visitor
           .follow("Continue")
-          .follow("Drill…")
-          .confirm("Prove a restore")
-          .sees("Proved at revision");
+          .follow("Run a drill…")
+          .confirm("Run a restore drill")
+          .sees("The drill passed at revision");
       visitor
           .follow("Continue")
           .type("Time or revision to mark", Long.toString(revision))
           .press("Mark…")
           .confirm("Mark revision " + revision);
       visitor.follow("Continue").sees("Revision " + revision).seesNo("never").inspect("backups");
+      PlaywrightAssertions.assertThat(
+              visitor
+                  .follow("Keys")
+                  .page()
+                  .locator(".tick.mark[title$='Marked revision " + revision + "']"))
+          .hasCount(1);
+      // The agent marks the mass deletions of other tests too.
+      visitor.follow("Backups").page().locator("a[href$='unmark?at=" + revision + "']").click();
       visitor
-          .follow("Unmark…")
           .confirm("Unmark revision " + revision)
           .follow("Continue")
-          .seesNo("Unmark…");
+          .seesNo("Revision " + revision + " marked");
       visitor
           .follow("Plan a restore")
           .choose("A new etcd cluster")
@@ -424,6 +494,12 @@ final class KeysInBrowserTest {
           .sees("--initial-cluster a=http://10.0.0.7:2380", "--data-dir '/data/new one'");
       visitor.page().getByLabel("Bump the revision").uncheck();
       visitor.seesNo("--bump-revision").picture("restore-typed");
+      visitor
+          .choose("The whole cluster, in place")
+          .sees("Revision 2,000,000,000", "lodestone recover")
+          .inspect("recover");
+      visitor.page().getByLabel("SSH hosts").fill("root@a root@b");
+      visitor.sees("--hosts root@a,root@b");
     }
   }
 }

@@ -41,7 +41,7 @@ final class LoginInBrowserTest {
           Visitor second = chromium.visit(link)) {
         first.sees("Clusters");
         second
-            .sees("This link was used before")
+            .sees("This link has already been used")
             .inspect("login-link")
             .press("Print a new link")
             .sees("A new link");
@@ -54,7 +54,7 @@ final class LoginInBrowserTest {
             .sees("open the link");
 
         console.close();
-        first.sees("The console does not answer");
+        first.sees("The console is not responding");
       }
     }
   }
@@ -70,13 +70,13 @@ final class LoginInBrowserTest {
             .type("Name", "ada")
             .type("Password", "wrong")
             .press("Log in")
-            .sees("The name or the password is wrong")
+            .sees("Wrong name or password")
             .inspect("login");
         visitor
             .type("Name", "ada")
             .type("Password", "pässword")
             .press("Log in")
-            .sees("Nothing was changed");
+            .sees("No activity yet");
 
         visitor.sees("Password");
 
@@ -84,7 +84,7 @@ final class LoginInBrowserTest {
             .type("Name", "ada")
             .type("Password", "pässword")
             .press("Log in")
-            .sees("Nothing was changed");
+            .sees("No activity yet");
       }
     }
   }
@@ -116,11 +116,11 @@ final class LoginInBrowserTest {
           ports.get(1), ports.get(1), issuer);
       URI console = stage.console().url();
       try (Visitor early = chromium.visit(console)) {
-        early.follow("Log in with single sign-on").sees("The login at " + issuer + " has failed");
+        early.follow("Log in with single sign-on").sees("The login at " + issuer + " failed");
       }
       startProvider(stage, issuer, console);
       try (Visitor early = logIn(console, "sre")) {
-        early.sees("refused the client id or the client secret");
+        early.sees("rejected the client ID or the client secret");
       }
       Files.writeString(stage.path("secret"), "s3cret\n");
 
@@ -134,7 +134,7 @@ final class LoginInBrowserTest {
                   "ada@example.com (entra) · viewer")
               .entrySet()) {
         try (Visitor visitor = logIn(console, user.getKey())) {
-          assertThat(visitor.sees("Nothing was changed").page().locator(".user").innerText())
+          assertThat(visitor.sees("No activity yet").page().locator(".user").innerText())
               .isEqualTo(user.getValue());
         }
       }
@@ -146,7 +146,7 @@ final class LoginInBrowserTest {
       try (Visitor stranger = logIn(console, "sales")) {
         stranger.sees("sales@example.com is neither an operator nor a viewer");
         stranger.page().reload();
-        stranger.sees("This login was not begun in this browser");
+        stranger.sees("This login was not started in this browser");
       }
     }
   }

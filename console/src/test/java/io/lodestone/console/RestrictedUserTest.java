@@ -56,6 +56,10 @@ final class RestrictedUserTest {
           .containsExactly("/app/key");
       assertThat(api.get("/api/v1/clusters/app/keys?prefix=/other/").body())
           .contains("permission denied");
+      assertThat(api.json("/clusters/app/search?text=key").findValuesAsText("key"))
+          .containsExactly("/app/key");
+      assertThat(api.get("/api/v1/clusters/app/search?text=key&prefix=/other/").body())
+          .contains("permission denied");
       app.deletePrefix("/app/");
 
       JsonNode plan = api.json("/clusters/app/actions/restore-prefix?prefix=/app/&at=" + intact);

@@ -55,16 +55,17 @@ final class Screenshots {
                                 .split(";", -1)
                                 .length
                             >= SAMPLES);
-        take(visitor.seesNo("No restore was proved"), "cluster", ColorScheme.DARK);
+        take(visitor.seesNo("No restore has been tested"), "cluster", ColorScheme.DARK);
         take(visitor.follow("Clusters").sees("staging"), "fleet", ColorScheme.LIGHT);
 
         Locator slider =
             visitor
                 .open("/clusters/shop/changes?prefix=/config/")
                 .page()
-                .getByLabel("Moment in the backup");
+                .getByLabel("Point in the backup");
         slider.fill(Long.toString(Long.parseLong(slider.getAttribute("min")) + 5));
-        take(visitor.sees("3 deleted"), "moment", ColorScheme.LIGHT);
+        visitor.sees("3 deleted").page().locator(".tick").first().waitFor();
+        take(visitor, "moment", ColorScheme.LIGHT);
         take(visitor.follow("Backups"), "backups", ColorScheme.LIGHT);
       }
     }

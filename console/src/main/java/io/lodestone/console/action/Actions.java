@@ -63,7 +63,7 @@ public final class Actions {
         .orElseThrow(
             () ->
                 RequestException.notFound(
-                    "no member with the id " + id + " answers",
-                    "choose one on the cluster's page"));
+                    "no member with ID " + id + " is responding",
+                    "choose a member on the cluster's overview"));
   }
 }

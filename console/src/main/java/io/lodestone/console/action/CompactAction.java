@@ -32,7 +32,7 @@ record CompactAction(Cluster cluster, long revision) implements Action {
         new Condition(
             revision > 0 && revision <= cluster.connection().revision(),
             "The cluster has reached this revision",
-            "choose an earlier one"));
+            "choose an earlier revision"));
     cluster
         .backupHealth()
         .flatMap(BackupHealth::tail)
@@ -41,10 +41,10 @@ record CompactAction(Cluster cluster, long revision) implements Action {
                 conditions.add(
                     new Condition(
                         tail.revision() >= revision,
-                        "The backup has all revisions up to it",
-                        "it ends at "
+                        "The backup includes this revision",
+                        "the backup ends at revision "
                             + Formats.number(tail.revision())
-                            + ": compact there, or let the agent catch up")));
+                            + ": compact at that revision, or wait for the agent to catch up")));
     cluster
         .health()
         .migration()
@@ -54,8 +54,8 @@ record CompactAction(Cluster cluster, long revision) implements Action {
                 conditions.add(
                     new Condition(
                         replay.sourceRevision() - replay.lagRevisions() >= revision,
-                        "The migration has copied all revisions up to it",
-                        "let it catch up")));
+                        "The migration has copied this revision",
+                        "wait for it to catch up")));
     return conditions;
   }
 
@@ -63,13 +63,13 @@ record CompactAction(Cluster cluster, long revision) implements Action {
   public ActionPlan plan() throws InterruptedException {
     long compacted = Math.max(1, new CompactionProbe(cluster.connection()).compactRevision());
     return ActionPlan.of(
-            "The cluster forgets the history of "
+            "Permanently discards the history of "
                 + Formats.count(Math.max(0, revision - compacted), "revision")
-                + " for good. It reaches back to revision "
+                + ". The history currently starts at revision "
                 + Formats.number(compacted)
-                + " now.",
-            "Reads and watches of earlier revisions then fail, and their clients must list their keys again.",
-            "Writes are slower while the old versions are deleted. The files shrink only by a defragmentation.")
+                + ".",
+            "Reads and watches at earlier revisions will fail, and those clients must list their keys again.",
+            "Writes are slower while the old versions are deleted. The database files shrink only after defragmentation.")
         .withCommand(
             CommandLines.withCluster(
                 new ShellCommand("etcdctl compact").words(Long.toString(revision)), cluster));
@@ -84,7 +84,7 @@ record CompactAction(Cluster cluster, long revision) implements Action {
             .write(
                 KVGrpc.getCompactMethod(),
                 CompactionRequest.newBuilder().setRevision(revision).build());
-    return "The history begins at revision "
+    return "The history now starts at revision "
         + Formats.number(revision)
         + ". The members delete the old versions in the background.";
   }

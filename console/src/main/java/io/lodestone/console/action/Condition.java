@@ -16,7 +16,8 @@ public record Condition(boolean met, String text, String hint) {
     for (Condition condition : conditions) {
       if (!condition.met()) {
         throw RequestException.conflict(
-            "nothing was done, since this does not hold: " + condition.text(), condition.hint());
+            "nothing was changed, because this condition is not met: " + condition.text(),
+            condition.hint());
       }
     }
   }
@@ -33,8 +34,8 @@ public record Condition(boolean met, String text, String hint) {
     return Stream.of(
             new Condition(
                 false,
-                "No key of a Kubernetes API server is written",
-                "change its objects with kubectl, and bring them back by type or one by one"))
+                "The keys do not belong to Kubernetes",
+                "use kubectl to change Kubernetes objects. To bring them back, choose one object or one type"))
         .filter(unmet -> owned);
   }
 }

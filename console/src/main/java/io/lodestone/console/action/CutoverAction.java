@@ -31,7 +31,7 @@ public record CutoverAction(Cluster cluster) implements Action {
             () ->
                 RequestException.notFound(
                     cluster.name() + " has no migration that the console knows of",
-                    "name its settings file as 'migration'"));
+                    "set 'migration' to the path of its settings file"));
   }
 
   static MigrationOverview progress(Cluster cluster) {
@@ -54,12 +54,12 @@ public record CutoverAction(Cluster cluster) implements Action {
     return List.of(
         new Condition(
             now.replay().isPresent(),
-            "A process replays the source's changes",
+            "The migration is running",
             "start it with 'lodestone migrate run'"),
         new Condition(
             now.phase().equals(Optional.of(Phase.STEADY)),
             "The destination has caught up",
-            "wait for the phase steady"),
+            "wait for the steady phase"),
         Condition.hasLeader(cluster));
   }
 
@@ -67,16 +67,16 @@ public record CutoverAction(Cluster cluster) implements Action {
   public ActionPlan plan() {
     MigrationOptions options = migration(cluster).options();
     return ActionPlan.of(
-            "Both clusters are compared while clients still write. If that rehearsal fails, nothing changes.",
+            "First, both clusters are compared while clients keep writing. If that check fails, nothing changes.",
             "Then writes are stopped (fence: "
                 + Formats.words(options.fence())
-                + "), the last ones are replayed, and both sides are proved equal. Writers usually wait for less than a second.",
+                + "), the last ones are replayed, and both clusters are verified to be identical. Writes usually pause for less than a second.",
             options.hooks().cutover().isPresent()
-                ? "The cutover command then sends the clients to the destination."
-                : "There is no cutover command: you have to send the clients to the destination.",
+                ? "The cutover command then switches clients to the destination."
+                : "No cutover command is set, so you must switch clients to the destination yourself.",
             options.keepWayBack()
                 ? "Later writes are copied back, so a rollback loses nothing."
-                : "keep-rollback is not set: after the destination's first write, the only way back is a merge.",
+                : "keep-rollback is not set, so once the destination accepts a write, the only way back is a merge.",
             "Afterwards, " + Migration.BACKUP_REMINDER + ".")
         .withCommand(
             new ShellCommand("lodestone migrate cutover")
@@ -92,12 +92,12 @@ public record CutoverAction(Cluster cluster) implements Action {
     MigrationOverview after = progress(cluster);
     if (!after.cutOver()) {
       throw new LodestoneException(
-          "the migration's process has ended before the cutover",
+          "the migration process exited before the cutover",
           "start it again with 'lodestone migrate run'");
     }
-    return "The destination is in use. Writers waited "
-        + Formats.number(after.writersWaitedMillis().orElse(0))
-        + " ms. Now "
+    return "The destination is in use. Writes paused for "
+        + Formats.seconds(after.writersWaitedMillis().orElse(0) / 1000.0)
+        + ". Now "
         + Migration.BACKUP_REMINDER
         + ".";
   }
@@ -113,7 +113,7 @@ public record CutoverAction(Cluster cluster) implements Action {
     @Override
     public void opened(Duration leaseGrace) {
       job.accept(
-          "The destination takes writes, and clients may move. Their leases are kept for "
+          "The destination accepts writes, so clients can switch now. Their leases are kept for "
               + Formats.seconds((double) leaseGrace.toSeconds())
               + ".");
     }

@@ -32,8 +32,8 @@ record DefragmentAction(Cluster cluster, MemberHealth member) implements Action 
         new Condition(
             cluster.health().members().stream()
                 .noneMatch(other -> other.state() == MemberState.UNREACHABLE),
-            "All other members answer",
-            "heal the cluster first: with one more member away, it may lose its quorum"));
+            "All other members are responding",
+            "bring them back first, or the cluster may lose its quorum"));
   }
 
   @Override
@@ -43,15 +43,15 @@ record DefragmentAction(Cluster cluster, MemberHealth member) implements Action 
                 + Formats.bytes((double) (member.sizeBytes() - member.inUseBytes()))
                 + " of "
                 + Formats.bytes((double) member.sizeBytes())
-                + ", and what a compaction has dropped since the last write.",
-            "The member answers no requests meanwhile: about "
+                + ", plus anything compacted since the last write.",
+            "The member serves no requests until it is done: about "
                 + Formats.seconds(Math.max(1, member.inUseBytes() / BYTES_PER_SECOND))
-                + " on a disk that writes 50 MiB a second.",
-            "Its disk needs room for another "
+                + " on a disk that writes 50 MiB/s.",
+            "Its disk temporarily needs another "
                 + Formats.bytes((double) member.inUseBytes())
-                + " until it is done.",
+                + " of free space.",
             member.state() == MemberState.LEADER
-                ? "It is the leader. If there are other members, move the leadership first."
+                ? "This member is the leader. If the cluster has other members, make one of them the leader first."
                 : "Its clients can use the other members.")
         .withCommand(
             CommandLines.withEndpoints(
@@ -63,11 +63,11 @@ record DefragmentAction(Cluster cluster, MemberHealth member) implements Action 
     Endpoint endpoint = Endpoint.parse(member.endpoint());
     try (EtcdConnection alone = cluster.connection().alone(endpoint)) {
       alone.defragment(endpoint);
-      return "Its database had "
+      return "The database went from "
           + Formats.bytes((double) member.sizeBytes())
-          + ", and has "
+          + " to "
           + Formats.bytes((double) alone.status(endpoint).getDbSize())
-          + " now.";
+          + ".";
     }
   }
 }

@@ -30,16 +30,16 @@ record DisarmAction(Cluster cluster, String alarm) implements Action {
     return List.of(
         Condition.hasLeader(cluster),
         new Condition(
-            health.alarms().contains(alarm), "The alarm is raised", "there is nothing to do"),
+            health.alarms().contains(alarm), "The alarm is active", "there is nothing to do"),
         isNoSpace()
             ? new Condition(
                 health.answering().stream()
                     .allMatch(member -> member.sizeBytes() < member.quotaBytes()),
                 "Every member is below its quota",
-                "choose Free space on the overview, which also disarms; or raise --quota-backend-bytes")
+                "choose Free space on the overview, which also disarms the alarm, or raise --quota-backend-bytes")
             : new Condition(
                 !health.isFenced(),
-                "The alarm is not the fence of this cluster's migration",
+                "The alarm was not raised by a migration to stop writes",
                 "roll the migration back instead"));
   }
 
@@ -53,7 +53,7 @@ record DisarmAction(Cluster cluster, String alarm) implements Action {
         "The cluster accepts writes again.",
         isNoSpace()
             ? "The alarm comes back as soon as a member reaches its quota."
-            : "Members that differ stay different, and clients get answers that depend on the member. Inspect the cluster first. If a migration has raised this alarm, writes go to a cluster that was left.");
+            : "This does not repair inconsistent members, so clients may get different answers from each. Inspect the cluster first. If a migration raised this alarm, new writes will go to the old cluster.");
   }
 
   @Override

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 record DrillAction(Cluster cluster, Lineage lineage, Path spoolDirectory) implements Action {
   @Override
   public String title() {
-    return "Prove a restore";
+    return "Run a restore drill";
   }
 
   @Override
@@ -31,8 +31,8 @@ record DrillAction(Cluster cluster, Lineage lineage, Path spoolDirectory) implem
     return List.of(
         new Condition(
             cluster.backupConfig().prefix().isEmpty(),
-            "The backup is of the whole cluster",
-            "a backup of one prefix can only be verified"));
+            "The backup covers the whole cluster",
+            "use Verify for a backup of one prefix"));
   }
 
   @Override
@@ -40,14 +40,14 @@ record DrillAction(Cluster cluster, Lineage lineage, Path spoolDirectory) implem
     RestorePlan plan = cluster.repository().source(lineage).plan();
     OptionalDouble seconds = cluster.repository().restoreSeconds(lineage);
     return ActionPlan.of(
-            "Restores the newest point twice, as a store and as a data directory of etcd, and compares both with each other and with the hash that the cluster had.",
+            "Restores the newest point twice, as a Lodestone store and as an etcd data directory, then compares them with each other and with the cluster's recorded hash.",
             "Reads about "
                 + Formats.bytes((double) plan.bytes())
                 + " from the repository"
                 + (seconds.isPresent()
                     ? ", in about " + Formats.seconds(Math.max(1, seconds.getAsDouble())) + "."
                     : "."),
-            "Needs room for the database twice in the console's spool directory. The cluster is not asked.")
+            "Needs twice the database size in the console's spool directory. Puts no load on the cluster.")
         .withCommand(CommandLines.onRepository("restore drill", cluster, lineage));
   }
 
@@ -64,13 +64,13 @@ record DrillAction(Cluster cluster, Lineage lineage, Path spoolDirectory) implem
     String revision = "revision " + Formats.number(report.transfer().revision());
     if (!report.proved()) {
       throw new LodestoneException(
-          "what was restored at " + revision + " is not what was backed up",
-          "take a new base; 'lodestone restore drill' tells what differs");
+          "the data restored at " + revision + " does not match what was backed up",
+          "take a new base; 'lodestone restore drill' shows the differences");
     }
-    return "Proved at "
+    return "The drill passed at "
         + revision
         + (report.agreesWithSource()
-            ? ", with the cluster's own hash."
+            ? ", and the data matches the cluster's own hash."
             : ". The backup has no hash of the cluster to compare with.");
   }
 }

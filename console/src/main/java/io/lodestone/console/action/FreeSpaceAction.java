@@ -46,12 +46,12 @@ record FreeSpaceAction(Cluster cluster, long revision) implements Action {
             cluster.health().members().stream()
                 .allMatch(member -> member.answers() && member.state() != MemberState.RESTRICTED),
             "Every member reports its status",
-            "start the members that are down, name all of them as endpoints, and use a user with the role root"));
+            "start the members that are down, list every member as an endpoint, and connect as a user with the root role"));
     conditions.add(
         new Condition(
             !cluster.health().alarms().contains(AlarmType.CORRUPT.name()),
             "There is no CORRUPT alarm",
-            "the cluster refuses a compaction while it has one"));
+            "etcd refuses to compact while that alarm is active"));
     return conditions;
   }
 
@@ -79,7 +79,7 @@ record FreeSpaceAction(Cluster cluster, long revision) implements Action {
       effects = Stream.concat(plan.steps().stream(), plan.warnings().stream()).toList();
     } catch (LodestoneException e) {
       // The page shows this beside the conditions that do not hold.
-      effects = List.of("There is no plan: " + e.getMessage() + ".");
+      effects = List.of("Cannot make a plan: " + e.getMessage() + ".");
     }
     ShellCommand command =
         hasBackup() && cluster.backupConfig().prefix().isEmpty()

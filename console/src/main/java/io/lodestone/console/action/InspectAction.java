@@ -40,12 +40,12 @@ record InspectAction(Cluster cluster) implements Action {
   public ActionPlan plan() {
     long inUse = cluster.health().fullest().map(MemberHealth::inUseBytes).orElse(0L);
     return ActionPlan.of(
-            "Looks at the members' health and alarms, and changes nothing.",
+            "Checks the members' health and alarms. Changes nothing.",
             isRestricted() || inUse > SourceHashPolicy.DEFAULT.maxBytes()
-                ? "The members are not compared: that needs the root role, and with more than 256 MiB in use it would stop writes for too long."
-                : "Compares the members' hashes. Each reads its "
+                ? "Does not compare the members' data. That requires the root role, and would block writes for too long above 256 MiB."
+                : "Compares the members' hashes. Each member reads "
                     + Formats.bytes((double) inUse)
-                    + ", and answers no writes meanwhile: one to two seconds for each GiB.")
+                    + " and blocks writes while it does, for 1 to 2 seconds per GiB.")
         .withCommand(CommandLines.withCluster(new ShellCommand("lodestone inspect"), cluster));
   }
 
@@ -87,7 +87,7 @@ record InspectAction(Cluster cluster) implements Action {
       }
       return "";
     } catch (IOException | LodestoneException e) {
-      return " They are not kept in the repository: " + Failure.of(e).message();
+      return " The findings could not be saved to the repository: " + Failure.of(e).message();
     }
   }
 }

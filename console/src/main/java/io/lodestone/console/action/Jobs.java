@@ -112,7 +112,7 @@ public final class Jobs implements AutoCloseable {
           twice
               ? "the same action is already running for " + job.cluster()
               : running.size() + " actions are already running for " + job.cluster(),
-          "wait for its end under Activity");
+          "wait for it to finish; see Activity");
     }
     jobs.put(job.id(), job);
     if (jobs.size() > MOST_KEPT) {
@@ -151,7 +151,7 @@ public final class Jobs implements AutoCloseable {
           .setCause(e)
           .addKeyValue("action", end.action())
           .addKeyValue("result", end.result())
-          .log("the audit log lacks an action's end");
+          .log("cannot write an action's result to the audit log");
     }
   }
 
@@ -164,8 +164,7 @@ public final class Jobs implements AutoCloseable {
         .orElseThrow(
             () ->
                 RequestException.notFound(
-                    "the console does not know this job any more",
-                    "the audit log under Activity says how it ended"));
+                    "the console no longer has this job", "see Activity for its result"));
   }
 
   public synchronized List<Job> running() {

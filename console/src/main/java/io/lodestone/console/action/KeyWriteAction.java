@@ -94,8 +94,8 @@ public final class KeyWriteAction implements Action {
             present.map(KeyValue::getModRevision).orElse(0L) == seenRevision,
             seenRevision == 0
                 ? "The key does not exist"
-                : "The key is still as of revision " + Formats.number(seenRevision),
-            "somebody has changed it meanwhile: look at it again");
+                : "The key has not changed since revision " + Formats.number(seenRevision),
+            "someone else has changed it; reload the key and try again");
     return Stream.concat(
             Stream.of(unchanged), Condition.notOfKubernetes(KubernetesKeys.contains(cluster, key)))
         .toList();
@@ -106,12 +106,12 @@ public final class KeyWriteAction implements Action {
     List<String> effects = new ArrayList<>();
     effects.add(
         target.isEmpty()
-            ? "Deletes this one key. Its watchers are told."
-            : "Writes this one key in a new revision. Its watchers are told.");
+            ? "Deletes this key and notifies its watchers."
+            : "Writes this key in a new revision and notifies its watchers.");
     if (target.isPresent() && hasLease()) {
-      effects.add("It stays attached to its present lease.");
+      effects.add("The key stays attached to its current lease.");
     } else if (target.filter(old -> old.getLease() != 0).isPresent()) {
-      effects.add("It had a lease then, and gets none now: it will not expire.");
+      effects.add("The key's old lease is not restored, so it will not expire.");
     }
     return ActionPlan.of(effects.toArray(String[]::new))
         .withDiff(ValueDiff.of(new ValueFormatter(cluster.config().kubernetes()), present, target));
@@ -141,7 +141,8 @@ public final class KeyWriteAction implements Action {
     TxnResponse answer = cluster.connection().write(KVGrpc.getTxnMethod(), txn.build());
     if (!answer.getSucceeded()) {
       throw RequestException.conflict(
-          "somebody has changed the key meanwhile, so nothing was written", "look at it again");
+          "someone else has changed the key, so nothing was written",
+          "reload the key and try again");
     }
     return (target.isPresent() ? "Written" : "Deleted")
         + " at revision "

@@ -35,18 +35,18 @@ record MarkAction(Cluster cluster, Moment moment, boolean keeps) implements Acti
         ? List.of(
             new Condition(
                 false,
-                "The backup is a repository, and not a single snapshot",
-                "make a repository of it with 'lodestone backup import'"))
+                "The backup is a repository, not a single snapshot",
+                "import it into a repository with 'lodestone backup import'"))
         : List.of();
   }
 
   @Override
   public ActionPlan plan() throws IOException {
     RestorePlan plan = cluster.repository().source(moment.lineage()).at(moment.revision()).plan();
-    String held = "its base and the changes up to it, " + Formats.bytes((double) plan.bytes());
+    String held = "this point's base and changes (" + Formats.bytes((double) plan.bytes()) + ")";
     return ActionPlan.of(
             keeps
-                ? "Retention keeps " + held + ", until the mark is removed."
+                ? "Retention keeps " + held + " until the mark is removed."
                 : "The next expiry may delete " + held + ".")
         .withCommand(
             keeps
@@ -60,9 +60,9 @@ record MarkAction(Cluster cluster, Moment moment, boolean keeps) implements Acti
   public String run(Consumer<String> progress) throws IOException {
     if (!keeps) {
       cluster.repository().unmark(moment.lineage(), moment.revision());
-      return "The mark is removed.";
+      return "The mark has been removed.";
     }
     Mark mark = cluster.repository().mark(moment.lineage(), moment.revision(), cluster.clock());
-    return "Revision " + Formats.number(mark.revision()) + " is kept.";
+    return "Revision " + Formats.number(mark.revision()) + " will be kept.";
   }
 }

@@ -31,20 +31,20 @@ record MoveLeaderAction(Cluster cluster, MemberHealth member) implements Action 
         new Condition(
             cluster.health().leader().isPresent(),
             "The leader is among the endpoints",
-            "name all members as endpoints"),
+            "list every member as an endpoint"),
         new Condition(
             member.state() == MemberState.FOLLOWER,
-            member.name() + " is a follower with a vote",
+            member.name() + " is a voting follower",
             "choose another member"));
   }
 
   @Override
   public ActionPlan plan() {
     return ActionPlan.of(
-            "Writes pause until it has caught up and has been elected, usually for less than a second. It is "
+            "Writes pause until the member has caught up and been elected, usually for less than a second. It is "
                 + Formats.number(member.lagEntries())
-                + " entries behind.",
-            "Requests under way may fail with “leader changed”. All leases begin their full TTL again.")
+                + (member.lagEntries() == 1 ? " entry behind." : " entries behind."),
+            "In-flight requests may fail with “leader changed”. All leases are reset to their full TTL.")
         .withCommand(
             CommandLines.withCluster(
                 new ShellCommand("etcdctl move-leader").words(member.id()), cluster));
@@ -56,13 +56,13 @@ record MoveLeaderAction(Cluster cluster, MemberHealth member) implements Action 
         cluster
             .health()
             .leader()
-            .orElseThrow(() -> RequestException.conflict("the leader is gone", "try again"));
+            .orElseThrow(() -> RequestException.conflict("the cluster has no leader", "try again"));
     MoveLeaderRequest request =
         MoveLeaderRequest.newBuilder().setTargetID(Long.parseUnsignedLong(member.id(), 16)).build();
     MoveLeaderResponse unused =
         cluster
             .connection()
             .ask(Endpoint.parse(leader.endpoint()), MaintenanceGrpc.getMoveLeaderMethod(), request);
-    return member.name() + " leads in place of " + leader.name() + ".";
+    return member.name() + " has taken over as leader from " + leader.name() + ".";
   }
 }

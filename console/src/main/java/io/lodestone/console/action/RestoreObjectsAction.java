@@ -70,7 +70,8 @@ final class RestoreObjectsAction implements Action {
             .orElseThrow(
                 () ->
                     RequestException.invalid(
-                        Formats.key(key) + " is no object of Kubernetes, and no folder of one type",
+                        Formats.key(key)
+                            + " is neither a Kubernetes object nor the folder of one type",
                         "choose an object or a type; a namespace brings back everything in it"));
     Optional<String> namespace =
         Optional.of(ref.namespace()).filter(name -> !name.isEmpty() && !name.equals("*"));
@@ -110,7 +111,7 @@ final class RestoreObjectsAction implements Action {
         new Condition(
             kubernetes.kubeconfig().isPresent(),
             "The console has a kubeconfig for this cluster",
-            "name one in its settings, or run the command below"));
+            "add one to its settings, or run the command below"));
   }
 
   @Override
@@ -126,12 +127,12 @@ final class RestoreObjectsAction implements Action {
       command.option("--etcd-prefix", kubernetes.layout().prefix());
     }
     String how =
-        "Goes through the API server, never into etcd, and deletes nothing. The data in volumes are not restored.";
+        "Writes through the API server, never directly to etcd, and deletes nothing. Data in volumes is not restored.";
     if (kubernetes.kubeconfig().isEmpty()) {
       return ActionPlan.of(how).withCommand(command);
     }
     Outcomes outcomes = restore(DryRun.SERVER, text -> {});
-    return ActionPlan.of("The server has checked each object: " + outcomes.summary() + ".", how)
+    return ActionPlan.of("Result of a server-side dry run: " + outcomes.summary() + ".", how)
         .withItems(outcomes.first)
         .withCommand(command.option("--kubeconfig", kubernetes.kubeconfig().get()));
   }
@@ -142,7 +143,7 @@ final class RestoreObjectsAction implements Action {
     if (outcomes.firstFailure.isPresent()) {
       throw new LodestoneException(
           outcomes.summary() + "; " + outcomes.firstFailure.get(),
-          "the plan lists each cause; remove them, and run this again");
+          "fix the errors listed in the plan, then run this again");
     }
     return "From revision " + Formats.number(moment.revision()) + ": " + outcomes.summary() + ".";
   }
@@ -165,7 +166,8 @@ final class RestoreObjectsAction implements Action {
                   });
       if (!missing.isEmpty() || outcomes.counts.isEmpty()) {
         throw RequestException.notFound(
-            "the backup has no " + subject() + " at " + moment.label(), "choose an earlier moment");
+            "the backup has no " + subject() + " at " + moment.label(),
+            "choose an earlier point in time");
       }
     }
     return outcomes;

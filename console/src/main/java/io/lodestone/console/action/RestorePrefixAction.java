@@ -78,16 +78,16 @@ final class RestorePrefixAction implements Action {
                 + ", and deletes "
                 + Formats.number(report.deleted())
                 + ".",
-            "Leaves alone: "
+            "Keys left as they are: "
                 + Formats.number(report.same())
-                + " equal, "
+                + " identical, "
                 + Formats.number(report.kept())
                 + " changed since, "
                 + Formats.number(report.extra())
                 + " created since, and "
                 + Formats.number(report.leased())
                 + " that had a lease.",
-            "The keys are compared again when it runs. Each write holds only if its key is unchanged since then.")
+            "The keys are compared again when you confirm. A key that changes after that comparison is not overwritten.")
         .withItems(items)
         .withCommand(command());
   }
@@ -128,7 +128,7 @@ final class RestorePrefixAction implements Action {
         + Formats.number(report.deleted())
         + " deleted."
         + (report.raced() > 0
-            ? " " + Formats.count(report.raced(), "key") + " changed meanwhile, and stayed."
+            ? " " + Formats.count(report.raced(), "key") + " skipped because of concurrent changes."
             : "");
   }
 

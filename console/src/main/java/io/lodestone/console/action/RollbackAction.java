@@ -18,7 +18,7 @@ public record RollbackAction(Cluster cluster) implements Action {
       new Condition(
           false,
           "The migration is not finished",
-          "to go back all the same, run 'lodestone migrate rollback --merge'");
+          "to go back anyway, run 'lodestone migrate rollback --merge'");
 
   @Override
   public String title() {
@@ -36,7 +36,7 @@ public record RollbackAction(Cluster cluster) implements Action {
     Condition cutOver =
         new Condition(
             now.cutOver() && !now.outcome().equals(Optional.of(MigrationOutcome.ROLLED_BACK)),
-            "Clients were sent to the destination",
+            "The cutover has happened",
             "there is no cutover to undo");
     return now.gaveUpRollback()
         ? List.of(cutOver, Condition.hasLeader(cluster), FINISHED)
@@ -49,11 +49,11 @@ public record RollbackAction(Cluster cluster) implements Action {
     return ActionPlan.of(
             "Writes on the destination are stopped, and this cluster accepts them again.",
             CutoverAction.progress(cluster).phase().equals(Optional.of(Phase.REVERSE_SYNC))
-                ? "The destination's writes are replayed here first, and both sides are compared."
-                : "Nothing has copied the destination's writes back. If there are any, this is refused: run the command with --merge.",
+                ? "The destination's writes are replayed here first, and both clusters are compared."
+                : "Writes to the destination have not been copied back. If there are any, the rollback is refused, and you must run the command with --merge.",
             options.hooks().rollback().isPresent()
-                ? "The console then runs the rollback command, which sends the clients back."
-                : "There is no rollback command: you have to send the clients back.")
+                ? "The console then runs the rollback command, which switches clients back."
+                : "No rollback command is set, so you must switch clients back yourself.")
         .withCommand(
             new ShellCommand("lodestone migrate rollback")
                 .words("--config", CutoverAction.migration(cluster).file().toString()));

@@ -33,10 +33,10 @@ record VerifyAction(Cluster cluster, Lineage lineage) implements Action {
     return ActionPlan.of(
             "Reads "
                 + Formats.count(backup.objects(), "object")
-                + " with "
+                + " ("
                 + Formats.bytes((double) backup.storedBytes())
-                + " from the repository, and checks their hashes and their chain.",
-            "Records the result in the repository, and asks the cluster nothing.")
+                + ") from the repository and checks their hashes and the hash chain.",
+            "Records the result in the repository. Puts no load on the cluster.")
         .withCommand(CommandLines.onRepository("backup verify", cluster));
   }
 
@@ -49,18 +49,18 @@ record VerifyAction(Cluster cluster, Lineage lineage) implements Action {
     if (!report.isIntact()) {
       VerifyReport.Problem first = report.problems().get(0);
       throw new LodestoneException(
-          "damage in "
+          "found damage in "
               + Formats.count(report.problems().size(), "place")
               + ", first in "
               + first.object()
               + ": "
               + first.message(),
-          "'lodestone backup verify' names them all; a new base makes what follows restorable");
+          "'lodestone backup verify' lists them all; take a new base so that later points can be restored");
     }
-    return "Intact: " + read(report.objects(), report.bytes()) + ".";
+    return "The backup is intact: checked " + read(report.objects(), report.bytes()) + ".";
   }
 
   private static String read(long objects, long bytes) {
-    return Formats.count(objects, "object") + " with " + Formats.bytes((double) bytes);
+    return Formats.count(objects, "object") + " (" + Formats.bytes((double) bytes) + ")";
   }
 }

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,8 +82,14 @@ public final class AuditLog {
 
   /** The newest entries, newest first, as far as they are in the file's last MiB. */
   public List<AuditEntry> newest(int most) throws IOException {
+    return newest(most, any -> true);
+  }
+
+  /** The same, of the entries that are wanted. */
+  public List<AuditEntry> newest(int most, Predicate<AuditEntry> wanted) throws IOException {
     return Lists.reverse(tail(TAIL_BYTES).lines().toList()).stream()
         .flatMap(line -> parse(line).stream())
+        .filter(wanted)
         .limit(most)
         .toList();
   }
@@ -108,7 +115,7 @@ public final class AuditLog {
   private LodestoneException unwritable(IOException cause) {
     return new LodestoneException(
         "the audit log " + file + " cannot be written: " + TextFile.reason(cause),
-        "the console changes nothing without it: make room, or name another file as audit-log",
+        "the console makes no changes without it; free some disk space, or set audit-log to another file",
         cause);
   }
 }

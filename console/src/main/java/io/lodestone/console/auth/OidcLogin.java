@@ -91,7 +91,7 @@ public final class OidcLogin {
     Attempt attempt = attempts.asMap().remove(keptState);
     if (attempt == null || !RandomTokens.equal(keptState, answer.raw("state"))) {
       throw new RequestException(
-          401, "this login was not begun in this browser, or is too old", "log in again");
+          401, "this login was not started in this browser, or has expired", "log in again");
     }
     if (answer.text("error").isPresent()) {
       throw refusal(answer);
@@ -108,13 +108,13 @@ public final class OidcLogin {
             + answer.text("error_description").map(text -> " (" + text + ")").orElse("");
     return new RequestException(
         401,
-        "the provider has refused the login: "
+        "the identity provider refused the login: "
             + Formats.shortened(KeyText.visible(reason), LONGEST_REASON),
         answer.raw("error").equals("invalid_scope")
             ? "it does not know one of the scopes "
                 + String.join(", ", config.scopes())
                 + ": create it there, or take it out of 'scopes'"
-            : "log in again, or ask who runs the provider");
+            : "log in again, or contact the provider's administrator");
   }
 
   /** An address counts only if the provider has verified it, since users may type any. */
@@ -158,7 +158,9 @@ public final class OidcLogin {
       return "the claim '" + claim + "' needs a value that the settings list";
     }
     return sent.containsKey(claim)
-        ? "the provider does not say that it has verified the address: set roles-claim to groups or roles"
-        : "the provider has sent no claim '" + claim + "': have it add one, or correct roles-claim";
+        ? "the provider does not mark the address as verified: set roles-claim to groups or roles"
+        : "the provider did not send the claim '"
+            + claim
+            + "': configure the provider to send it, or correct roles-claim";
   }
 }

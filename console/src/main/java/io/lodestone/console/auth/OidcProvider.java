@@ -120,7 +120,7 @@ final class OidcProvider {
       throw new GeneralException(refusal(answer.toErrorResponse().getErrorObject()));
     }
     if (success.getOIDCTokens().getIDToken() == null) {
-      throw new GeneralException("it has sent no ID token");
+      throw new GeneralException("the provider sent no ID token");
     }
     return success.getOIDCTokens();
   }
@@ -128,9 +128,9 @@ final class OidcProvider {
   /** A 401 may arrive without an error code, so its status alone decides. */
   private static String refusal(ErrorObject error) {
     if (error.getHTTPStatusCode() == HTTPResponse.SC_UNAUTHORIZED) {
-      return "it has refused the client id or the client secret";
+      return "the provider rejected the client ID or the client secret";
     }
-    return "it has refused the code: "
+    return "the provider rejected the code: "
         + Optional.ofNullable(error.getCode()).orElse("status " + error.getHTTPStatusCode())
         + Optional.ofNullable(error.getDescription()).map(text -> " (" + text + ")").orElse("");
   }
@@ -173,7 +173,7 @@ final class OidcProvider {
   private RequestException failure(Exception cause) {
     return new RequestException(
         502,
-        "the login at " + config.issuer() + " has failed: " + cause.getMessage(),
-        "try again; if it stays, check the provider and the settings below 'oidc'");
+        "the login at " + config.issuer() + " failed: " + cause.getMessage(),
+        "try again; if the problem persists, check the provider and the settings under 'oidc'");
   }
 }

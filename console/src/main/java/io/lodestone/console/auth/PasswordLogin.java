@@ -81,7 +81,7 @@ public final class PasswordLogin {
     if (user.isEmpty() || !matches) {
       failed.incrementAndGet();
       LOG.atWarn().addKeyValue("address", address).log("a login has failed");
-      throw new RequestException(401, "the name or the password is wrong", "type both again");
+      throw new RequestException(401, "wrong name or password", "try again");
     }
     failures.invalidate(origin);
     return new ConsoleUser(name, user.get().role());
@@ -94,6 +94,6 @@ public final class PasswordLogin {
   }
 
   private static RequestException tooManyAttempts() {
-    return new RequestException(429, "there were too many attempts to log in", "wait a minute");
+    return new RequestException(429, "too many login attempts", "wait a minute");
   }
 }

@@ -54,7 +54,7 @@ public final class ConsoleConfigFile {
     if (url.filter(known -> !known.getPath().matches("/?")).isPresent()) {
       console.mistake(
           "url",
-          "the console cannot be served below a path",
+          "the console cannot be served under a path",
           "give it a host or a port of its own");
     }
     ConsoleConfig config =
@@ -78,7 +78,7 @@ public final class ConsoleConfigFile {
     Optional<Path> certificate = console.value("cert", FilePaths::parse);
     Optional<Path> key = console.value("key", FilePaths::parse);
     if (console.has("cert") != console.has("key")) {
-      console.mistake("cert and key only work together", "name both PEM files, or neither");
+      console.mistake("cert and key must be set together", "set both PEM files, or neither");
     }
     return certificate.flatMap(file -> key.map(keyFile -> new ServerCertificate(file, keyFile)));
   }
@@ -106,7 +106,7 @@ public final class ConsoleConfigFile {
     AgentConfigFile.checkName(name, section);
     if (!section.has("source")) {
       section.mistake(
-          "'" + name + "' is none of the clusters that are backed up, and has no source",
+          "'" + name + "' is not listed under 'clusters' and has no source",
           "correct the name, or write source: {endpoints: [host:2379]}");
       return Optional.empty();
     }

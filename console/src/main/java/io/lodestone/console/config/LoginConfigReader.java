@@ -57,7 +57,7 @@ final class LoginConfigReader {
   private static String hash(String text) {
     if (!BCRYPT.matcher(text.strip()).matches()) {
       throw new InvalidConfigException(
-          "this is no bcrypt hash with a cost of at most 16", HASH_HINT);
+          "this is not a bcrypt hash with a cost of at most 16", HASH_HINT);
     }
     return text.strip();
   }
@@ -69,7 +69,7 @@ final class LoginConfigReader {
         .orElseThrow(
             () ->
                 new InvalidConfigException(
-                    "'" + text + "' is no role", "write viewer or operator"));
+                    "'" + text + "' is not a role", "write viewer or operator"));
   }
 
   private Optional<OidcConfig> oidc(SettingsGroup console) {
@@ -79,7 +79,9 @@ final class LoginConfigReader {
             "issuer", "write issuer: https://id.example.com", LoginConfigReader::issuer);
     Optional<String> client =
         section.required(
-            "client-id", "write the id that the provider has given the console", String::strip);
+            "client-id",
+            "set the client ID that the provider issued for the console",
+            String::strip);
     Optional<ReloadingSecret> secret = secrets.secret(section, "client-secret");
     Optional<Path> caFile = section.value("cacert", FilePaths::parse);
     List<String> scopes =
@@ -89,13 +91,14 @@ final class LoginConfigReader {
     List<String> viewers = section.values("viewers", String::strip);
     if (operators.isEmpty() && viewers.isEmpty()) {
       section.mistake(
-          "nobody may log in", "list values of the claim '" + claim + "' as operators or viewers");
+          "no one would be able to log in",
+          "list values of the claim '" + claim + "' as operators or viewers");
     }
     if (!console.has("url")) {
       console.mistake(
           "oidc",
           "the provider needs an address to send users back to",
-          "write url: https://HOST:PORT below 'console'");
+          "write url: https://HOST:PORT under 'console'");
     }
     section.checkNames();
     return issuer.flatMap(
@@ -135,6 +138,6 @@ final class LoginConfigReader {
 
   private static InvalidConfigException malformedUrl(String text) {
     return new InvalidConfigException(
-        "'" + RedactedAddresses.address(text) + "' is no URL", "write it as https://host:port");
+        "'" + RedactedAddresses.address(text) + "' is not a URL", "write it as https://host:port");
   }
 }

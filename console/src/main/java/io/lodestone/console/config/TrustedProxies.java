@@ -41,7 +41,8 @@ public record TrustedProxies(List<Network> networks) {
 
     private static InvalidConfigException malformed(String text) {
       return new InvalidConfigException(
-          "'" + text + "' is no IP address and no network", "write it as 10.0.0.7 or 10.0.0.0/24");
+          "'" + text + "' is not an IP address or a network",
+          "write it as 10.0.0.7 or 10.0.0.0/24");
     }
 
     private static int bits(InetAddress address) {

@@ -6,13 +6,16 @@ import io.lodestone.concurrent.Threads;
 import io.lodestone.console.monitor.BackupHealth;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.tree.IndexedKey;
 import io.lodestone.repository.tree.IndexedLevel;
 import io.lodestone.repository.tree.MomentIndexes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import org.slf4j.Logger;
@@ -73,6 +76,21 @@ final class BackupTrees implements AutoCloseable {
             thread,
             patience);
     return new Listing(found.level(), found.changesRead(), false);
+  }
+
+  /** The keys below a prefix at a moment. While the index is being built, their pages are empty. */
+  KeySource keys(Cluster cluster, Moment moment, ByteString prefix, Duration patience) {
+    MomentIndexes.Backup backup = backup(cluster, moment.lineage());
+    BackupPages.Index index =
+        (range, size) -> {
+          Optional<List<IndexedKey>> keys =
+              indexes.keys(backup, moment.revision(), prefix, range, size);
+          if (keys.isEmpty()) {
+            Listing unused = level(cluster, moment, prefix, ByteString.EMPTY, 1, patience);
+          }
+          return keys;
+        };
+    return (range, keysOnly) -> new BackupPages(index, range);
   }
 
   /** Indexes the newest moments in the background, unless that was done a short time ago. */

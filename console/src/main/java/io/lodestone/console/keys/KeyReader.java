@@ -1,13 +1,17 @@
 package io.lodestone.console.keys;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.ErrorCode;
+import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.api.mvccpb.KeyValue;
+import io.lodestone.api.tree.TreeEntry;
 import io.lodestone.api.tree.TreeLevel;
 import io.lodestone.console.monitor.BackupHealth;
 import io.lodestone.console.monitor.Cluster;
@@ -18,6 +22,7 @@ import io.lodestone.revisions.RevisionRecord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +40,19 @@ public final class KeyReader implements AutoCloseable {
   private final Path spoolDirectory;
   private final LiveTrees liveTrees = new LiveTrees(PAGE);
   private final BackupTrees backupTrees;
+  private final EntryMeter meter = new EntryMeter();
+  private final Cache<Backup, DeletionIndex> deletions =
+      CacheBuilder.newBuilder().maximumSize(100).build();
+
+  private final Cache<Change, Instant> times = CacheBuilder.newBuilder().maximumSize(1000).build();
+
+  private record Change(Backup backup, KeyRange keys, long revision) {}
+
+  private record Backup(String cluster, Lineage lineage) {}
+
+  private interface Scan<T> {
+    T over(KeySource source) throws IOException, InterruptedException;
+  }
 
   public KeyReader(Path spoolDirectory) {
     this.spoolDirectory = spoolDirectory;
@@ -51,8 +69,7 @@ public final class KeyReader implements AutoCloseable {
       return Listing.ofCluster(liveTrees.level(cluster, 0, prefix, from));
     }
     long revision = moment.get().revision();
-    if (cluster.sharesHistoryWithBackup(moment.get().lineage(), revision)
-        && prefix.startsWith(cluster.config().rootPrefix())) {
+    if (mayAskCluster(cluster, moment.get(), prefix)) {
       try {
         return Listing.ofCluster(liveTrees.level(cluster, revision, prefix, from));
       } catch (LodestoneException e) { // as a rule, it has compacted the revision
@@ -60,6 +77,68 @@ public final class KeyReader implements AutoCloseable {
       }
     }
     return backupTrees.level(cluster, moment.get(), prefix, from, PAGE, PATIENCE);
+  }
+
+  private static boolean mayAskCluster(Cluster cluster, Moment moment, ByteString prefix) {
+    return cluster.sharesHistoryWithBackup(moment.lineage(), moment.revision())
+        && prefix.startsWith(cluster.config().rootPrefix());
+  }
+
+  /** The sizes and counts of a page's entries, as far as they can be measured in two seconds. */
+  public List<EntryDetails> details(
+      Cluster cluster, Optional<Moment> moment, ByteString prefix, List<TreeEntry> entries)
+      throws IOException, InterruptedException {
+    return scan(cluster, moment, prefix, source -> meter.measure(cluster, moment, source, entries));
+  }
+
+  /** Searches the names of the keys below {@code prefix}, from the key {@code from} on. */
+  public KeySearch search(
+      Cluster cluster, Optional<Moment> moment, ByteString prefix, ByteString from, ByteString text)
+      throws IOException, InterruptedException {
+    KeyRange all = KeyRange.prefix(prefix);
+    KeyRange rest = !from.isEmpty() && all.contains(from) ? new KeyRange(from, all.end()) : all;
+    return scan(cluster, moment, prefix, source -> KeySearch.run(source, rest, text));
+  }
+
+  private <T> T scan(Cluster cluster, Optional<Moment> moment, ByteString prefix, Scan<T> scan)
+      throws IOException, InterruptedException {
+    if (moment.isEmpty()) {
+      return scan.over(KeySource.of(cluster.connection(), 0));
+    }
+    if (mayAskCluster(cluster, moment.get(), prefix)) {
+      try {
+        return scan.over(KeySource.of(cluster.connection(), moment.get().revision()));
+      } catch (LodestoneException e) { // as a rule, it has compacted the revision
+        LOG.atDebug().setCause(e).log("scanning the moment in the backup");
+      }
+    }
+    return scan.over(backupTrees.keys(cluster, moment.get(), prefix, PATIENCE));
+  }
+
+  /** The largest recent deletions in a lineage. Reads the backup for about a second at most. */
+  public DeletionIndex.Found deletions(Cluster cluster, Lineage lineage) throws IOException {
+    return deletions
+        .asMap()
+        .computeIfAbsent(new Backup(cluster.name(), lineage), any -> new DeletionIndex())
+        .update(
+            cluster,
+            cluster.repository().contents(lineage, spoolDirectory),
+            Moment.newest(cluster, lineage).revision());
+  }
+
+  /** When the backup agent saw a revision that changed one of these keys; empty if none did. */
+  public Optional<Instant> timeOf(Cluster cluster, Lineage lineage, KeyRange keys, long revision)
+      throws IOException {
+    Change wanted = new Change(new Backup(cluster.name(), lineage), keys, revision);
+    if (times.getIfPresent(wanted) == null) {
+      contents(cluster, lineage)
+          .loggedChanges(
+              keys,
+              revision - 1,
+              revision,
+              change -> change.at().ifPresent(at -> times.put(wanted, at)));
+    }
+    return Optional.ofNullable(times.getIfPresent(wanted));
   }
 
   /**

@@ -1,11 +1,14 @@
 package io.lodestone.console.keys;
 
+import com.google.common.base.Suppliers;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.StoreException;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.kubernetes.resource.KeyLayout;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Tells which keys of a running cluster belong to a Kubernetes API server. The console never writes
@@ -26,6 +29,12 @@ public final class KubernetesKeys {
 
   public static boolean contains(Cluster cluster, ByteString key) {
     return key.startsWith(layout(cluster).key("")) && hasApiServer(cluster);
+  }
+
+  /** Like {@link #contains}, for many keys. Asks the cluster at most once. */
+  public static Predicate<ByteString> of(Cluster cluster) {
+    Supplier<Boolean> hasApiServer = Suppliers.memoize(() -> hasApiServer(cluster));
+    return key -> key.startsWith(layout(cluster).key("")) && hasApiServer.get();
   }
 
   /** A cluster that does not answer counts as one of Kubernetes if it has a kubeconfig. */

@@ -53,6 +53,13 @@ public record Moment(Lineage lineage, long revision, Optional<Instant> time) {
     if (parameters.text(name).isEmpty()) {
       return Optional.empty();
     }
+    for (RecoveryTarget.Incident incident : RecoveryTarget.Incident.values()) {
+      if (parameters
+          .required(name)
+          .equalsIgnoreCase("before the last " + Formats.words(incident))) {
+        return Optional.of(RecoveryTarget.beforeLast(incident));
+      }
+    }
     return Numbers.parse(parameters.required(name)).isPresent()
         ? Optional.of(RecoveryTarget.of(parameters.requiredNumber(name)))
         : parameters.value(name, new Times(cluster.clock())::parse).map(RecoveryTarget::of);
@@ -81,7 +88,7 @@ public record Moment(Lineage lineage, long revision, Optional<Instant> time) {
             .orElseThrow(
                 () ->
                     RequestException.notFound(
-                        "the backup has no base yet", "wait until the agent has taken one"));
+                        "the backup has no base yet", "wait for the agent to take one"));
     return new Moment(lineage, tail.revision(), Optional.empty());
   }
 

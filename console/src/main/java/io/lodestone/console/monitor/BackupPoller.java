@@ -88,7 +88,7 @@ final class BackupPoller {
                     now,
                     new Failure(
                         503,
-                        "the repository has not answered for "
+                        "the repository has not responded for "
                             + Formats.seconds((double) Duration.between(since, now).toSeconds()),
                         "check the object store and the network")))
         .orElse(health);
@@ -102,7 +102,7 @@ final class BackupPoller {
     return repository.orElseThrow(
         () ->
             RequestException.unavailable(
-                "the repository is being opened", "try again in a moment"));
+                "the repository is still being opened", "try again in a moment"));
   }
 
   Lineage lineage() {

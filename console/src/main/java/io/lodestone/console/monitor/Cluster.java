@@ -34,6 +34,7 @@ import org.slf4j.LoggerFactory;
 public final class Cluster {
   private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
   private static final int MOST_REQUESTS = 6;
+  private static final int MOST_DETAIL_REQUESTS = 3;
   private static final Duration LONGEST_WAIT = Duration.ofSeconds(2);
 
   private final ClusterConfig config;
@@ -41,6 +42,7 @@ public final class Cluster {
   private final MetricHistory history = new MetricHistory();
   private final KeyTree tree = new KeyTree();
   private final Semaphore requests = new Semaphore(MOST_REQUESTS, true);
+  private final Semaphore detailRequests = new Semaphore(MOST_DETAIL_REQUESTS, true);
   private final HealthPoller members;
   private final Optional<BackupPoller> backup;
   private final List<Poll> polls = new ArrayList<>();
@@ -151,9 +153,9 @@ public final class Cluster {
   public EtcdConnection connection() {
     if (health().isDown()) {
       throw RequestException.unavailable(
-          "no member of " + name() + " answers",
+          "no member of " + name() + " is responding",
           backup.isPresent()
-              ? "its keys can still be read from the backup: choose a moment"
+              ? "its keys can still be read from the backup"
               : "start its members, or check the endpoints");
     }
     return members.connection();
@@ -216,7 +218,7 @@ public final class Cluster {
   private RequestException notBackedUp() {
     return RequestException.notFound(
         name() + " has no backup that the console knows of",
-        "start the console with --repository, or with the settings of an agent");
+        "start the console with --repository, or with an agent's settings file");
   }
 
   /** Polls everything again on this thread, since an action may have changed it. */
@@ -231,15 +233,24 @@ public final class Cluster {
    * others.
    */
   public <T> T withPermit(Callable<T> work) throws Exception {
-    if (!requests.tryAcquire(LONGEST_WAIT.toMillis(), TimeUnit.MILLISECONDS)) {
+    return withPermitOf(requests, work);
+  }
+
+  /** The same for what a page loads after it is shown, which must not hold up the next page. */
+  public <T> T withDetailPermit(Callable<T> work) throws Exception {
+    return withPermitOf(detailRequests, work);
+  }
+
+  private <T> T withPermitOf(Semaphore permits, Callable<T> work) throws Exception {
+    if (!permits.tryAcquire(LONGEST_WAIT.toMillis(), TimeUnit.MILLISECONDS)) {
       throw RequestException.unavailable(
-          MOST_REQUESTS + " requests are still waiting for " + name() + " or its repository",
+          "too many requests are still waiting for " + name() + " or its repository",
           "try again in a moment");
     }
     try {
       return work.call();
     } finally {
-      requests.release();
+      permits.release();
     }
   }
 

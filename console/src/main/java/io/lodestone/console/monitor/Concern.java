@@ -96,21 +96,24 @@ public record Concern(Kind kind, Verdict verdict, String text) {
             .map(member -> (double) member.sizeBytes() / member.quotaBytes())
             .orElse(0.0);
     return Stream.of(
-        Kind.DOWN.when(cluster.isDown(), "no member answers"),
+        Kind.DOWN.when(cluster.isDown(), "no member is responding"),
         Kind.NO_LEADER.when(answers && !cluster.hasLeader(), "there is no leader"),
         Kind.ALARM.when(
-            !alarms.isEmpty(), "alarm " + String.join(" and ", alarms) + ": writes are refused"),
+            !alarms.isEmpty(),
+            "writes are blocked by the "
+                + String.join(" and ", alarms)
+                + (alarms.size() == 1 ? " alarm" : " alarms")),
         Kind.MEMBER_DOWN.when(
-            answers && !silent.isEmpty(), "no answer from " + String.join(", ", silent)),
-        Kind.MIGRATION.when(cluster.isFenced(), "a migration has stopped its writes"),
+            answers && !silent.isEmpty(), "no response from " + String.join(", ", silent)),
+        Kind.MIGRATION.when(cluster.isFenced(), "a migration has stopped writes to this cluster"),
         Kind.MIGRATION.when(
             cluster.migration().flatMap(MigrationOverview::failure).isPresent(),
-            "its migration has failed"),
+            "the migration has failed"),
         Kind.NEAR_QUOTA.when(
-            full >= NEAR_QUOTA, Math.round(100 * full) + " % of the quota are used"),
+            full >= NEAR_QUOTA, "the database is at " + Math.round(100 * full) + "% of its quota"),
         Kind.REPLICA_DOWN.when(
             cluster.replicas().stream().anyMatch(replica -> replica.failure().isPresent()),
-            "a replica does not answer"));
+            "a replica is not responding"));
   }
 
   private static Stream<Optional<Concern>> ofBackup(BackupHealth backup, Cluster cluster) {
@@ -119,7 +122,8 @@ public record Concern(Kind kind, Verdict verdict, String text) {
     }
     if (backup.tail().isEmpty()) {
       return Stream.of(
-          Kind.BACKUP_FAILS.when(backup.polledAt().isPresent(), "no backup of it was found"));
+          Kind.BACKUP_FAILS.when(
+              backup.polledAt().isPresent(), "no backup of this cluster was found"));
     }
     boolean drillable = cluster.config().rootPrefix().isEmpty();
     Instant now = cluster.clock().instant();
@@ -137,7 +141,7 @@ public record Concern(Kind kind, Verdict verdict, String text) {
             Kind.BACKUP_BEHIND.when(
                 behind > FAR_BEHIND_SECONDS,
                 "the backup is " + Formats.seconds(behind) + " behind"),
-            Kind.NO_AGENT.when(backup.writer().isEmpty(), "no agent writes the backup"),
+            Kind.NO_AGENT.when(backup.writer().isEmpty(), "no backup agent is running"),
             Kind.NOT_PROVED.when(
                 drillable
                     && backup
@@ -145,7 +149,7 @@ public record Concern(Kind kind, Verdict verdict, String text) {
                         .filter(proof -> proof.provedAt().plus(OLD_PROOF).isAfter(now))
                         .isEmpty(),
                 backup.proof().isEmpty()
-                    ? "no restore was proved yet"
-                    : "the last proved restore is old")));
+                    ? "no restore has been tested yet"
+                    : "the last restore drill was over a week ago")));
   }
 }

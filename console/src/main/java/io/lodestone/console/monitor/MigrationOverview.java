@@ -24,7 +24,7 @@ import java.util.OptionalLong;
 /**
  * The state of a migration, from the journal and the status in its directory. Immutable.
  *
- * @param phase empty if it has not begun
+ * @param phase empty if it has not started
  * @param phases as they were entered; a phase may come several times
  * @param fenced whether writes on the source are stopped
  * @param cutOver whether clients may have written to the destination
@@ -84,7 +84,7 @@ public record MigrationOverview(
                   message ->
                       Failure.of(
                           new LodestoneException(
-                              message, "remove the cause, and run 'lodestone migrate run' again")));
+                              message, "fix the cause and run 'lodestone migrate run' again")));
       return of(options, source, report, replay, failure);
     } catch (IOException | LodestoneException e) {
       return of(
@@ -154,11 +154,11 @@ public record MigrationOverview(
     OptionalLong seconds = replay.get().secondsToCatchUp();
     if (phase.equals(Optional.of(Phase.STEADY))
         && replay.get().lagRevisions() <= replay.get().writtenPerSecond()) {
-      return "it keeps up";
+      return "caught up";
     }
     return seconds.isPresent()
-        ? Formats.seconds((double) seconds.getAsLong())
-        : "never, at these rates";
+        ? "in about " + Formats.seconds((double) seconds.getAsLong())
+        : "falling behind";
   }
 
   /** The state in one or two words. */
@@ -166,6 +166,6 @@ public record MigrationOverview(
     if (failure.isPresent()) {
       return "failed";
     }
-    return outcome.map(Formats::words).or(() -> phase.map(Formats::words)).orElse("not begun");
+    return outcome.map(Formats::words).or(() -> phase.map(Formats::words)).orElse("not started");
   }
 }

@@ -20,9 +20,9 @@ public record Outage(String cluster, Instant from, Optional<Instant> to) {
   public String text() {
     return to.map(
             end ->
-                "No member answered for "
+                "No member responded for "
                     + Formats.seconds(Duration.between(from, end).toMillis() / 1000.0)
                     + ".")
-        .orElse("No member answers.");
+        .orElse("No member is responding.");
   }
 }

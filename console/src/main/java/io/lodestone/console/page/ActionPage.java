@@ -1,9 +1,12 @@
 package io.lodestone.console.page;
 
+import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.console.action.Action;
 import io.lodestone.console.action.ActionPlan;
 import io.lodestone.console.action.Condition;
 import io.lodestone.console.action.Job;
+import io.lodestone.console.keys.KeyReader;
+import io.lodestone.console.request.Parameters;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -27,8 +30,14 @@ public record ActionPage(
 
   public static ActionPage load(ConsoleRequest request, String name)
       throws IOException, InterruptedException {
-    Action action = action(request, name);
+    request.requireOperator();
     Map<String, String> pinned = new LinkedHashMap<>(request.parameters().values());
+    if (name.equals(
+        "restore-key")) { // the plan shows the present value, so that is the one the user has seen
+      pinned.computeIfAbsent("revision", missing -> Long.toString(presentRevision(request)));
+    }
+    Action action =
+        request.services().actions().create(name, request.cluster(), new Parameters(pinned));
     pinned.putAll(action.chosenParameters());
     request
         .moment()
@@ -42,6 +51,12 @@ public record ActionPage(
                         moment.lineage().toString())));
     return new ActionPage(
         name, action.title(), action.subject(), action.conditions(), action.plan(), pinned);
+  }
+
+  private static long presentRevision(ConsoleRequest request) {
+    return KeyReader.live(request.cluster(), request.parameters().key("key"), 0)
+        .map(KeyValue::getModRevision)
+        .orElse(0L);
   }
 
   public static Job start(ConsoleRequest request, String name)
@@ -69,7 +84,7 @@ public record ActionPage(
   /** The switches that the action has, by parameter. */
   public List<Map.Entry<String, String>> options() {
     Map.Entry<String, String> overwrite =
-        Map.entry("overwrite", "Also overwrite what has changed since");
+        Map.entry("overwrite", "Also overwrite anything that has changed since");
     return switch (action) {
       case "restore-prefix" ->
           List.of(overwrite, Map.entry("deleteExtra", "Also delete keys that were created since"));

@@ -1,5 +1,6 @@
 package io.lodestone.console.page;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import io.lodestone.console.action.Job;
@@ -9,16 +10,29 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
 
-/** The actions that run, the outages, and the end of the audit log, the newest first. */
-public record ActivityPage(List<Job> running, List<Outage> outages, List<AuditEntry> audit) {
+/**
+ * The actions that run, the outages, and the end of the audit log, the newest first. The parameter
+ * {@code text} keeps the entries that contain it.
+ */
+public record ActivityPage(
+    List<Job> running, List<Outage> outages, List<AuditEntry> audit, @JsonIgnore String filter) {
   private static final int MOST_ENTRIES = 200;
 
   public static ActivityPage load(ConsoleRequest request) throws IOException {
+    String filter = request.parameters().text("text").orElse("");
     return new ActivityPage(
         request.services().jobs().running(),
         request.services().fleet().outages(),
-        request.services().audit().newest(MOST_ENTRIES));
+        request.services().audit().newest(MOST_ENTRIES, entry -> mentions(entry, filter)),
+        filter);
+  }
+
+  private static boolean mentions(AuditEntry entry, String text) {
+    return Stream.of(entry.user(), entry.cluster(), entry.action(), entry.subject())
+        .anyMatch(field -> field.toLowerCase(Locale.ROOT).contains(text.toLowerCase(Locale.ROOT)));
   }
 
   /**

@@ -60,6 +60,13 @@ public record BackupsPage(
     public Timeline timeline() {
       return new Timeline(restorable, bases);
     }
+
+    public RestoreReadiness readiness() {
+      return RestoreReadiness.of(
+          backupVerdict,
+          restorable.isEmpty() ? Optional.empty() : Optional.of(timeline()),
+          writer.isEmpty());
+    }
   }
 
   /** The revisions from the first to the last, and their times. */
@@ -89,7 +96,8 @@ public record BackupsPage(
    *
    * @param objects how many it would delete; the next component is their size
    */
-  public record Retention(String keep, long objects, long bytes) {}
+  public record Retention(
+      String keep, long objects, long bytes, @JsonIgnore boolean keepsAllPoints) {}
 
   public static BackupsPage load(ConsoleRequest request) throws IOException {
     Cluster cluster = request.cluster();
@@ -158,7 +166,17 @@ public record BackupsPage(
         BackupHealth.activeWriter(described.writer(), now),
         described.objects(),
         described.storedBytes(),
-        expiry.map(plan -> new Retention(keep.orElseThrow().text(), plan.objects(), plan.bytes())));
+        expiry.map(
+            plan ->
+                new Retention(
+                    keep.orElseThrow().text(),
+                    plan.objects(),
+                    plan.bytes(),
+                    plan.stale().stream()
+                        .allMatch(
+                            stale ->
+                                described.bases().stream()
+                                    .allMatch(base -> stale.lastSeq() < base.seq())))));
   }
 
   private static Base base(BaseDescription base, Optional<ExpiryPlan> expiry) {

@@ -14,6 +14,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
 
 /**
  * One metric over time, and its drawing in a box of {@value #WIDTH} by {@value #HEIGHT}. Immutable.
@@ -50,7 +52,7 @@ public record Chart(Metric metric, Instant from, Instant to, List<Sample> sample
   public String title() {
     return switch (metric) {
       case REQUESTS -> "Requests";
-      case LATENCY -> "Latency of the slowest member";
+      case LATENCY -> "Latency (slowest member)";
       case SIZE -> "Database size";
       case REVISIONS -> "Revisions";
       case BACKUP_LAG -> "Backup lag";
@@ -59,7 +61,7 @@ public record Chart(Metric metric, Instant from, Instant to, List<Sample> sample
 
   public String format(double value) {
     return switch (metric) {
-      case REQUESTS, REVISIONS -> Formats.decimal(value) + " /s";
+      case REQUESTS, REVISIONS -> Formats.decimal(value) + "/s";
       case LATENCY -> Formats.decimal(value) + " ms";
       case SIZE -> Formats.bytes(value);
       case BACKUP_LAG -> Formats.seconds(value);
@@ -75,6 +77,37 @@ public record Chart(Metric metric, Instant from, Instant to, List<Sample> sample
 
   public double highest() {
     return samples.stream().mapToDouble(Sample::value).max().orElse(0);
+  }
+
+  /** The labels of the value axis, from its top to zero. */
+  public List<String> valueAxis() {
+    return List.of(format(top()), format(top() / 2), "0");
+  }
+
+  /** The labels of the time axis, in UTC: its start, its middle and its end. */
+  public List<String> timeAxis() {
+    Duration length = Duration.between(from, to);
+    int digits = (length.toMinutes() < 10 ? "hh:mm:ss" : "hh:mm").length();
+    return Stream.of(from, from.plus(length.dividedBy(2)), to)
+        .map(time -> Formats.timeOfDay(time).substring(0, digits))
+        .toList();
+  }
+
+  /**
+   * A round value that no sample exceeds, and whose half is round too, in the unit it is shown in.
+   */
+  private double top() {
+    double highest = Math.max(highest(), 1);
+    if (metric == Metric.SIZE) {
+      return Math.pow(2, Math.ceil(Math.log(highest) / Math.log(2)));
+    }
+    double unit = metric == Metric.BACKUP_LAG ? Formats.unitOfSeconds(highest) : 1;
+    double decade = unit * Math.pow(10, Math.floor(Math.log10(highest / unit)));
+    return DoubleStream.of(1, 2, 4, 6, 8)
+        .map(step -> step * decade)
+        .filter(round -> round >= highest)
+        .findFirst()
+        .orElse(10 * decade);
   }
 
   public String length() {
@@ -127,12 +160,12 @@ public record Chart(Metric metric, Instant from, Instant to, List<Sample> sample
   }
 
   private String points(List<Sample> run) {
-    double top = highest() > 0 ? 1.1 * highest() : 1;
+    double top = top();
     return run.stream()
         .map(
             sample ->
                 String.format(
-                    Locale.ROOT, "%d,%.1f", x(sample), (HEIGHT - 1) * (1 - sample.value() / top)))
+                    Locale.ROOT, "%d,%.1f", x(sample), HEIGHT * (1 - sample.value() / top)))
         .collect(Collectors.joining(" "));
   }
 

@@ -4,6 +4,7 @@ import io.lodestone.console.monitor.BackupHealth;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.monitor.ClusterSummary;
 import io.lodestone.console.monitor.CompactionAdvice;
+import io.lodestone.console.monitor.Concern;
 import io.lodestone.console.monitor.MemberHealth;
 import io.lodestone.console.monitor.MetricHistory.Metric;
 import io.lodestone.console.request.Failure;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
 public record ClusterPage(
     Optional<String> id,
     ClusterSummary summary,
+    RestoreReadiness restore,
     List<MemberHealth> members,
     Optional<Failure> backupFailure,
     List<Chart> charts,
@@ -41,19 +43,40 @@ public record ClusterPage(
             .filter(metric -> metric != Metric.BACKUP_LAG || cluster.config().backup().isPresent())
             .map(metric -> Chart.of(metric, cluster.history(), now.minus(window), now))
             .toList();
+    ClusterSummary summary = cluster.summary();
     return new ClusterPage(
         cluster.health().lastSeen().map(seen -> Long.toHexString(seen.clusterId())),
-        cluster.summary(),
+        summary,
+        RestoreReadiness.of(cluster.backupHealth(), summary.concerns()),
         cluster.health().members(),
         cluster.backupHealth().flatMap(BackupHealth::failure),
         charts,
         CompactionAdvice.suggested(cluster));
   }
 
+  /** The concerns about the backup that {@link #restore} does not already state. */
+  public List<Concern> backupConcerns() {
+    return summary.concerns().stream()
+        .filter(concern -> concern.kind().page().equals("backups"))
+        .filter(
+            concern ->
+                concern.kind() != Concern.Kind.NOT_BACKED_UP
+                    && concern.kind() != Concern.Kind.BACKUP_FAILS)
+        .toList();
+  }
+
+  public List<Concern> otherConcerns() {
+    return summary.concerns().stream()
+        .filter(concern -> !concern.kind().page().equals("backups"))
+        .toList();
+  }
+
   /** The present value of a chart. What the members report is unknown while none answers. */
   public String reading(Chart chart) {
-    return summary.answering() == 0 && chart.metric() != Metric.BACKUP_LAG
-        ? Formats.UNKNOWN
-        : chart.latest();
+    boolean unknown =
+        chart.metric() == Metric.BACKUP_LAG
+            ? summary.recoveryPointSeconds().isEmpty()
+            : summary.answering() == 0;
+    return unknown ? Formats.UNKNOWN : chart.latest();
   }
 }

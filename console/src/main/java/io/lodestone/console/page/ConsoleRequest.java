@@ -89,7 +89,7 @@ public final class ConsoleRequest {
   void requireOperator() {
     if (!user.mayChange()) {
       throw RequestException.forbidden(
-          user.name() + " is a viewer, and this is for operators", "ask an operator");
+          user.name() + " is a viewer, and this requires the operator role", "ask an operator");
     }
   }
 

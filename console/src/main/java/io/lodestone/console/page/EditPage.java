@@ -48,8 +48,7 @@ public record EditPage(
       return new EditPage(key, 0, ValueEncoding.TEXT, "", Optional.empty(), Optional.empty());
     }
     if (KubernetesKeys.contains(request.cluster(), row.get().getKey())) {
-      throw RequestException.conflict(
-          "the key belongs to a Kubernetes API server", "change the object with kubectl");
+      throw RequestException.conflict("Kubernetes owns this key", "use kubectl to change it");
     }
     if (new ValueFormatter(request.cluster().config().kubernetes()).isSecret(row.get())) {
       request.recordReveal(row.get().getKey());
@@ -89,8 +88,8 @@ public record EditPage(
     ValueEncoding encoding = escape ? ValueEncoding.ESCAPED : ValueEncoding.of(value);
     if (!escape && encoding == ValueEncoding.ESCAPED) {
       throw RequestException.invalid(
-          "the value stays escaped, since a text field would change its bytes",
-          "it has control characters, mixed line ends, or bytes that are not UTF-8");
+          "the value stays escaped, because a text field would change its bytes",
+          "it has control characters, mixed line endings, or bytes that are not UTF-8");
     }
     return new EditPage(
         form.key,

@@ -1,6 +1,7 @@
 package io.lodestone.console.page;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.KeyRange;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.console.keys.FormattedValue;
 import io.lodestone.console.keys.FormattedValue.Format;
@@ -10,6 +11,7 @@ import io.lodestone.console.keys.Moment;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.request.RequestException;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -31,10 +33,13 @@ public record KeyPage(
    * A key's value and metadata.
    *
    * @param lease its id in hex
+   * @param changedAt when the backup agent saw this version, if the parameter {@code details} asks
+   *     for it
    */
   public record Stored(
       long createRevision,
       long modRevision,
+      Optional<Instant> changedAt,
       long version,
       Optional<String> lease,
       long sizeBytes,
@@ -58,10 +63,25 @@ public record KeyPage(
                   .map(KeyValue::getModRevision)
                   .orElse(0L));
     }
+    Optional<Instant> changedAt =
+        row.isPresent()
+                && request.parameters().flag("details")
+                && cluster.config().backup().isPresent()
+            ? request
+                .services()
+                .keys()
+                .timeOf(
+                    cluster,
+                    request.resolvedMoment().isPresent()
+                        ? request.resolvedMoment().get().lineage()
+                        : cluster.lineage(request.parameters()),
+                    KeyRange.single(key),
+                    row.get().getModRevision())
+            : Optional.empty();
     return new KeyPage(
         key,
         revision,
-        row.map(found -> stored(found, request.formatter(key).format(found, format))),
+        row.map(found -> stored(found, changedAt, request.formatter(key).format(found, format))),
         present,
         KubernetesKeys.contains(cluster, key));
   }
@@ -71,7 +91,7 @@ public record KeyPage(
     KeyValue row =
         row(request)
             .orElseThrow(
-                () -> RequestException.notFound("the key does not exist", "look at its history"));
+                () -> RequestException.notFound("the key does not exist", "check its history"));
     if (request.formatter(row.getKey()).format(row, Optional.of(Format.TEXT)).masked()) {
       throw RequestException.forbidden("the value is a Secret", "an operator can reveal it first");
     }
@@ -87,12 +107,13 @@ public record KeyPage(
         : keys.get(request.cluster(), request.moment(), key);
   }
 
-  private static Stored stored(KeyValue row, FormattedValue value) {
+  private static Stored stored(KeyValue row, Optional<Instant> changedAt, FormattedValue value) {
     Optional<String> lease =
         Optional.of(row.getLease()).filter(id -> id != 0).map(Long::toHexString);
     return new Stored(
         row.getCreateRevision(),
         row.getModRevision(),
+        changedAt,
         row.getVersion(),
         lease,
         row.getValue().size(),

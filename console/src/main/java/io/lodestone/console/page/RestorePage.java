@@ -1,13 +1,19 @@
 package io.lodestone.console.page;
 
 import io.lodestone.api.KeyText;
+import io.lodestone.backup.config.RepositorySettings;
 import io.lodestone.console.action.CommandLines;
 import io.lodestone.console.keys.Moment;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.request.Parameters;
+import io.lodestone.console.request.RequestException;
 import io.lodestone.console.text.ShellCommand;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.RestorePlan;
+import io.lodestone.restore.recover.Recovery;
+import io.lodestone.restore.recover.RecoveryPlan;
+import io.lodestone.restore.recover.RecoverySource;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
@@ -19,6 +25,7 @@ import java.util.OptionalDouble;
  * @param bytes what will be read from the repository
  * @param estimatedSeconds by the speed of the last drill
  * @param laterRevisions the revisions of the backup after the moment, which the restore leaves out
+ * @param recovery the plan of {@code lodestone recover}, for that target only
  * @param command empty for single keys, which the console brings back itself
  */
 public record RestorePage(
@@ -34,6 +41,7 @@ public record RestorePage(
     String initialCluster,
     String path,
     boolean bumpRevision,
+    Optional<RecoveryPlan> recovery,
     Optional<String> command) {
   /** Where a restore goes. */
   public enum Target {
@@ -42,7 +50,9 @@ public record RestorePage(
     /** Data directories for stock etcd. */
     ETCD("--data-dir", "/var/lib/etcd-restored"),
     STORE("--store-dir", "/var/lib/lodestone-restored"),
-    SNAPSHOT("--output-file", "snapshot.db");
+    SNAPSHOT("--output-file", "snapshot.db"),
+    /** In place, on the members' own machines. */
+    RECOVER("", "");
 
     private final String option;
     private final String defaultPath;
@@ -53,7 +63,7 @@ public record RestorePage(
     }
   }
 
-  public static RestorePage load(ConsoleRequest request) throws IOException {
+  public static RestorePage load(ConsoleRequest request) throws IOException, InterruptedException {
     Cluster cluster = request.cluster();
     Parameters parameters = request.parameters();
     Moment moment = request.momentToRestore();
@@ -69,17 +79,21 @@ public record RestorePage(
             .orElse(cluster.initialCluster().orElse("m1=http://10.0.0.1:2380"));
     String path = parameters.text("path").orElse(target.defaultPath);
     boolean bump = parameters.text("path").isEmpty() || parameters.flag("bumpRevision");
-    ShellCommand command =
-        CommandLines.onRepository("restore", cluster, moment.lineage())
-            .option("--to-revision", plan.revision());
-    if (bump) {
-      command.words("--bump-revision", "auto");
-    }
-    if (target == Target.ETCD) {
-      command
-          .option("--initial-cluster", KeyText.visible(members))
-          .option("--initial-cluster-token", "restored-" + plan.revision());
-    }
+    Optional<ShellCommand> command =
+        switch (target) {
+          case KEYS -> Optional.empty();
+          case RECOVER -> Optional.of(recoverCommand(cluster, moment, parameters));
+          case ETCD ->
+              Optional.of(
+                  restoreCommand(cluster, moment, bump)
+                      .option("--initial-cluster", KeyText.visible(members))
+                      .option("--initial-cluster-token", "restored-" + plan.revision())
+                      .option(target.option, KeyText.visible(path)));
+          case STORE, SNAPSHOT ->
+              Optional.of(
+                  restoreCommand(cluster, moment, bump)
+                      .option(target.option, KeyText.visible(path)));
+        };
     return new RestorePage(
         moment.lineage(),
         plan.revision(),
@@ -97,8 +111,49 @@ public record RestorePage(
         members,
         path,
         bump,
-        target == Target.KEYS
-            ? Optional.empty()
-            : Optional.of(command.option(target.option, KeyText.visible(path)).toString()));
+        target == Target.RECOVER ? Optional.of(recovery(cluster, moment)) : Optional.empty(),
+        command.map(ShellCommand::toString));
+  }
+
+  private static ShellCommand restoreCommand(Cluster cluster, Moment moment, boolean bump) {
+    ShellCommand command =
+        CommandLines.onRepository("restore", cluster, moment.lineage())
+            .option("--to-revision", moment.revision());
+    return bump ? command.words("--bump-revision", "auto") : command;
+  }
+
+  private static ShellCommand recoverCommand(
+      Cluster cluster, Moment moment, Parameters parameters) {
+    ShellCommand command =
+        CommandLines.onRepository("recover", cluster, moment.lineage())
+            .option("--at", moment.revision());
+    parameters
+        .text("hosts")
+        .ifPresent(
+            hosts -> command.option("--hosts", KeyText.visible(hosts.replaceAll("[,\\s]+", ","))));
+    return parameters.flag("replaceRunning") ? command.words("--replace-running") : command;
+  }
+
+  private static RecoveryPlan recovery(Cluster cluster, Moment moment)
+      throws IOException, InterruptedException {
+    if (cluster.hasOnlySnapshot() || cluster.backupConfig().prefix().isPresent()) {
+      throw RequestException.conflict(
+          "a recovery can only be planned from a repository that covers the whole cluster",
+          cluster.hasOnlySnapshot()
+              ? "run 'lodestone recover --from-snapshot-file' on the members' machines"
+              : "bring the keys back into a running cluster instead");
+    }
+    RepositorySettings repository = cluster.backupConfig().repository();
+    RecoverySource source =
+        RecoverySource.repository(
+            repository.address(),
+            repository.credentials(),
+            repository.cipher(),
+            Optional.of(moment.lineage().toString()));
+    try (Recovery recovery = Recovery.from(source)) {
+      return recovery
+          .at(RecoveryTarget.of(moment.revision()), Long.toString(moment.revision()))
+          .preview();
+    }
   }
 }

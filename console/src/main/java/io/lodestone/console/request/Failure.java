@@ -35,10 +35,10 @@ public record Failure(@JsonIgnore int status, String message, String hint) {
     }
     if (cause instanceof InterruptedException) {
       Thread.currentThread().interrupt();
-      return new Failure(503, "the console is stopping", "try again once it has started");
+      return new Failure(503, "the console is shutting down", "try again once it has restarted");
     }
     LOG.atError().setCause(cause).log("unexpected failure");
-    return new Failure(500, "the console has a fault", "its log has the details");
+    return new Failure(500, "the console hit an internal error", "see its log for details");
   }
 
   /** Whether the other side could not be reached, rather than refused the request. */

@@ -61,7 +61,8 @@ public record Parameters(Map<String, String> values) {
     List<String> tokens = all.stream().map(Formats::token).toList();
     if (text(name).filter(text -> !tokens.contains(text)).isPresent()) {
       throw RequestException.invalid(
-          name + ": '" + raw(name) + "' is not known", "use one of " + String.join(", ", tokens));
+          name + ": '" + raw(name) + "' is not a valid value",
+          "use one of " + String.join(", ", tokens));
     }
     return text(name).map(text -> all.get(tokens.indexOf(text)));
   }
@@ -75,6 +76,6 @@ public record Parameters(Map<String, String> values) {
   }
 
   private static RequestException missing(String name) {
-    return RequestException.invalid(name + " is missing", "fill it in, and try again");
+    return RequestException.invalid(name + " is missing", "fill it in and try again");
   }
 }

@@ -6,9 +6,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 
 /** Formats values for people. Times are in UTC. Stateless. */
 public final class Formats {
@@ -21,6 +23,9 @@ public final class Formats {
           .withZone(ZoneOffset.UTC);
   private static final Pattern SENTENCE_START = Pattern.compile("(?!etcd|lodestone)[a-z]+,? ");
   private static final int LONGEST_KEY = 160;
+  private static final long MINUTE = 60;
+  private static final long HOUR = 60 * MINUTE;
+  private static final long DAY = 24 * HOUR;
 
   private Formats() {}
 
@@ -55,20 +60,25 @@ public final class Formats {
     if (seconds > 0 && seconds < 0.1) {
       return decimal(seconds * 1000) + " ms";
     }
-    if (seconds < 120) {
+    long unit = unitOfSeconds(seconds);
+    if (unit == 1) {
       return decimal(seconds) + " s";
     }
-    if (seconds < 2 * 3600) {
-      return Math.round(seconds / 60) + " min";
-    }
-    return seconds < 48 * 3600
-        ? Math.round(seconds / 3600) + " h"
-        : Math.round(seconds / 86_400) + " d";
+    long amount = Math.round(seconds / unit);
+    return unit == DAY ? count(amount, "day") : amount + (unit == HOUR ? " h" : " min");
+  }
+
+  /** The seconds in the unit in which {@link #seconds} shows this length of time. */
+  public static long unitOfSeconds(double seconds) {
+    return LongStream.of(DAY, HOUR, MINUTE)
+        .filter(unit -> seconds >= 2 * unit)
+        .findFirst()
+        .orElse(1);
   }
 
   /** The seconds of writes that would be lost. */
   public static String loss(double seconds) {
-    return seconds == 0 ? "nothing" : seconds(Math.max(0.1, seconds));
+    return seconds == 0 ? "none" : seconds(Math.max(0.1, seconds));
   }
 
   /** A message as a sentence. A first word that is a name or a key keeps its case. */
@@ -81,6 +91,17 @@ public final class Formats {
   /** The time in a form that is also accepted as input. */
   public static String time(Instant time) {
     return TIME.format(time);
+  }
+
+  /** Such as {@code 14:41:11}. */
+  public static String timeOfDay(Instant time) {
+    return time(time).substring("yyyy-mm-dd ".length(), "yyyy-mm-dd hh:mm:ss".length());
+  }
+
+  /** A time without its date, if that is today's. */
+  public static String shortTime(Instant time, Instant now) {
+    boolean today = time.truncatedTo(ChronoUnit.DAYS).equals(now.truncatedTo(ChronoUnit.DAYS));
+    return today ? timeOfDay(time) + " UTC" : time(time);
   }
 
   public static String ago(Instant time, Instant now) {

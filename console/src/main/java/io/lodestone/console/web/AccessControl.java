@@ -52,7 +52,7 @@ final class AccessControl {
   /** The request needs a login, and has none. */
   static final class LoginRequired extends RuntimeException {
     LoginRequired() {
-      super("nobody is logged in");
+      super("you are not logged in");
     }
   }
 
@@ -138,7 +138,7 @@ final class AccessControl {
               parts.get(0), Iterables.get(parts, 1, ""), Exchanges.address(http)));
     } catch (IllegalArgumentException e) {
       throw RequestException.invalid(
-          "the header Authorization is not Base64", "send it as curl --user does");
+          "the Authorization header is not valid Base64", "send it as curl --user does");
     }
   }
 
@@ -171,7 +171,7 @@ final class AccessControl {
             .orElse("");
     if (!RandomTokens.equal(session.csrfToken(), token)) {
       throw RequestException.forbidden(
-          "the request lacks the token of this login", "load the page again, and repeat it");
+          "the request does not have this session's CSRF token", "reload the page and try again");
     }
   }
 
@@ -180,7 +180,7 @@ final class AccessControl {
         || http.header("Transfer-Encoding") != null) {
       throw new RequestException(
           413,
-          "the request is too large, or does not tell its length",
+          "the request is too large, or has no Content-Length",
           "send only a name and a password");
     }
   }

@@ -51,7 +51,7 @@ final class Assets {
   void serve(Context http) {
     String name = http.pathParam("name");
     if (!files.containsKey(name)) {
-      throw RequestException.notFound("there is no such file", "load the page again");
+      throw RequestException.notFound("there is no such file", "reload the page");
     }
     http.contentType(TYPES.get(name))
         .header("Cache-Control", "public, max-age=31536000, immutable")

@@ -1,5 +1,6 @@
 package io.lodestone.console.web;
 
+import com.google.protobuf.ByteString;
 import io.javalin.http.Context;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.console.auth.ConsoleUser;
@@ -94,7 +95,8 @@ public final class Frame {
   /** This page with its parameters. */
   public Link here() {
     Link here =
-        new Link(http.path(), request.map(known -> known.parameters().values()).orElse(Map.of()));
+        new Link(http.path(), request.map(known -> known.parameters().values()).orElse(Map.of()))
+            .without("details");
     return moment().map(moment -> here.with("at", moment.parameter())).orElse(here);
   }
 
@@ -124,6 +126,20 @@ public final class Frame {
 
   public Link action(String name) {
     return to("actions/" + name);
+  }
+
+  /**
+   * The action that brings back a key, or the keys in a folder, as they were at a revision.
+   *
+   * @param kubernetes whether they are an API server's, and so must go through it
+   */
+  public Link bringBack(ByteString path, long keys, long revision, boolean kubernetes) {
+    if (kubernetes) {
+      return action("restore-objects").with("key", path).with("at", revision);
+    }
+    return keys == 1
+        ? action("restore-key").with("key", path).with("version", revision)
+        : action("restore-prefix").with("prefix", path).with("at", revision);
   }
 
   /**

@@ -74,14 +74,14 @@ final class LoginRoutes {
           new RequestException(
               401,
               cause.getMessage(),
-              "log in; a login ends after " + Durations.text(config.sessionLifetime())),
+              "log in; a session lasts " + Durations.text(config.sessionLifetime())),
           http);
     } else if (Exchanges.isPost(http)) {
       showForm(
           http,
           Optional.of(
               new Failure(
-                  401, "your login has ended, so nothing was done", "log in, and do it again")),
+                  401, "your session has expired, so nothing was changed", "log in and try again")),
           false);
     } else {
       String wanted =
@@ -103,7 +103,7 @@ final class LoginRoutes {
       http.redirect(nextPage(http), HttpStatus.SEE_OTHER);
     } else if (token.isPresent()) {
       throw new RequestException(
-          401, "this link was used before, or a newer one was printed", "have a new one printed");
+          401, "this link has already been used, or a newer one was printed", "print a new link");
     } else {
       showForm(http, Optional.empty(), false);
     }

@@ -54,7 +54,7 @@ final class Responder {
   private static RequestException explained(HttpResponseException refused) {
     return refused.getStatus() == HttpStatus.CONTENT_TOO_LARGE.getCode()
         ? new RequestException(
-            refused.getStatus(), "the request is too large", "etcd takes values of up to 1.5 MiB")
+            refused.getStatus(), "the request is too large", "etcd accepts values of up to 1.5 MiB")
         : new RequestException(
             refused.getStatus(),
             "there is no such page",

@@ -28,17 +28,21 @@ import io.lodestone.console.page.KeyPage;
 import io.lodestone.console.page.KeysPage;
 import io.lodestone.console.page.LeasesPage;
 import io.lodestone.console.page.MigrationPage;
+import io.lodestone.console.page.MomentsPage;
 import io.lodestone.console.page.ReplicasPage;
 import io.lodestone.console.page.RestorePage;
 import io.lodestone.console.page.SavePage;
+import io.lodestone.console.page.SearchPage;
 import io.lodestone.console.page.UsagePage;
 import io.lodestone.console.page.UsersPage;
 import io.lodestone.console.page.WatchPage;
 import io.lodestone.console.request.Failure;
+import io.lodestone.console.request.Parameters;
 import io.lodestone.console.text.Link;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 
 /** All paths of the console. Each page is served as HTML, and below {@value #API} as JSON. */
 public final class Routes {
@@ -123,12 +127,16 @@ public final class Routes {
             Map.entry("key", KeyPage::load),
             Map.entry("history", HistoryPage::load),
             Map.entry("compare", ComparePage::load),
-            Map.entry("changes", ChangesPage::load),
+            Map.entry("moments", MomentsPage::load),
             Map.entry("usage", UsagePage::load),
             Map.entry("backups", BackupsPage::load),
             Map.entry("restore", RestorePage::load));
     pages.forEach(
         (name, loader) -> get(routes, CLUSTER + "/" + name, withPermit(show(name, loader))));
+    routes.get(CLUSTER + "/search", withPermit(this::search));
+    routes.get(API + CLUSTER + "/search", withPermit(show("search", SearchPage::load)));
+    routes.get(CLUSTER + "/changes", withPermit(show("changes", ChangesPage::browse)));
+    routes.get(API + CLUSTER + "/changes", withPermit(show("changes", ChangesPage::load)));
     routes.get(CLUSTER + "/keys", withPermit(show("keys", KeysPage::browse)));
     routes.get(API + CLUSTER + "/keys", withPermit(show("keys", KeysPage::load)));
   }
@@ -161,6 +169,22 @@ public final class Routes {
   private void openCluster(Context http, ConsoleRequest request) {
     responder.show(http, "cluster", ClusterPage.load(request));
     services.keys().prepareTree(request.cluster());
+  }
+
+  /** The search form's second button takes the text for a prefix. */
+  private void search(Context http, ConsoleRequest request)
+      throws IOException, InterruptedException {
+    Parameters form = request.parameters();
+    if (form.flag("asPrefix")) {
+      Link keys =
+          Link.to("/clusters/" + request.cluster().name() + "/keys")
+              .with("prefix", form.raw("text"))
+              .with("at", form.raw("at"))
+              .with("lineage", form.raw("lineage"));
+      http.redirect(keys.href(), HttpStatus.SEE_OTHER);
+    } else {
+      responder.show(http, "search", SearchPage.load(request));
+    }
   }
 
   private static Job start(Context http, ConsoleRequest request)
@@ -212,14 +236,18 @@ public final class Routes {
 
   private Handler withPermit(PageHandler handler) {
     return direct(
-        (http, request) ->
-            request
-                .cluster()
-                .withPermit(
-                    () -> {
-                      handler.handle(http, request);
-                      return http;
-                    }));
+        (http, request) -> {
+          Callable<Context> work =
+              () -> {
+                handler.handle(http, request);
+                return http;
+              };
+          if (request.parameters().flag("details") || http.path().endsWith("/moments")) {
+            request.cluster().withDetailPermit(work);
+          } else {
+            request.cluster().withPermit(work);
+          }
+        });
   }
 
   private ConsoleRequest request(Context http) {

@@ -60,7 +60,7 @@ final class ServerSentWatch {
         Optional.ofNullable(http.header("Last-Event-ID")).flatMap(Numbers::parse);
     if (!streams.tryAcquire()) {
       throw RequestException.unavailable(
-          MOST_STREAMS + " watches are open already", "close one of their pages");
+          MOST_STREAMS + " watches are already open", "close one of their pages");
     }
     try {
       http.res().setContentType("text/event-stream");

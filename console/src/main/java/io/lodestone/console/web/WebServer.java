@@ -90,7 +90,7 @@ public final class WebServer implements AutoCloseable {
     } catch (JavalinException e) {
       throw new LodestoneException(
           "cannot listen on " + config.listen().getHostString() + ":" + config.listen().getPort(),
-          "is it in use, or not an address of this host? choose another with --listen",
+          "the port may be in use, or the address may not belong to this host; choose another with --listen",
           Throwables.getRootCause(e));
     }
   }

@@ -1,10 +1,11 @@
-// Keeps pages live, and makes the slider and the watch work. Everything else works without it.
+// Keeps pages live, fills in slow details, and makes the slider and the watch work. Everything else works without it.
 // Users' data only ever become text nodes.
 'use strict';
 
 const $ = (selector) => document.querySelector(selector);
 const $$ = (selector) => [...document.querySelectorAll(selector)];
 const isPaused = () => document.hidden || $('#pause').ariaPressed === 'true';
+const timeText = (seconds) => new Date(1000 * seconds).toISOString().replace(/T(.*)\..*/, ' $1 UTC');
 
 function element(tag, className, ...children) {
   const made = Object.assign(document.createElement(tag), {className});
@@ -36,6 +37,39 @@ async function refresh() {
   for (const region of $$('[data-live]')) morph(region, page.getElementById(region.id));
   if (focused && document.activeElement === document.body) $$('main a').find((a) => a.getAttribute('href') === focused)?.focus();
   showCopyButtons();
+  $$('[data-details]').forEach(loadDetails);
+}
+
+// Fills in what is slow to read, after the page is shown. If that fails, the page stays as it is.
+async function loadDetails(region) {
+  while (region.dataset.details) {
+    const source = region.dataset.details;
+    delete region.dataset.details;
+    const page = await fetch(source).then((response) => response.text(), () => '');
+    const fresh = new DOMParser().parseFromString(page, 'text/html').getElementById(region.id);
+    if (fresh) morph(region, fresh);
+  }
+}
+
+// Draws the deletions and marks below the slider. Each is a link to its point in time.
+async function loadTicks(ticks, slider) {
+  for (let complete = false; !complete; ) {
+    const found = await fetch(ticks.dataset.moments).then((response) => response.json(), () => ({}));
+    if (!found.moments) return;
+    ticks.replaceChildren(...found.moments.toReversed().map((moment) => tick(ticks, slider, moment)));
+    complete = found.complete;
+  }
+}
+
+function tick(ticks, slider, moment) {
+  const seconds = Date.parse(moment.at) / 1000;
+  const target = new URL(ticks.dataset.target, location.href);
+  target.searchParams.set('at', moment.revision);
+  const link = Object.assign(element('a', `tick ${moment.kind}`), {href: target, tabIndex: -1});
+  link.title = link.ariaLabel = `${timeText(seconds)}: ${moment.text}`;
+  link.style.left = `${100 * Math.max(0, Math.min(1, (seconds - slider.min) / (slider.max - slider.min)))}%`;
+  if (`${moment.revision}` === ticks.dataset.revision) slider.value = Math.min(seconds, slider.max - 1); // the server only estimates it
+  return link;
 }
 
 // A page that was still loading becomes the failure. Any other keeps what it shows.
@@ -85,10 +119,10 @@ function setUpCommandForm(form) {
 
 function setUpSlider(slider) {
   let timer;
+  loadTicks($('#ticks'), slider);
   slider.addEventListener('input', () => {
     clearTimeout(timer);
-    const time = new Date(1000 * slider.value).toISOString().replace(/T(.*)\..*/, ' $1 UTC');
-    $('#moment-at').value = slider.value === slider.max ? '' : time;
+    $('#moment-at').value = slider.value === slider.max ? '' : timeText(slider.value);
     slider.ariaValueText = $('#moment-label').value = $('#moment-at').value || 'now';
   });
   slider.addEventListener('change', () => {
@@ -104,15 +138,15 @@ function setUpWatch(list) {
   let seen = 0;
   let unshown = 0;
   events.addEventListener('watching', () => state('Watching'));
-  events.addEventListener('compacted', () => list.prepend(element('li', '', element('div', 'muted', 'Changes are missing here: the cluster has compacted them.'))));
-  events.addEventListener('failure', (event) => state(`Trying again: ${JSON.parse(event.data).message}`));
+  events.addEventListener('compacted', () => list.prepend(element('li', '', element('div', 'muted', 'Some changes are missing here because the cluster compacted them.'))));
+  events.addEventListener('failure', (event) => state(`Retrying: ${JSON.parse(event.data).message}`));
   events.addEventListener('error', async () => {
     if (events.readyState !== EventSource.CLOSED) {
-      if ($('#watch-state').textContent === 'Watching') state('Connecting again…');
+      if ($('#watch-state').textContent === 'Watching') state('Reconnecting…');
     } else if ((await fetch('/api/v1/session')).status === 401) {
       location.reload();
     } else {
-      state('Too many watches are open. Close one, and load this page again.');
+      state('Too many watches are open. Close one and reload this page.');
     }
   });
   events.addEventListener('message', (event) => {
@@ -122,7 +156,7 @@ function setUpWatch(list) {
     unshown += changes.length + skipped - shown.length;
     for (const change of shown) list.prepend(changeRow(list, change));
     while (list.children.length > MOST_ROWS) list.lastChild.remove();
-    $('#watch-count').textContent = `${seen.toLocaleString('en')} seen${unshown ? `, ${unshown.toLocaleString('en')} not shown` : ''}`;
+    $('#watch-count').textContent = `${seen.toLocaleString('en')} ${seen === 1 ? 'change' : 'changes'}${unshown ? `, ${unshown.toLocaleString('en')} not shown` : ''}`;
   });
   addEventListener('pagehide', () => events.close());
 }
@@ -132,7 +166,7 @@ function changeRow(list, change) {
   const link = element('a', '',
       element('span', `badge ${change.deleted ? 'deleted' : 'changed'}`, change.deleted ? 'delete' : 'put'),
       element('span', 'data', element('bdi', '', key), element('bdi', 'sub muted', change.preview)),
-      element('span', 'muted', change.revision.toLocaleString('en')));
+      element('span', 'muted', `revision ${change.revision.toLocaleString('en')}`));
   link.href = `${list.dataset.key}?${new URLSearchParams({key: change.key, version: change.revision})}`;
   return element('li', '', link);
 }
@@ -207,5 +241,6 @@ if ($('#theme')) {
   for (const button of $$('[data-without-script]')) button.hidden = true;
   if ($('#command-form')) setUpCommandForm($('#command-form'));
   if ($('#watch')) setUpWatch($('#watch'));
+  $$('[data-details]').forEach(loadDetails);
   keepLive();
 }

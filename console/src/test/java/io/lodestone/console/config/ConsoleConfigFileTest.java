@@ -54,16 +54,16 @@ final class ConsoleConfigFileTest {
       textBlock =
           """
           {lisen: ':80'}                                        | unknown setting 'lisen'
-          {trusted-proxies: [proxy.example.com]}                | no IP address
-          {trusted-proxies: [10.0.0.0/33]}                      | no IP address
-          {cert: a.pem}                                         | only work together
-          {url: 'https://example.com/console'}                  | below a path
-          {url: 'https://me:hunter2@example.com'}               | is no URL
-          {users: {ada: {password-hash: hunter2}}}              | no bcrypt hash
+          {trusted-proxies: [proxy.example.com]}                | not an IP address
+          {trusted-proxies: [10.0.0.0/33]}                      | not an IP address
+          {cert: a.pem}                                         | must be set together
+          {url: 'https://example.com/console'}                  | under a path
+          {url: 'https://me:hunter2@example.com'}               | is not a URL
+          {users: {ada: {password-hash: hunter2}}}              | not a bcrypt hash
           {users: {ada: {password: hunter2}}}                   | password-hash
           {users: {ada: {role: admin}}}                         | viewer or operator
           {oidc: {issuer: 'http://id.example.com'}}             | needs TLS
-          {oidc: {issuer: 'https://id', client-id: c}}          | nobody may log in
+          {oidc: {issuer: 'https://id', client-id: c}}          | no one would be able to log in
           {oidc: {issuer: 'https://id', viewers: dev}}          | send users back
           {oidc: {client-secret: hunter2}}                      | client-secret-file
           {clusters: {prdo: {replicas: [a]}}}                   | has no source
