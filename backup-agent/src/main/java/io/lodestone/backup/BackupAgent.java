@@ -362,7 +362,7 @@ public final class BackupAgent {
       try (RevisionStream stream =
           firstBase.isPresent()
               ? cluster.openAtBase(firstBase.get())
-              : cluster.openAfter(revision)) {
+              : cluster.openAfter(revision, end.orElseThrow().leases().keySet())) {
         session = session(stream, writer, progress, hashScheduler);
         (firstBase.isPresent() ? session.awaitBase() : session).run(stopCondition, target);
       }

@@ -1,10 +1,12 @@
 package io.lodestone.backup;
 
 import com.google.common.base.Suppliers;
+import io.lodestone.api.LeaseId;
 import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem.Reason;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
@@ -28,5 +30,11 @@ final class DeferredSource implements RevisionSource {
   @Override
   public RevisionStream openAfter(long revision) throws IOException, InterruptedException {
     return chosen.get().openAfter(revision);
+  }
+
+  @Override
+  public RevisionStream openAfter(long revision, Collection<LeaseId> leases)
+      throws IOException, InterruptedException {
+    return chosen.get().openAfter(revision, leases);
   }
 }

@@ -9,6 +9,7 @@ import io.lodestone.revisions.StreamItem.LeaseState;
 import io.lodestone.revisions.StreamItem.Reason;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Optional;
 
 /**
@@ -24,6 +25,12 @@ record LeaseFilteringSource(RevisionSource source, LeaseId own) implements Revis
   @Override
   public RevisionStream openAfter(long revision) throws IOException, InterruptedException {
     return new Filtered(source.openAfter(revision), own);
+  }
+
+  @Override
+  public RevisionStream openAfter(long revision, Collection<LeaseId> leases)
+      throws IOException, InterruptedException {
+    return new Filtered(source.openAfter(revision, leases), own);
   }
 
   private record Filtered(RevisionStream stream, LeaseId own) implements RevisionStream {

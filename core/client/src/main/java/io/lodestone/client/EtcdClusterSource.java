@@ -1,5 +1,6 @@
 package io.lodestone.client;
 
+import io.lodestone.api.LeaseId;
 import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem.Reason;
@@ -7,6 +8,7 @@ import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,8 +23,8 @@ import java.util.Optional;
  * yet, has another history, or has changed its users, which only a snapshot has completely.
  *
  * <p>If authentication is on, a base needs the root role, and a stream without a base needs READ on
- * all keys. If a lease ends while no stream is open, a stream from {@link #openAfter} reports that
- * the keys of the lease were deleted, but not that the lease has ended.
+ * all keys. If a lease ends while no stream is open, the next stream reports that only if its
+ * reader names the lease.
  *
  * <p>While nothing changes, the cluster is asked for its revision once per heartbeat. A {@code
  * Complete} with the same revision and a later time means that nothing has changed.
@@ -51,27 +53,34 @@ public final class EtcdClusterSource implements RevisionSource {
   @Override
   public RevisionStream openAtBase(Reason reason) throws IOException {
     connection.revision();
-    return open(Optional.of(reason), 0);
+    return open(Optional.of(reason), 0, List.of());
   }
 
   /** Fails at once if the cluster cannot be reached or denies access. */
   @Override
   public RevisionStream openAfter(long revision) throws IOException {
-    long head = connection.revision();
-    if (revision < 1) {
-      return open(Optional.of(Reason.INITIAL), 0);
-    }
-    return open(head < revision ? Optional.of(Reason.DIVERGED) : Optional.empty(), revision);
+    return openAfter(revision, List.of());
   }
 
-  private ClusterRevisionStream open(Optional<Reason> base, long position) throws IOException {
+  @Override
+  public RevisionStream openAfter(long revision, Collection<LeaseId> leases) throws IOException {
+    long head = connection.revision();
+    if (revision < 1) {
+      return open(Optional.of(Reason.INITIAL), 0, List.of());
+    }
+    return open(
+        head < revision ? Optional.of(Reason.DIVERGED) : Optional.empty(), revision, leases);
+  }
+
+  private ClusterRevisionStream open(
+      Optional<Reason> base, long position, Collection<LeaseId> leases) throws IOException {
     ScratchDirectory scratch = ScratchDirectory.create(options.spoolDirectory(), "stream");
     Path directory = scratch.path();
     Spool spool = new Spool(directory, options.memoryBytes(), options.diskBytes());
     PolledClusterState polled = new PolledClusterState();
     ClusterStatePoller side = new ClusterStatePoller(connection, polled, options, clock);
     if (base.isEmpty()) {
-      side.followLeases(polled.epoch(), List.of());
+      side.followLeases(polled.epoch(), List.copyOf(leases));
     }
     ResumingWatcher watcher =
         new ResumingWatcher(

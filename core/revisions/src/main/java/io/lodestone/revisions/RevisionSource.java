@@ -1,6 +1,8 @@
 package io.lodestone.revisions;
 
+import io.lodestone.api.LeaseId;
 import java.io.IOException;
+import java.util.Collection;
 
 /**
  * A source of data that can be read as a {@link RevisionStream}, such as a running store or a data
@@ -17,4 +19,13 @@ public interface RevisionSource {
    * history), the stream starts with a base and says why.
    */
   RevisionStream openAfter(long revision) throws IOException, InterruptedException;
+
+  /**
+   * The same for a caller that has these leases. The stream also reports the end of those that the
+   * source no longer has, which a running cluster could not know of otherwise.
+   */
+  default RevisionStream openAfter(long revision, Collection<LeaseId> leases)
+      throws IOException, InterruptedException {
+    return openAfter(revision);
+  }
 }
