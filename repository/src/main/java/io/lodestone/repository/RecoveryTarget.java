@@ -1,12 +1,17 @@
 package io.lodestone.repository;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.settings.InvalidConfigException;
+import io.lodestone.settings.Numbers;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The point that a person asks for: a revision, a time, the point before an incident, or with none
@@ -28,6 +33,10 @@ public record RecoveryTarget(
     }
   }
 
+  private static final Pattern BEFORE =
+      Pattern.compile(
+          "(?i)before[\\s_-]+(?:the[\\s_-]+)?(?:last[\\s_-]+)?(?:(mass[\\s_-]*deletion)|(?:data[\\s_-]+)?loss)");
+
   public static final RecoveryTarget NEWEST =
       new RecoveryTarget(OptionalLong.empty(), Optional.empty());
 
@@ -42,6 +51,25 @@ public record RecoveryTarget(
 
   public RecoveryTarget(OptionalLong revision, Optional<Instant> time) {
     this(revision, time, Optional.empty());
+  }
+
+  /**
+   * Reads a number as a revision, "before the last mass deletion" or "... loss" as that, and
+   * anything else as a time.
+   *
+   * @param times reads a time
+   */
+  public static RecoveryTarget parse(String text, Function<String, Instant> times) {
+    Matcher before = BEFORE.matcher(text.strip());
+    if (before.matches()) {
+      return beforeLast(before.group(1) == null ? Incident.LOSS : Incident.MASS_DELETION);
+    }
+    Optional<Long> revision = Numbers.parse(text);
+    if (revision.filter(number -> number < 0).isPresent()) {
+      throw new InvalidConfigException(
+          "'" + text + "' is no revision", "revisions count from 1; a time is '10 minutes ago'");
+    }
+    return revision.isPresent() ? of(revision.get()) : of(times.apply(text));
   }
 
   /** The point before the last incident of this kind. Only a repository knows it. */

@@ -9,6 +9,8 @@ import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.copy.RepositoryCopyRun;
 import io.lodestone.repository.detour.LineageReader;
 import io.lodestone.repository.files.FileSets;
+import io.lodestone.repository.follow.LogFeed;
+import io.lodestone.repository.follow.Successor;
 import io.lodestone.repository.format.BaseHeaderFields;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.WriterIdentity;
@@ -39,6 +41,7 @@ import io.lodestone.repository.retention.Expiry;
 import io.lodestone.repository.retention.ExpiryPlanner;
 import io.lodestone.repository.retention.LogCompactor;
 import io.lodestone.repository.retention.SpanMerge;
+import io.lodestone.repository.verify.CopyComparison;
 import io.lodestone.repository.verify.RepositoryDescriber;
 import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.repository.verify.SnapshotComparator;
@@ -345,6 +348,27 @@ public final class Repository implements AutoCloseable {
 
   public RepositorySource source(Lineage lineage) {
     return new RepositorySource(reader(lineage), lineage);
+  }
+
+  /** Makes a reader that follows a lineage while it grows. */
+  public LogFeed feed(Lineage lineage) {
+    return new LogFeed(reader(lineage));
+  }
+
+  /**
+   * The lineage that has taken the place of this one, if any. Costs two requests for each lineage.
+   */
+  public Optional<Successor> successor(Lineage lineage) throws IOException {
+    return Successor.find(origins(), lineage, lineages());
+  }
+
+  /**
+   * Makes a comparison of a lineage with a copy of its cluster.
+   *
+   * @param spoolDirectory for what does not fit into memory
+   */
+  public CopyComparison copyComparison(Lineage lineage, Path spoolDirectory) {
+    return new CopyComparison(log(lineage), spoolDirectory);
   }
 
   /**

@@ -101,8 +101,7 @@ public final class SnapshotComparator {
   }
 
   /** Leaves out the row of a revision bump, which has no key. */
-  private static Optional<RevisionRecord> nextRow(LogStream items, long lastRevision)
-      throws IOException {
+  static Optional<RevisionRecord> nextRow(LogStream items, long lastRevision) throws IOException {
     while (!Thread.currentThread().isInterrupted()) {
       StreamItem item = items.poll(RevisionStream.FOREVER).orElseThrow();
       if (item instanceof StreamItem.End) {

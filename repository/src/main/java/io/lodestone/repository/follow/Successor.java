@@ -1,0 +1,63 @@
+package io.lodestone.repository.follow;
+
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.lineage.LineageOutline;
+import io.lodestone.repository.notes.LineageOrigin;
+import io.lodestone.repository.notes.Origins;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A lineage that has taken the place of another. Immutable.
+ *
+ * @param continues whether it has all revisions of the other, as after a migration, or when an
+ *     agent has left a damaged log. If not, the cluster came back empty or was restored to an
+ *     earlier point
+ */
+public record Successor(Lineage lineage, boolean continues) {
+  /**
+   * Finds the successor of {@code lineage} among {@code all}, preferring one that continues it. A
+   * lineage counts once its agent has recorded its origin.
+   */
+  public static Optional<Successor> find(Origins origins, Lineage lineage, List<Lineage> all)
+      throws IOException {
+    List<Successor> found = new ArrayList<>();
+    for (Lineage other : all) {
+      Optional<LineageOrigin> origin =
+          other.equals(lineage) ? Optional.empty() : origins.recorded(other);
+      if (origin.isPresent() && replaces(origins, other, origin.get(), lineage)) {
+        found.add(new Successor(other, hasEverything(origins, origin.get(), lineage)));
+      }
+    }
+    return found.stream().max(Comparator.comparing(Successor::continues));
+  }
+
+  private static boolean replaces(
+      Origins origins, Lineage other, LineageOrigin origin, Lineage lineage) throws IOException {
+    if (other.clusterId() == lineage.clusterId()) {
+      return other.timeline() > lineage.timeline();
+    }
+    return isAfter(origin, lineage)
+        && LineageOutline.read(origins, other).supersedes(LineageOutline.read(origins, lineage));
+  }
+
+  private static boolean isAfter(LineageOrigin origin, Lineage lineage) {
+    return origin.predecessor().equals(Optional.of(lineage.toString()));
+  }
+
+  private static boolean hasEverything(Origins origins, LineageOrigin origin, Lineage lineage)
+      throws IOException {
+    if (!isAfter(origin, lineage)) {
+      return false;
+    }
+    if (origin.relation() != LineageOrigin.Relation.RESTORED) {
+      return origin.relation() == LineageOrigin.Relation.CONTINUES;
+    }
+    // The origin does not say which of the restored revisions it was.
+    long end = LineageOutline.read(origins, lineage).lastRevision();
+    return origins.restoredRevisions(lineage).stream().allMatch(revision -> revision >= end);
+  }
+}
