@@ -52,7 +52,10 @@ import io.lodestone.cli.proxy.ProxySwitchCommand;
 import io.lodestone.cli.recover.RecoverCommand;
 import io.lodestone.cli.replica.ReplicaCommand;
 import io.lodestone.cli.replica.ReplicaLeaveCommand;
+import io.lodestone.cli.replica.ReplicaPauseCommand;
 import io.lodestone.cli.replica.ReplicaPromoteCommand;
+import io.lodestone.cli.replica.ReplicaResumeCommand;
+import io.lodestone.cli.replica.ReplicaRollForwardCommand;
 import io.lodestone.cli.replica.ReplicaStatusCommand;
 import io.lodestone.cli.replica.ReplicaVerifyCommand;
 import io.lodestone.cli.restore.RestoreCommand;
@@ -148,6 +151,9 @@ final class Commands {
           List.of(
               ReplicaStatusCommand.class,
               ReplicaVerifyCommand.class,
+              ReplicaPauseCommand.class,
+              ReplicaRollForwardCommand.class,
+              ReplicaResumeCommand.class,
               ReplicaPromoteCommand.class,
               ReplicaLeaveCommand.class),
           MigrateCommand.class,

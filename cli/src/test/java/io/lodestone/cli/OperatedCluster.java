@@ -8,6 +8,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.RangeRequest;
+import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
@@ -26,9 +27,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A cluster of three with all that operators keep around it, as processes: two agents, a replica,
- * and a repository on a small disk or in an object store. Everything between them can fail.
- * Confined to one thread.
+ * A cluster of three with all that operators keep around it, as processes: two agents, a replica, a
+ * standby, and a repository on a small disk or in an object store. Everything between them can
+ * fail. Confined to one thread.
  */
 final class OperatedCluster implements AutoCloseable {
   static final int MEMBERS = 3;
@@ -46,6 +47,9 @@ final class OperatedCluster implements AutoCloseable {
   private final List<OperatedProcess> agents = new ArrayList<>();
   private final OperatedProcess replica;
   private final ManagedChannel replicaChannel;
+  private final String standbyEndpoint = "127.0.0.1:" + FreePorts.take();
+  private final ManagedChannel standbyChannel = channel(standbyEndpoint);
+  private Optional<OperatedProcess> standby = Optional.empty();
   private final Optional<SmallDisk> disk;
   private final Optional<OperatedBucket> bucket;
   private final FlakyHttpProxy s3Proxy;
@@ -304,9 +308,41 @@ final class OperatedCluster implements AutoCloseable {
     return replicaChannel;
   }
 
+  /** Starts the standby with an empty data directory, as a person does who gives its copy up. */
+  void renewStandby(Lineage lineage) throws IOException {
+    standby.ifPresent(OperatedProcess::kill);
+    DurableFiles.deleteTree(folder.resolve("standby"));
+    writeSettings("standby", RETENTION);
+    List<String> arguments =
+        List.of(
+            "replica",
+            "--follow",
+            "--config",
+            settings("standby").toString(),
+            "--lineage",
+            lineage.toString(),
+            "--verify-interval",
+            "20s",
+            "--data-dir",
+            folder.resolve("standby").toString(),
+            "--listen-client-urls",
+            "http://" + standbyEndpoint);
+    standby = Optional.of(new OperatedProcess(folder, "standby", javaOptions(288), arguments));
+  }
+
+  /** Empty until there is a backup to follow. */
+  Optional<OperatedProcess> standby() {
+    return standby;
+  }
+
+  ManagedChannel standbyChannel() {
+    return standbyChannel;
+  }
+
   List<OperatedProcess> processes() {
     List<OperatedProcess> all = new ArrayList<>(agents);
     all.add(replica);
+    standby.ifPresent(all::add);
     return all;
   }
 
@@ -340,6 +376,7 @@ final class OperatedCluster implements AutoCloseable {
     }
     channels.forEach(ManagedChannel::shutdownNow);
     replicaChannel.shutdownNow();
+    standbyChannel.shutdownNow();
     members.close();
     for (FlakyTcpProxy link : links) {
       link.close();

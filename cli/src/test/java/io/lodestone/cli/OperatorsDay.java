@@ -132,8 +132,14 @@ final class OperatorsDay {
               agent.reload();
             });
       }
-      case REPLICA_KILLED -> kill(cluster.replica());
-      case REPLICA_PAUSED -> pause(cluster.replica());
+      case REPLICA_KILLED -> {
+        kill(cluster.replica());
+        kill(cluster.standby().orElseThrow());
+      }
+      case REPLICA_PAUSED -> {
+        pause(cluster.replica());
+        pause(cluster.standby().orElseThrow());
+      }
       case MEMBER_KILLED -> {
         end(cluster.members());
         int member = random.nextInt(OperatedCluster.MEMBERS);

@@ -13,6 +13,9 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.HashKVRequest;
 import io.lodestone.api.etcdserverpb.HashKVResponse;
 import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
+import io.lodestone.api.replicapb.ReplicaAdminGrpc;
+import io.lodestone.api.replicapb.ReplicaResponse;
+import io.lodestone.api.replicapb.ReplicaStatusRequest;
 import io.lodestone.etcdfile.db.EtcdDatabase;
 import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.etcdfile.member.MemberDirectorySink;
@@ -270,6 +273,13 @@ final class OperatorsPromises {
           .atMost(TIMEOUT)
           .until(() -> repository.verdict(empty).has(BackupVerdict.Kind.DATA_LOST));
 
+      await("the standby stays with the lost data").atMost(TIMEOUT).until(this::isLeftBehind);
+      assertThat(standby().getRevision()).isGreaterThanOrEqualTo(before.revision());
+      cluster.renewStandby(empty);
+      await("the new standby serves")
+          .atMost(TIMEOUT)
+          .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
+          .until(() -> standby().getRevision() > 0);
       LineageResolver resolver = repository.resolver(Clock.systemUTC());
       assertThatThrownBy(() -> resolver.toRestore(RecoveryTarget.NEWEST))
           .isInstanceOf(LineageChoiceException.class);
@@ -304,25 +314,53 @@ final class OperatorsPromises {
     long began = System.nanoTime();
     Lineage unused = awaitRestorable(now.revision());
     long backedUp = System.nanoTime();
-    awaitReplica(now.revision());
+    awaitEqual("the replica", cluster.replicaChannel(), now.revision());
     System.out.printf(
         "revision %d is backed up after %d ms, and copied after %d ms%n",
         now.revision(),
         TimeUnit.NANOSECONDS.toMillis(backedUp - began),
         TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began));
     assertBackups(now);
+    awaitStandby(now.revision());
+  }
+
+  /** Only after the whole bucket was lost may it need a person, and it must say so then. */
+  private void awaitStandby(long revision) throws IOException {
+    if (cluster.standby().isEmpty()) {
+      cluster.renewStandby(awaitRestorable(revision));
+    }
+    await("the standby has revision " + revision)
+        .atMost(TIMEOUT.multipliedBy(2))
+        .pollInterval(POLL)
+        .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
+        .until(() -> standby().getRevision() >= revision || (damage.times() > 0 && isLeftBehind()));
+    if (standby().getRevision() < revision) {
+      System.out.println("    the standby needs a person: " + standby().getFault());
+      cluster.renewStandby(awaitRestorable(revision));
+    }
+    awaitEqual("the standby", cluster.standbyChannel(), revision);
+  }
+
+  private ReplicaResponse standby() {
+    cluster.standbyChannel().resetConnectBackoff();
+    return ReplicaAdminGrpc.newBlockingStub(cluster.standbyChannel())
+        .status(ReplicaStatusRequest.getDefaultInstance());
+  }
+
+  private boolean isLeftBehind() {
+    return standby().getFault().contains("does not continue");
   }
 
   /** Its HashKV is that of a member, at one revision and after the same compaction. */
-  private void awaitReplica(long revision) {
-    await("the replica is what the members are")
+  private void awaitEqual(String copy, Channel channel, long revision) {
+    await(copy + " is what the members are")
         .atMost(TIMEOUT)
         .pollInterval(POLL)
         .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
         .untilAsserted(
             () -> {
               Optional<Sample> there = hashOf(cluster.channels().get(0), revision);
-              Optional<Sample> here = hashOf(cluster.replicaChannel(), revision);
+              Optional<Sample> here = hashOf(channel, revision);
               assertThat(here.map(Sample::content))
                   .isPresent()
                   .isEqualTo(there.map(Sample::content));

@@ -5,9 +5,11 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
 import io.lodestone.api.etcdserverpb.StatusRequest;
 import io.lodestone.api.etcdserverpb.StatusResponse;
+import io.lodestone.api.replicapb.ReplicaResponse;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.mvcc.Engine;
+import io.lodestone.server.ReplicaServer;
 import io.lodestone.server.forward.SourceCluster;
 import java.time.Clock;
 import java.time.Duration;
@@ -26,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * linearizable reads, which wait until the replica has caught up. One thread asks the source for
  * its leader and revision. Thread-safe.
  */
-final class ClusterUpstream implements SourceCluster, AutoCloseable {
+final class ClusterUpstream implements SourceCluster, Upstream, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterUpstream.class);
 
   /** etcd's own timeout for requests: 5 s, and 1 s twice for an election. */
@@ -74,24 +76,38 @@ final class ClusterUpstream implements SourceCluster, AutoCloseable {
     }
   }
 
-  /** Sets the engine to which the source's changes are applied from now on. */
-  void appliedTo(Engine engine) {
+  @Override
+  public void attach(Engine engine, ReplicaServer server) {
     parts = engine::partsApplied;
   }
 
-  /** Records that everything up to {@code revision} is visible in the replica. */
-  void reached(long revision) {
+  @Override
+  public void reached(long revision) {
     head.applied(revision);
   }
 
-  /** Records that the copy was up to date at {@code moment}. */
-  void current(Instant moment) {
+  @Override
+  public void current(Instant moment) {
     current = moment;
   }
 
   /** Records that a person is needed from now on, and for what. */
   void faulty(String why) {
     fault = Optional.of(why);
+  }
+
+  @Override
+  public ReplicaResponse status() {
+    return ReplicaResponse.newBuilder()
+        .setRole(ReplicaResponse.Role.REPLICA)
+        .setStateTimeMillis(current.toEpochMilli())
+        .setFault(fault.orElse(""))
+        .build();
+  }
+
+  @Override
+  public Instant lastSignOfLife() {
+    return current;
   }
 
   @Override

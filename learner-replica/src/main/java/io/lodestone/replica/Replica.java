@@ -7,21 +7,23 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.FollowOptions;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.client.UserGrants;
-import io.lodestone.concurrent.Interrupts;
 import io.lodestone.concurrent.RunningJob;
+import io.lodestone.mvcc.Engine;
 import io.lodestone.mvcc.EngineOptions;
-import io.lodestone.mvcc.rocks.DiskFullException;
 import io.lodestone.peer.LearnerNetwork;
 import io.lodestone.peer.PeerClient;
 import io.lodestone.peer.PeerIdentity;
 import io.lodestone.peer.PeerInbox;
 import io.lodestone.peer.PeerSocket;
-import io.lodestone.server.DataDirectoryWatch;
-import io.lodestone.server.ReplicaServer;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Repository;
+import io.lodestone.server.PromotedDirectory;
 import io.lodestone.server.ReplicaServer.Identity;
 import io.lodestone.server.StartupPorts;
 import io.lodestone.server.config.StoreConfig;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
@@ -58,19 +60,20 @@ public final class Replica {
 
   private final ReplicaOptions options;
   private final ReplicaListener listener;
-  private Optional<SourceFollower> follower = Optional.empty();
-  private Optional<LodestoneException> lost = Optional.empty();
-  private boolean stopped;
+  private final Optional<Repository> backups;
+  private final ReplicaRun run;
 
   /**
    * @deprecated use {@link #builder(ClientOptions)}
    */
   @Deprecated
   public Replica(ReplicaOptions options) {
-    this(options, ReplicaListener.SILENT);
+    this(options, Optional.empty(), ReplicaListener.SILENT);
   }
 
-  Replica(ReplicaOptions options, ReplicaListener listener) {
+  Replica(ReplicaOptions options, Optional<Repository> backups, ReplicaListener listener) {
+    this.backups = backups;
+    this.run = new ReplicaRun(options.serving(), listener);
     this.options = options;
     this.listener = listener;
   }
@@ -95,7 +98,7 @@ public final class Replica {
   /**
    * Copies the source, or continues an existing copy, and serves it until {@link #stop}. Lost
    * connections are retried. Fails if the copy cannot be stored, for example because the data
-   * directory was deleted or replaced.
+   * directory was deleted or replaced. A data directory that was promoted runs as a store.
    *
    * @throws UnavailableException if there is no copy yet and the source cannot be reached
    * @throws SourceMismatchException if the source is another cluster, or a watched source has an
@@ -104,12 +107,12 @@ public final class Replica {
    * @throws InterruptedException if the thread is interrupted; another run continues the copy
    */
   public void run() throws IOException, InterruptedException {
-    try {
-      copyAndServe();
-    } catch (IOException | RuntimeException e) {
-      Interrupts.throwIfInterrupted(e);
-      throw e;
-    }
+    run.run(this::copyAndServe);
+  }
+
+  /** Returns whether a data directory holds a store, as it does after a promotion. */
+  public static boolean isPromoted(Path dataDir) {
+    return new PromotedDirectory(dataDir).isStore();
   }
 
   /** Calls {@link #run} on a new thread. Closing the job stops the replica, and waits for that. */
@@ -117,29 +120,17 @@ public final class Replica {
     return RunningJob.start("replica", this::run, this::stop);
   }
 
-  private void copyAndServe() throws IOException, InterruptedException {
-    options.serving().notices().forEach(notice -> LOG.atWarn().log(notice));
-    ReplicaServer.requireUsable(options.serving());
-    try (ReplicaDirectory directory = ReplicaDirectory.open(options.serving().dataDir());
-        DataDirectoryWatch files = new DataDirectoryWatch(this::lose);
-        StartupPorts startup = new StartupPorts(options.serving());
-        EtcdConnection connection = EtcdConnection.open(options.source());
+  private void copyAndServe(ReplicaDirectory directory, StartupPorts startup)
+      throws IOException, InterruptedException {
+    try (EtcdConnection connection = EtcdConnection.open(options.source());
         ClusterUpstream source = new ClusterUpstream(connection, Clock.systemUTC())) {
-      files.keep(directory.lockFile());
-      startup.open();
-      Identity identity = identity(directory, connection);
       directory.require(options.mode());
+      Identity identity = identity(directory, connection);
       source.start();
       switch (options.mode()) {
         case WATCH -> watch(directory, identity, connection, source, startup);
         case RAFT -> learn(directory, connection, source, startup);
       }
-      requireDirectory();
-    } catch (DiskFullException e) {
-      throw new LodestoneException(
-          "there is no space left for the copy in " + options.serving().dataDir(),
-          "free space on that disk, and start again: the replica continues after what it has",
-          e);
     }
   }
 
@@ -172,7 +163,7 @@ public final class Replica {
       StartupPorts startup)
       throws IOException, InterruptedException {
     try (ServedEngine serving =
-            new ServedEngine(options, identity, source, connection, startup, listener);
+            new ServedEngine(setup(identity, connection), source, startup, listener);
         EarlySnapshotImport ahead = new EarlySnapshotImport()) {
       WatchFollower following =
           new WatchFollower(
@@ -180,15 +171,50 @@ public final class Replica {
               ahead,
               copy -> UserGrants.haveChanged(connection, copy.sideState()),
               directory,
-              serving);
+              serving,
+              copy -> takeRestOfBackup(identity, copy, serving));
+      serving.control(following);
       following.resume();
       if (options.seed().isPresent()) {
         following.seed(() -> options.seed().get().of(identity.clusterId()));
       }
-      if (begin(following)) {
-        following.run();
-      }
+      run.follow(
+          following,
+          serving,
+          () -> {
+            source.close();
+            connection.close();
+          });
     }
+  }
+
+  /**
+   * The copy no longer follows its source, so the promotion goes on whatever the repository does.
+   */
+  private void takeRestOfBackup(Identity identity, Engine copy, ServedEngine serving) {
+    try {
+      Optional<Lineage> lineage =
+          backups.isEmpty() ? Optional.empty() : backups.get().newest(identity.clusterId());
+      if (lineage.isPresent()) {
+        BackupReplay.drain(backups.get(), lineage.get(), copy, serving);
+      }
+    } catch (IOException | UncheckedIOException | LodestoneException e) {
+      LOG.atWarn()
+          .addKeyValue("reason", e.getMessage())
+          .log("promoting without the rest of the backup");
+    }
+  }
+
+  private ServedEngine.Setup setup(Identity identity, EtcdConnection connection) {
+    return new ServedEngine.Setup(
+        options.serving(),
+        () -> identity,
+        options.forwards(),
+        (engine, record) -> {
+          PeriodicVerification verification = new PeriodicVerification(engine, connection, record);
+          options.verifyInterval().ifPresent(verification::start);
+          return verification::close;
+        });
   }
 
   private EtcdClusterSource cluster(
@@ -221,7 +247,7 @@ public final class Replica {
       Identity identity = new Identity(self.clusterId(), self.memberId());
       PeerInbox inbox = new PeerInbox();
       try (ServedEngine serving =
-              new ServedEngine(options, identity, source, connection, startup, listener);
+              new ServedEngine(setup(identity, connection), source, startup, listener);
           PeerQueryResponder copy = new PeerQueryResponder(serving);
           LearnerNetwork network =
               new LearnerNetwork(self, client, socket, directory.emptySpool(), inbox, copy);
@@ -240,9 +266,7 @@ public final class Replica {
                     self.memberId(), config.name(), config.advertiseClientUrls()),
                 Clock.systemUTC());
         following.resume();
-        if (begin(following)) {
-          following.run();
-        }
+        run.follow(following, serving, () -> {});
       }
     }
   }
@@ -257,25 +281,8 @@ public final class Replica {
         EngineOptions.DEFAULT.cacheBytes());
   }
 
-  private synchronized boolean begin(SourceFollower following) {
-    follower = Optional.of(following);
-    return !stopped;
-  }
-
-  private synchronized void lose(LodestoneException reason) {
-    lost = Optional.of(reason);
-    stop();
-  }
-
-  private synchronized void requireDirectory() {
-    if (lost.isPresent()) {
-      throw lost.get();
-    }
-  }
-
   /** Makes {@link #run} end soon, from any thread. */
-  public synchronized void stop() {
-    stopped = true;
-    follower.ifPresent(SourceFollower::stop);
+  public void stop() {
+    run.stop();
   }
 }

@@ -24,6 +24,10 @@ public final class ReplicaBuilder {
   public static final Duration DEFAULT_POLL_INTERVAL = Duration.ofSeconds(1);
   public static final ReplicaMode DEFAULT_MODE = ReplicaMode.WATCH;
 
+  /** etcd's advised maximum: a promoted copy must not meet a quota that its source did not have. */
+  private static final long DEFAULT_QUOTA_BYTES = 8L << 30;
+
+  private static final String QUOTA = "--quota-backend-bytes";
   private static final String ADVERTISE = "--advertise-client-urls";
   private static final List<String> PEER_FLAGS =
       List.of("--listen-peer-urls", "--initial-advertise-peer-urls");
@@ -105,8 +109,9 @@ public final class ReplicaBuilder {
   }
 
   /**
-   * Takes the first base from these backups of the source, which then sends only what came later.
-   * The caller closes the repository after the run.
+   * Takes the first base from these backups of the source, which then sends only what came later. A
+   * promotion takes from them what the replica has missed. The caller closes the repository after
+   * the run.
    */
   @CanIgnoreReturnValue
   public ReplicaBuilder fromRepository(Repository backups) {
@@ -132,27 +137,38 @@ public final class ReplicaBuilder {
       throw new IllegalArgumentException(
           "a learner takes its base from the leader, not from a repository");
     }
-    if (mode == ReplicaMode.RAFT && !PEER_FLAGS.stream().allMatch(this::hasFlag)) {
+    if (mode == ReplicaMode.RAFT && !PEER_FLAGS.stream().allMatch(flag -> hasFlag(flags, flag))) {
       throw new IllegalArgumentException("a learner needs etcd's flags " + PEER_FLAGS);
     }
     Optional<ReplicaOptions.Seed> seed =
         repository.map(backups -> clusterId -> historyOf(clusterId, backups));
     return new Replica(
-        new ReplicaOptions(source, pollInterval, serving(), forwards, verifyInterval, seed, mode),
+        new ReplicaOptions(
+            source,
+            pollInterval,
+            serving(dataDir, listenClientUrls, flags),
+            forwards,
+            verifyInterval,
+            seed,
+            mode),
+        repository,
         listener);
   }
 
-  private StoreConfig serving() {
+  static StoreConfig serving(String dataDir, String listenClientUrls, List<String> flags) {
     List<String> all =
         new ArrayList<>(List.of("--data-dir", dataDir, "--listen-client-urls", listenClientUrls));
-    if (!hasFlag(ADVERTISE)) {
+    if (!hasFlag(flags, ADVERTISE)) {
       all.addAll(List.of(ADVERTISE, listenClientUrls));
+    }
+    if (!hasFlag(flags, QUOTA)) {
+      all.add(QUOTA + "=" + DEFAULT_QUOTA_BYTES);
     }
     all.addAll(flags);
     return StoreConfig.read(all, Map.of());
   }
 
-  private boolean hasFlag(String name) {
+  private static boolean hasFlag(List<String> flags, String name) {
     return flags.stream().anyMatch(flag -> flag.startsWith(name));
   }
 

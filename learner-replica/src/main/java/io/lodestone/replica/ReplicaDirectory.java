@@ -30,13 +30,15 @@ import java.util.stream.Stream;
  * <p>If the replica follows as a Raft learner, there is also the file {@code learner}, of the same
  * form. It has the replica's member id, or 0 if the replica has left the cluster. The engines of
  * such a replica store their position in the cluster's Raft log. Engines that follow a watch do not
- * know this position. So a directory can be used with one {@link ReplicaMode} only.
+ * know this position. So a directory can be used with one {@link ReplicaMode} only. A standby has a
+ * {@link StandbyFile}.
  */
 final class ReplicaDirectory implements AutoCloseable {
   private final Path root;
   private final Path bases;
   private final DirectoryLock lock;
   private final MembersFile source;
+  private volatile Optional<Identity> ofStandby = Optional.empty();
 
   private ReplicaDirectory(Path root, Path bases, DirectoryLock lock) {
     this.root = root;
@@ -80,6 +82,23 @@ final class ReplicaDirectory implements AutoCloseable {
     return known.get();
   }
 
+  /** The identity of a standby, whose cluster changes if it follows a migration. */
+  Identity identityOfStandby(long clusterId) throws IOException {
+    Optional<Identity> known = identity();
+    Identity identity =
+        known.isEmpty() ? begin(clusterId) : new Identity(clusterId, known.get().replicaId());
+    if (known.isPresent() && !known.get().equals(identity)) {
+      source.write(new Stored(clusterId, identity.replicaId(), List.of()));
+    }
+    ofStandby = Optional.of(identity);
+    return identity;
+  }
+
+  /** What {@link #identityOfStandby} has returned last. */
+  Identity knownIdentity() {
+    return ofStandby.orElseThrow();
+  }
+
   private static LodestoneException otherCluster(Path root, long known, long asked) {
     return new SourceMismatchException(
             root
@@ -112,6 +131,12 @@ final class ReplicaDirectory implements AutoCloseable {
   void require(ReplicaMode mode) throws IOException {
     boolean learner = Files.exists(learnerFile(root));
     boolean filled = newest().isPresent();
+    if (Files.exists(StandbyFile.in(root))) {
+      throw new LodestoneException(
+              root + " belongs to a standby, which follows a backup repository",
+              "start it as a standby, or use another data directory")
+          .remediedBy(ReplicaRemedy.STANDBY, ReplicaRemedy.DATA_DIR);
+    }
     if (mode == ReplicaMode.WATCH && learner) {
       throw new LodestoneException(
               root + " belongs to a replica that follows as a Raft learner",
@@ -123,6 +148,23 @@ final class ReplicaDirectory implements AutoCloseable {
               root + " belongs to a replica that follows with a watch",
               "let it follow with a watch, or use another data directory")
           .remediedBy(ReplicaRemedy.WATCH_MODE, ReplicaRemedy.DATA_DIR);
+    }
+  }
+
+  /**
+   * Fails with a hint if the directory holds the copy of a running cluster, which may be newer than
+   * any backup. Deletes the scratch files of an earlier run.
+   */
+  void requireStandby() throws IOException {
+    if (!Files.exists(StandbyFile.in(root))
+        && (newest().isPresent() || Files.exists(learnerFile(root)))) {
+      throw new LodestoneException(
+              root + " belongs to a replica that follows a running cluster",
+              "use another data directory")
+          .remediedBy(ReplicaRemedy.DATA_DIR);
+    }
+    if (identity().isPresent()) {
+      DurableFiles.deleteTree(spool());
     }
   }
 
@@ -193,9 +235,12 @@ final class ReplicaDirectory implements AutoCloseable {
    * of no use.
    */
   Path emptySpool() throws IOException {
-    Path spool = root.resolve("spool");
-    DurableFiles.deleteTree(spool);
-    return PrivateFiles.createDirectories(spool);
+    DurableFiles.deleteTree(spool());
+    return PrivateFiles.createDirectories(spool());
+  }
+
+  Path spool() {
+    return root.resolve("spool");
   }
 
   private List<Path> all() throws IOException {

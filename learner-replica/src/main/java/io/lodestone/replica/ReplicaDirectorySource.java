@@ -7,6 +7,7 @@ import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Reason;
+import io.lodestone.server.PromotedDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +28,11 @@ public final class ReplicaDirectorySource implements RevisionSource {
 
   @Override
   public RevisionStream openAtBase(Reason reason) throws IOException {
+    if (new PromotedDirectory(root).isStore()) {
+      throw new LodestoneException(
+          root + " holds a store, as after a promotion",
+          "read it as the data directory of a store");
+    }
     if (!Files.isDirectory(root.resolve("bases"))) {
       throw new LodestoneException(
               "there is no replica in " + root, "name the data directory of a replica")

@@ -4,8 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Receives the progress of a {@link Replica}. The replica calls the methods on its own thread, so
- * they must not block.
+ * Receives the progress of a {@link Replica}. The methods are called on the replica's own threads,
+ * so they must not block.
  */
 @NullMarked
 public interface ReplicaListener {
@@ -19,4 +19,9 @@ public interface ReplicaListener {
 
   /** Reports that the copy has every change up to {@code revision}. */
   default void reached(long revision) {}
+
+  /**
+   * Reports that the server takes writes from now on: it was promoted, now or in an earlier run.
+   */
+  default void promoted() {}
 }

@@ -1,21 +1,29 @@
 package io.lodestone.replica;
 
-import io.lodestone.client.EtcdConnection;
+import io.lodestone.api.ErrorCode;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.api.StoreException;
 import io.lodestone.mvcc.Engine;
 import io.lodestone.server.ReplicaServer;
 import io.lodestone.server.ReplicaServer.Identity;
 import io.lodestone.server.StartupPorts;
+import io.lodestone.server.config.StoreConfig;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Holds the replica's engine and the server in front of it. A new snapshot is imported into a new
  * engine, while the old engine and its server keep serving. When the import is complete, the new
- * engine and a new server replace them. Confined to one thread.
+ * engine and a new server replace them. Thread-safe.
  *
  * <p>The replacement terminates open calls, as a restart of a member does. Clients then resume
  * their watches. If a watch resumes below the compact revision of the new engine, it is cancelled,
@@ -24,20 +32,24 @@ import org.slf4j.LoggerFactory;
 final class ServedEngine implements SourceFollower.Listener, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServedEngine.class);
 
-  private final ReplicaOptions options;
-  private final Identity identity;
-  private final ClusterUpstream source;
-  private final EtcdConnection connection;
-  private final StartupPorts startup;
-  private final ReplicaListener listener;
-  private final VerificationMetrics record = new VerificationMetrics(Clock.systemUTC());
-  private Optional<Served> now = Optional.empty();
+  /**
+   * How an engine is served.
+   *
+   * @param identity is asked for each new engine
+   * @param forwards whether calls that change something go to the source
+   * @param verifier starts the regular checks of an engine, and returns what ends them
+   */
+  record Setup(
+      StoreConfig config,
+      Supplier<Identity> identity,
+      boolean forwards,
+      BiFunction<Engine, VerificationMetrics, Runnable> verifier) {}
 
-  /** The engine that is served, its server, and its comparison with the source. */
-  private record Served(Engine engine, ReplicaServer server, PeriodicVerification verification) {
+  /** The engine that is served, its server, and what ends its checks. */
+  private record Served(Engine engine, ReplicaServer server, Runnable endChecks) {
     void close() {
       try {
-        verification.close();
+        endChecks.run();
         server.close();
       } finally {
         engine.close();
@@ -45,59 +57,79 @@ final class ServedEngine implements SourceFollower.Listener, AutoCloseable {
     }
   }
 
+  private final Setup setup;
+  private final Upstream source;
+  private final StartupPorts startup;
+  private final ReplicaListener listener;
+  private final ReplicaAdmin admin;
+  private final VerificationMetrics record = new VerificationMetrics(Clock.systemUTC());
+
+  /** Held from the moment that the follower may end for a promotion until the store runs. */
+  private final ReentrantLock promoting = new ReentrantLock();
+
+  private volatile Optional<Served> now = Optional.empty();
+  private volatile Optional<CompletableFuture<Void>> storeEnded = Optional.empty();
+  private volatile long revisionOfClosed;
+
   /**
-   * @param connection for comparisons with the source
    * @param startup answers health checks until there is an engine to serve
    */
-  ServedEngine(
-      ReplicaOptions options,
-      Identity identity,
-      ClusterUpstream source,
-      EtcdConnection connection,
-      StartupPorts startup,
-      ReplicaListener listener) {
-    this.options = options;
-    this.identity = identity;
+  ServedEngine(Setup setup, Upstream source, StartupPorts startup, ReplicaListener listener) {
+    this.setup = setup;
     this.source = source;
-    this.connection = connection;
     this.startup = startup;
     this.listener = listener;
+    this.admin = new ReplicaAdmin(source, this);
+  }
+
+  /** Lets clients pause or promote {@code follower}, as far as it can do that. */
+  void control(SourceFollower follower) {
+    admin.control(follower);
+  }
+
+  /** Opens an engine with the settings that it needs as a store. */
+  Engine open(Path directory) throws IOException {
+    return Engine.open(
+        directory, ReplicaServer.engineOptions(setup.config(), setup.identity().get()));
   }
 
   @Override
-  public void replaced(Engine engine) throws IOException {
-    Served next =
-        new Served(engine, server(engine), new PeriodicVerification(engine, connection, record));
-    close();
-    now = Optional.of(next);
-    source.appliedTo(engine);
+  public synchronized void replaced(Engine engine) throws IOException {
+    Identity identity = setup.identity().get();
+    ReplicaServer server = server(engine, identity);
+    closeServed();
+    now = Optional.of(new Served(engine, server, setup.verifier().apply(engine, record)));
+    source.attach(engine, server);
     source.reached(engine.revision());
     startup.close();
-    next.server().start();
-    options.verifyInterval().ifPresent(next.verification()::start);
+    server.start();
     LOG.atInfo()
         .addKeyValue("revision", engine.revision())
         .addKeyValue("cluster-id", Long.toHexString(identity.clusterId()))
-        .addKeyValue("client-urls", next.server().clientUrls())
+        .addKeyValue("client-urls", server.clientUrls())
         .log("ready to serve client requests");
-    listener.serving(
-        next.server().clientUrls().stream().map(String::valueOf).toList(), engine.revision());
+    listener.serving(server.clientUrls().stream().map(String::valueOf).toList(), engine.revision());
   }
 
-  private ReplicaServer server(Engine engine) throws IOException {
+  private ReplicaServer server(Engine engine, Identity identity) throws IOException {
     try {
       ReplicaServer server =
-          new ReplicaServer(options.serving(), engine, identity, source, options.forwards());
+          new ReplicaServer(setup.config(), engine, identity, source, setup.forwards(), admin);
       record.describe(server);
-      server.gauge(
-          "lodestone_replica_fault",
-          "1 while the copy needs a person, as /health tells.",
-          () -> source.fault().isPresent() ? 1 : 0);
       return server;
     } catch (IOException | RuntimeException e) {
       engine.close();
       throw e;
     }
+  }
+
+  /** Names another cluster in all further responses. */
+  void useClusterId(long clusterId) {
+    now.ifPresent(served -> served.server().useClusterId(clusterId));
+  }
+
+  long revision() {
+    return now.map(served -> served.engine().revision()).orElse(revisionOfClosed);
   }
 
   @Override
@@ -111,9 +143,79 @@ final class ServedEngine implements SourceFollower.Listener, AutoCloseable {
     source.current(moment);
   }
 
-  @Override
-  public void close() {
+  /**
+   * Takes the engine from its follower, and serves it as a store.
+   *
+   * @param bump how many revisions to skip after the source's newest; 0 for none
+   * @return the last revision that the copy has of its source
+   */
+  long promote(Promotable follower, boolean force, long bump)
+      throws IOException, InterruptedException {
+    requireWithinQuota(force);
+    promoting.lockInterruptibly();
+    try {
+      return becomeStore(follower.handOver(force), bump);
+    } finally {
+      promoting.unlock();
+    }
+  }
+
+  private void requireWithinQuota(boolean force) {
+    long quota = setup.config().limits().quotaBytes();
+    long size = now.map(served -> served.engine().sizeBytes()).orElse(0L);
+    if (!force && quota > 0 && size >= quota) {
+      throw new LodestoneException(
+          "the copy has "
+              + (size >> 20)
+              + " MiB and its quota is "
+              + (quota >> 20)
+              + " MiB, so the store would refuse writes",
+          "start the replica again with a larger --quota-backend-bytes");
+    }
+  }
+
+  private synchronized long becomeStore(Promotable.Handover handover, long bump)
+      throws IOException {
+    Served served = now.orElseThrow(() -> new StoreException(ErrorCode.STOPPED));
+    long last = served.engine().revision();
+    long first = bump == 0 ? last : Math.max(last, handover.sourceRevision()) + bump;
+    try {
+      storeEnded = Optional.of(served.server().promote(handover.engineDirectory(), first).ended());
+    } catch (IOException | RuntimeException e) {
+      storeEnded = Optional.of(CompletableFuture.failedFuture(e));
+      throw e;
+    }
+    LOG.atInfo()
+        .addKeyValue("last-of-source", last)
+        .addKeyValue("revision", first)
+        .log("promoted; this server takes writes");
+    listener.promoted();
+    return last;
+  }
+
+  /**
+   * Waits for a promotion that is under way, and ends the checks against the former source. Returns
+   * the future end of the store; empty if there was no promotion.
+   */
+  Optional<CompletableFuture<Void>> store() throws InterruptedException {
+    promoting.lockInterruptibly();
+    try {
+      storeEnded.ifPresent(store -> now.ifPresent(served -> served.endChecks().run()));
+      return storeEnded;
+    } finally {
+      promoting.unlock();
+    }
+  }
+
+  private void closeServed() {
+    revisionOfClosed = revision();
     now.ifPresent(Served::close);
     now = Optional.empty();
+  }
+
+  @Override
+  public synchronized void close() {
+    closeServed();
+    admin.close();
   }
 }

@@ -1,56 +1,33 @@
 package io.lodestone.replica;
 
 import io.lodestone.api.LodestoneException;
-import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.replica.remedy.ReplicaRemedy;
+import io.lodestone.client.QuorumProbe;
 import java.util.List;
 
 /**
- * Makes sure that the source cluster no longer answers before a replica is promoted to take its
- * place. Otherwise both clusters would accept writes, and diverge for good. Thread-safe.
+ * Makes sure that the source cluster no longer answers before a replica takes its place.
+ *
+ * @deprecated Use {@link QuorumProbe}.
  */
+@Deprecated
 public final class SourceAvailability {
-  private final EtcdConnection source;
+  private final QuorumProbe probe;
 
   /**
    * @param source the caller closes it
    */
   public SourceAvailability(EtcdConnection source) {
-    this.source = source;
+    this.probe = new QuorumProbe(source);
   }
 
-  /**
-   * The members that still respond, although the cluster itself does not.
-   *
-   * @throws LodestoneException if the cluster responds: two clusters that both accept writes
-   *     diverge for good
-   */
+  /** See {@link QuorumProbe#requireNoQuorum}. */
   public List<String> requireUnavailable() {
-    long revision;
     try {
-      revision = source.revision();
-    } catch (LodestoneException e) {
-      return answering();
-    }
-    throw new LodestoneException(
-            "the source answers, and is at revision " + revision,
-            "stop it first, so that nobody writes to it any more; or force the promotion, if"
-                + " its clients cannot reach it")
-        .remediedBy(ReplicaRemedy.FORCE_PROMOTION);
-  }
-
-  private List<String> answering() {
-    return source.endpoints().stream().filter(this::answers).map(Endpoint::toString).toList();
-  }
-
-  private boolean answers(Endpoint endpoint) {
-    try {
-      source.status(endpoint);
-      return true;
-    } catch (LodestoneException e) {
-      // As expected, the member does not respond.
-      return false;
+      return probe.requireNoQuorum();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new LodestoneException("interrupted while the source was asked", "try again", e);
     }
   }
 }

@@ -7,7 +7,8 @@ import java.time.Instant;
 /**
  * Keeps the replica's copy of its source up to date, and manages the engines in the data directory.
  * There is one implementation for each {@link ReplicaMode}: {@link WatchFollower} and {@link
- * RaftLogFollower}. Confined to one thread, except for {@link #stop}.
+ * RaftLogFollower}. {@link StandbyFollower} follows a backup repository. Confined to one thread,
+ * except for {@link #stop}.
  */
 interface SourceFollower {
 

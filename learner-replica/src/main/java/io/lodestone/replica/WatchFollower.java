@@ -5,7 +5,6 @@ import io.lodestone.auth.AuthStore;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.mvcc.Durability;
 import io.lodestone.mvcc.Engine;
-import io.lodestone.mvcc.EngineOptions;
 import io.lodestone.mvcc.stream.EngineSink;
 import io.lodestone.replica.remedy.ReplicaRemedy;
 import io.lodestone.revisions.RevisionRecord;
@@ -25,13 +24,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Follows the source by a watch, as an ordinary client does, and applies the changes to the engine
- * that the replica serves. Confined to one thread, except for {@link #stop}.
+ * that the replica serves. Confined to one thread, except for {@link #stop} and {@link #handOver}.
+ * The monitor is held while the engine is changed.
  *
  * <p>If the source has compacted revisions that the replica still needs, or is far ahead, the
  * replica needs a new snapshot. The snapshot is imported into a new engine. The replica serves the
@@ -41,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * <p>Changes are not synced to disk. After a power loss, the engine is at an earlier revision, and
  * the replica continues from there.
  */
-final class WatchFollower implements SourceFollower {
+final class WatchFollower implements SourceFollower, Promotable {
   private static final Logger LOG = LoggerFactory.getLogger(WatchFollower.class);
   private static final Duration LONGEST_WAIT = Duration.ofMillis(200);
 
@@ -58,7 +59,10 @@ final class WatchFollower implements SourceFollower {
   private final EarlySnapshotImport ahead;
   private final Predicate<AuthStore> usersChanged;
   private final ReplicaDirectory directory;
-  private final Listener audience;
+  private final ServedEngine audience;
+  private final Consumer<Engine> beforePromotion;
+  private Optional<Path> engineDirectory = Optional.empty();
+  private volatile boolean handedOver;
   private final List<StreamItem> waiting = new ArrayList<>();
   private Optional<Engine> engine = Optional.empty();
   private Optional<Base> base = Optional.empty();
@@ -76,13 +80,16 @@ final class WatchFollower implements SourceFollower {
 
   /**
    * @param usersChanged whether the source has other users or roles than the copy
+   * @param beforePromotion gets the engine once nothing more is applied to it here
    */
   WatchFollower(
       RevisionSource source,
       EarlySnapshotImport ahead,
       Predicate<AuthStore> usersChanged,
       ReplicaDirectory directory,
-      Listener audience) {
+      ServedEngine audience,
+      Consumer<Engine> beforePromotion) {
+    this.beforePromotion = beforePromotion;
     this.source = source;
     this.ahead = ahead;
     this.usersChanged = usersChanged;
@@ -129,6 +136,17 @@ final class WatchFollower implements SourceFollower {
 
   @Override
   public void run() throws IOException, InterruptedException {
+    try {
+      follow();
+    } catch (IOException | LodestoneException e) {
+      if (!handedOver) {
+        throw e;
+      }
+      LOG.atDebug().setCause(e).log("the former source has failed");
+    }
+  }
+
+  private void follow() throws IOException, InterruptedException {
     Optional<RevisionStream> opened = awaitStream();
     if (opened.isEmpty()) {
       return;
@@ -136,18 +154,7 @@ final class WatchFollower implements SourceFollower {
     try (RevisionStream stream = opened.get()) {
       while (!stopped) {
         Optional<StreamItem> item = stream.poll(completeBases > 0 ? Duration.ZERO : LONGEST_WAIT);
-        if (item.isPresent()) {
-          take(item.get());
-        }
-        if (completeBases > 0 && isEnough()) {
-          apply();
-        } else if (completeBases == 0 && isEnough() && engine.isPresent()) {
-          engine.get().followBeginning(List.copyOf(waiting));
-          begunRevision = true;
-          waiting.clear();
-          waitingBytes = 0;
-        } else if (completeBases > 0 && item.isEmpty()) {
-          apply();
+        if (step(item)) {
           TimeUnit.MICROSECONDS.sleep(PAUSE_MICROS);
         }
       }
@@ -156,6 +163,43 @@ final class WatchFollower implements SourceFollower {
         base.get().sink().close();
       }
     }
+  }
+
+  /**
+   * Takes an item, and applies what is due. Returns whether the source has nothing more for now.
+   */
+  private synchronized boolean step(Optional<StreamItem> item) throws IOException {
+    if (stopped) {
+      return false;
+    }
+    if (item.isPresent()) {
+      take(item.get());
+    }
+    if (completeBases > 0 && isEnough()) {
+      apply();
+    } else if (completeBases == 0 && isEnough() && engine.isPresent()) {
+      engine.get().followBeginning(List.copyOf(waiting));
+      begunRevision = true;
+      waiting.clear();
+      waitingBytes = 0;
+    } else if (completeBases > 0 && item.isEmpty()) {
+      apply();
+      return true;
+    }
+    return false;
+  }
+
+  @Override
+  public synchronized Handover handOver(boolean force) throws IOException {
+    Engine copy = engine.orElseThrow();
+    if (completeBases > 0) {
+      apply();
+    }
+    copy.discardPartialRevision();
+    handedOver = true;
+    stopped = true;
+    beforePromotion.accept(copy);
+    return new Handover(engineDirectory.orElseThrow(), copy.revision());
   }
 
   private boolean isEnough() {
@@ -195,7 +239,7 @@ final class WatchFollower implements SourceFollower {
     }
     return usersChanged.test(engine.get().auth())
         ? source.openAtBase(Reason.AUTH_CHANGED)
-        : source.openAfter(engine.get().revision());
+        : source.openAfter(engine.get().revision(), engine.get().leases().list());
   }
 
   private void take(StreamItem item) throws IOException {
@@ -318,8 +362,9 @@ final class WatchFollower implements SourceFollower {
         .remediedBy(ReplicaRemedy.DATA_DIR);
   }
 
-  private void open(Path directoryOfBase) throws IOException {
-    Engine next = Engine.open(directoryOfBase, EngineOptions.DEFAULT);
+  private synchronized void open(Path directoryOfBase) throws IOException {
+    Engine next = audience.open(directoryOfBase);
+    engineDirectory = Optional.of(directoryOfBase);
     engine = Optional.of(next);
     audience.replaced(next);
     directory.keepOnly(directoryOfBase);

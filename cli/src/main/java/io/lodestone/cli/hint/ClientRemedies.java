@@ -14,6 +14,7 @@ final class ClientRemedies {
       case PROXY_ADDRESS -> "that is the proxy's --listen-addr";
       case PROXY_ADMIN_TOKEN -> "the proxy reads its token from --admin-token-file";
       case FORCE_PROXY_SWITCH -> "--to-endpoints names the cluster, and --force switches anyway";
+      case FORCE_PROMOTION -> "--force does that";
       case PROXY_STATUS -> "'lodestone proxy status' shows it";
     };
   }

@@ -14,6 +14,7 @@ final class ReplicaRemedies {
       case SOURCE -> "--endpoints names the source";
       case WATCH_MODE -> "--mode watch follows with a watch";
       case RAFT_MODE -> "--mode raft follows as a learner";
+      case STANDBY -> "--from-repository with --follow starts a standby";
       case LEAVE -> "'lodestone replica leave' lets it leave";
       case FORCE_PROMOTION -> "--force does that";
       case REPOSITORY -> "--from-repository names the repository";

@@ -3,14 +3,20 @@ package io.lodestone.cli.replica;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.option.KeysetOption;
+import io.lodestone.cli.option.PointInTime;
 import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.cli.process.Program;
+import io.lodestone.cli.store.StoreCommand;
 import io.lodestone.replica.Replica;
 import io.lodestone.replica.ReplicaBuilder;
+import io.lodestone.replica.ReplicaListener;
 import io.lodestone.replica.ReplicaMode;
+import io.lodestone.replica.Standby;
+import io.lodestone.replica.StandbyBuilder;
 import io.lodestone.repository.Repository;
-import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.restore.archive.RepositoryOrSnapshot;
+import io.lodestone.settings.FilePaths;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,6 +44,7 @@ import picocli.CommandLine.Unmatched;
     description = {
       "Keeps a copy of a running cluster and serves it, until it is stopped (SIGTERM).",
       "Reads and watches are answered from the copy; writes are forwarded to the cluster.",
+      "With --from-repository and --follow or --at, it is a standby, which needs only the backup.",
       "Its listeners are set by etcd's own flags: see lodestone store --help."
     },
     synopsisSubcommandLabel = "[COMMAND]",
@@ -51,6 +58,9 @@ import picocli.CommandLine.Unmatched;
       "  lodestone replica --mode raft --endpoints 10.0.0.1:2379,10.0.0.2:2379 \\",
       "      --data-dir /var/lib/replica --listen-client-urls http://0.0.0.0:2389 \\",
       "      --listen-peer-urls http://0.0.0.0:2390 --initial-advertise-peer-urls http://10.0.0.9:2390",
+      "  lodestone replica --from-repository s3://backups/prod --follow --data-dir /var/lib/standby",
+      "  lodestone replica --from-repository s3://backups/prod --delay 1h --data-dir /var/lib/delayed",
+      "  lodestone replica --from-repository s3://backups/prod --at '10 minutes ago' --data-dir /tmp/past",
       "  lodestone replica status --replica 127.0.0.1:2389 --endpoints 10.0.0.1:2379",
       "  lodestone replica verify --replica 127.0.0.1:2389 --endpoints 10.0.0.1:2379"
     })
@@ -58,6 +68,16 @@ public final class ReplicaCommand implements Callable<Integer> {
 
   private static final List<String> OF_PEERS =
       List.of("--listen-peer-urls", "--initial-advertise-peer-urls");
+
+  private static final List<String> OF_CLUSTER =
+      List.of("--endpoints", "--mode", "--forward", "--poll-interval");
+  private static final ReplicaListener AS_STORE =
+      new ReplicaListener() {
+        @Override
+        public void promoted() {
+          StoreCommand.endOnLostThread();
+        }
+      };
 
   @Spec private CommandSpec command;
 
@@ -103,7 +123,7 @@ public final class ReplicaCommand implements Callable<Integer> {
       paramLabel = "TIME",
       description =
           "how often to compare HashKV with the cluster's first endpoint, for example 1h; default: "
-              + "never, since a member of etcd answers no writes meanwhile")
+              + "never, since a member of etcd answers no writes meanwhile. For a standby, how often to prove the backup; default: 6h")
   private Optional<Duration> verifyInterval = Optional.empty();
 
   @Option(
@@ -111,10 +131,33 @@ public final class ReplicaCommand implements Callable<Integer> {
       paramLabel = "URI",
       converter = Converters.Repository.class,
       description = {
-        "take the first base from these backups, and only later changes from the cluster; the address is",
+        "the backup that a standby serves. A replica takes only its first base from it. The address is",
         RepositoryOption.HELP
       })
   private Optional<String> fromRepository = Optional.empty();
+
+  @Option(
+      names = "--follow",
+      description = "be a standby: follow the backup, with no connection to the cluster")
+  private boolean follow;
+
+  @Option(
+      names = "--delay",
+      paramLabel = "TIME",
+      description = "be a standby that stays this far behind, for example 1h")
+  private Optional<Duration> delay = Optional.empty();
+
+  @Option(
+      names = "--at",
+      paramLabel = "REV|TIME",
+      description = "serve the backup as it was at this revision or time, read-only")
+  private Optional<PointInTime> at = Optional.empty();
+
+  @Option(
+      names = "--lineage",
+      paramLabel = "NAME",
+      description = "the history that a standby serves, if the repository has several")
+  private Optional<String> lineage = Optional.empty();
 
   @Option(
       names = "--mode",
@@ -131,15 +174,58 @@ public final class ReplicaCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (follow || delay.isPresent() || at.isPresent()) {
+      return runStandby();
+    }
+    if (lineage.isPresent()) {
+      throw misuse("--lineage is for a standby: add --follow, --delay or --at");
+    }
     if (mode == ReplicaMode.RAFT) {
       requireFlagsOfPeers();
     }
-    if (fromRepository.isEmpty()) {
+    if (fromRepository.isEmpty() || Replica.isPromoted(FilePaths.parse(dataDir))) {
       return run(builder());
     }
-    try (Repository repository =
-        Repository.open(ObjectStores.open(fromRepository.get()), keyset.cipher())) {
+    try (Repository repository = openRepository()) {
       return run(builder().fromRepository(repository));
+    }
+  }
+
+  private Repository openRepository() throws IOException {
+    String address = fromRepository.orElseThrow();
+    RepositoryOrSnapshot opener = RepositoryOrSnapshot.at(address).withKeyset(keyset.cipher());
+    return program.credentialsFor(address).map(opener::withCredentials).orElse(opener).open();
+  }
+
+  private int runStandby() throws IOException, InterruptedException {
+    requireFlagsOfStandby();
+    StandbyBuilder builder =
+        Standby.builder(this::openRepository)
+            .dataDir(dataDir)
+            .listenClientUrls(listen)
+            .flags(flags.toArray(String[]::new))
+            .listener(AS_STORE);
+    lineage.ifPresent(builder::lineage);
+    delay.ifPresent(builder::delay);
+    at.map(PointInTime::target).ifPresent(builder::at);
+    verifyInterval.ifPresent(builder::verifyInterval);
+    Standby standby = builder.build();
+    program.shutdown().onStop(standby::stop);
+    standby.run();
+    return ExitCodes.DONE;
+  }
+
+  private void requireFlagsOfStandby() {
+    if (fromRepository.isEmpty()) {
+      throw misuse("a standby serves a backup: name it with --from-repository");
+    }
+    if (at.isPresent() && (follow || delay.isPresent())) {
+      throw misuse("--at serves one moment: leave out --follow and --delay");
+    }
+    for (String option : OF_CLUSTER) {
+      if (command.commandLine().getParseResult().hasMatchedOption(option)) {
+        throw misuse("a standby has no connection to the cluster: leave out " + option);
+      }
     }
   }
 
@@ -169,6 +255,7 @@ public final class ReplicaCommand implements Callable<Integer> {
             .listenClientUrls(listen)
             .flags(flags.toArray(String[]::new))
             .mode(mode)
+            .listener(AS_STORE)
             .pollInterval(pollInterval);
     verifyInterval.ifPresent(builder::verifyInterval);
     return forward ? builder : builder.readOnly();

@@ -1,5 +1,8 @@
 package io.lodestone.cli.replica;
 
+import io.lodestone.cli.option.ClusterOptions;
+import io.lodestone.client.EtcdConnection;
+import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Option;
 
@@ -12,7 +15,8 @@ final class ReplicaOption {
       description = "where the replica serves; default: 127.0.0.1:2389")
   private String endpoint = "127.0.0.1:2389";
 
-  List<String> endpoints() {
-    return List.of(endpoint);
+  /** Connects to the replica, with the TLS settings and the user of its cluster. */
+  EtcdConnection connect(ClusterOptions cluster) throws IOException {
+    return EtcdConnection.open(cluster.toClientOptions("--replica", List.of(endpoint)));
   }
 }

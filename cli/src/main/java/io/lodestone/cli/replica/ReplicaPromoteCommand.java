@@ -8,13 +8,16 @@ import io.lodestone.cli.restore.RestoreDisplay;
 import io.lodestone.cli.restore.RestoreSourceOptions;
 import io.lodestone.cli.restore.RestoreTargetOptions;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.replica.SourceAvailability;
+import io.lodestone.client.QuorumProbe;
+import io.lodestone.client.ReplicaControl;
+import io.lodestone.client.ReplicaState;
 import io.lodestone.restore.BackupPoint;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreResult;
 import io.lodestone.restore.RevisionBump;
 import io.lodestone.restore.TransferReport;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -27,19 +30,20 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * Implements {@code replica promote}, which makes an independent store out of a stopped replica.
+ * Implements {@code replica promote}, which makes an independent store out of a replica, running or
+ * stopped.
  */
 @Command(
     name = "promote",
     mixinStandardHelpOptions = true,
     description = {
-      "Turns the data of a stopped replica into a store, the only member of a new cluster.",
-      "Refuses while the source answers. Revisions continue above all that clients can have seen, leases start again",
-      "with their granted TTL. The replica's directory stays as it is.",
-      "For data directories of stock etcd: lodestone restore --from-replica-dir."
+      "Makes a replica or standby a store, the only member of a new cluster. Refuses while the source has a quorum.",
+      "A running one is promoted in place, on the same ports. A standby first takes the rest of the backup, unless it is paused.",
+      "With --data-dir and --store-dir, a stopped one is copied instead. For stock etcd, use 'lodestone restore --from-replica-dir'."
     },
-    footerHeading = "%nExample:%n",
+    footerHeading = "%nExamples:%n",
     footer = {
+      "  lodestone replica promote --replica 127.0.0.1:2389 --endpoints 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379",
       "  lodestone replica promote --data-dir /var/lib/replica --store-dir /var/lib/lodestone \\",
       "      --endpoints 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379",
       "  lodestone store --data-dir /var/lib/lodestone --listen-client-urls http://0.0.0.0:2379 ..."
@@ -49,17 +53,15 @@ public final class ReplicaPromoteCommand implements Callable<Integer> {
 
   @Option(
       names = "--data-dir",
-      required = true,
       paramLabel = "DIR",
-      description = "the data directory of the stopped replica")
-  private Path replicaDir = Path.of("default.replica");
+      description = "the data directory of a stopped replica")
+  private Optional<Path> replicaDir = Optional.empty();
 
   @Option(
       names = "--store-dir",
-      required = true,
       paramLabel = "DIR",
       description = "where to write the store's data directory; must be new")
-  private Path storeDir = Path.of("default.etcd");
+  private Optional<Path> storeDir = Optional.empty();
 
   @Option(
       names = "--bump-revision",
@@ -68,13 +70,15 @@ public final class ReplicaPromoteCommand implements Callable<Integer> {
       description =
           "continue N revisions higher and mark everything below as compacted, since the source may "
               + "have acknowledged writes that the replica never saw; default: 1000000. Use 0 if the replica is known to have everything; clients' watches then continue")
-  private long bumpRevision = 1_000_000;
+  private long bumpRevision = ReplicaControl.DEFAULT_BUMP;
 
   @Option(
       names = "--force",
-      description = "do not check the source; use this only if no client can reach it")
+      description =
+          "do not check the source, and go on if the backup cannot be read; use this only if no client can reach the source")
   private boolean force;
 
+  @Mixin private final ReplicaOption replica = new ReplicaOption();
   @Mixin private final ClusterOptions source = new ClusterOptions();
   @Mixin private final OutputOption output = new OutputOption();
 
@@ -87,26 +91,58 @@ public final class ReplicaPromoteCommand implements Callable<Integer> {
       throw misuse(
           "name the source with --endpoints, to prove that it no longer answers; or --force");
     }
-    List<String> answering = force ? List.of() : requireSourceUnavailable();
-    output.print(report(promote(), answering));
+    if (replicaDir.isPresent() != storeDir.isPresent()) {
+      throw misuse(
+          "give both --data-dir and --store-dir for a stopped replica, or neither for a running one");
+    }
+    if (replicaDir.isPresent()
+        && command.commandLine().getParseResult().hasMatchedOption("--replica")) {
+      throw misuse(
+          "--replica names a running replica and --data-dir a stopped one: give only one of them");
+    }
+    output.print(replicaDir.isPresent() ? copy(replicaDir.get(), storeDir.get()) : inPlace());
     return ExitCodes.DONE;
+  }
+
+  private Report inPlace() throws IOException, InterruptedException {
+    ReplicaControl.Promotion promotion;
+    try (EtcdConnection running = replica.connect(source)) {
+      ReplicaControl control = new ReplicaControl(running);
+      promotion =
+          force ? control.forcePromotion(bumpRevision) : control.promote(probe(), bumpRevision);
+    }
+    ReplicaState state = promotion.state();
+    Report report =
+        new Report()
+            .fact("replicaRevision", state.promotionRevision())
+            .fact("revision", state.revision())
+            .fact("revisionsLeftInBackup", state.unappliedRevisions());
+    state.stateAt().ifPresent(at -> report.fact("stateAt", at));
+    PrintWriter err = command.commandLine().getErr();
+    err.println(
+        "The replica takes writes now. Point your clients and a backup agent at it, and keep the old cluster stopped.");
+    err.flush();
+    return withMembers(report, promotion.answering());
+  }
+
+  private Report copy(Path from, Path into) throws IOException, InterruptedException {
+    List<String> answering = force ? List.of() : probe().requireNoQuorum();
+    return withMembers(report(promote(from, into), into), answering);
   }
 
   private ParameterException misuse(String what) {
     return new ParameterException(command.commandLine(), what);
   }
 
-  private List<String> requireSourceUnavailable() throws IOException {
-    try (EtcdConnection connection = EtcdConnection.open(source.toClientOptions())) {
-      return new SourceAvailability(connection).requireUnavailable();
-    }
+  private QuorumProbe probe() throws IOException {
+    return new QuorumProbe(source.toClientOptions());
   }
 
-  private RestoreResult promote() throws IOException, InterruptedException {
+  private RestoreResult promote(Path from, Path into) throws IOException, InterruptedException {
     try (Display display = new Display(command)) {
-      return Restore.from(RestoreSourceOptions.replica(replicaDir))
+      return Restore.from(RestoreSourceOptions.replica(from))
           .reportingTo(display)
-          .into(RestoreTargetOptions.store(storeDir))
+          .into(RestoreTargetOptions.store(into))
           .withBump(RevisionBump.of(bumpRevision))
           .run();
     }
@@ -128,18 +164,20 @@ public final class ReplicaPromoteCommand implements Callable<Integer> {
     }
   }
 
-  private Report report(RestoreResult result, List<String> answering) {
+  private static Report report(RestoreResult result, Path storeDir) {
     TransferReport transfer = result.transfer();
-    Report report =
-        new Report()
-            .fact("replicaRevision", transfer.revision())
-            .fact("revision", result.revision())
-            .fact("rows", transfer.records())
-            .fact("leases", transfer.leases())
-            .fact("users", transfer.users())
-            .fact("storeDir", storeDir)
-            .fact("seconds", transfer.elapsed().toMillis() / 1000.0)
-            .list("membersThatStillAnswer");
+    return new Report()
+        .fact("replicaRevision", transfer.revision())
+        .fact("revision", result.revision())
+        .fact("rows", transfer.records())
+        .fact("leases", transfer.leases())
+        .fact("users", transfer.users())
+        .fact("storeDir", storeDir)
+        .fact("seconds", transfer.elapsed().toMillis() / 1000.0);
+  }
+
+  private static Report withMembers(Report report, List<String> answering) {
+    report.list("membersThatStillAnswer");
     answering.forEach(member -> report.row("membersThatStillAnswer", "member", member));
     return report;
   }

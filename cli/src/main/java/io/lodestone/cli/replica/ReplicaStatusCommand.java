@@ -6,8 +6,11 @@ import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.ReplicaControl;
+import io.lodestone.client.ReplicaState;
 import io.lodestone.compare.ReplicaProof;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
@@ -19,8 +22,8 @@ import picocli.CommandLine.Mixin;
     mixinStandardHelpOptions = true,
     description = {
       "Shows the revisions of a replica and of its source, and how far the replica lags behind.",
-      "The lag in milliseconds is how long the replica took, now, to have what the source had.",
-      "With --verify-interval, also at which revision and when it was last found equal to its source."
+      "The lag in milliseconds is how long the replica took just now to catch up with the source.",
+      "A standby is compared with its backup instead, and needs no --endpoints."
     },
     footerHeading = "%nExample:%n",
     footer = "  lodestone replica status --replica 127.0.0.1:2389 --endpoints 10.0.0.1:2379")
@@ -31,26 +34,34 @@ public final class ReplicaStatusCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    try (EtcdConnection theirs = EtcdConnection.open(source.toClientOptions());
-        EtcdConnection ours =
-            EtcdConnection.open(source.toClientOptions("--replica", replica.endpoints()))) {
-      long sourceRevision = theirs.revision();
-      StatusResponse status = ours.status(ours.endpoints().get(0));
-      long applied = status.getHeader().getRevision();
+    try (EtcdConnection ours = replica.connect(source)) {
+      Optional<ReplicaState> sourceless =
+          new ReplicaControl(ours)
+              .status()
+              .filter(state -> state.backup().isPresent() || state.isPromoted());
       Report report =
-          new Report()
-              .fact("clusterId", Long.toHexString(status.getHeader().getClusterId()))
-              .fact("sameCluster", status.getHeader().getClusterId() == theirs.clusterId())
-              .fact("appliedRevision", applied)
-              .fact("sourceRevision", sourceRevision)
-              .fact("lagRevisions", Math.max(0, sourceRevision - applied))
-              .fact("lagMillis", applied >= sourceRevision ? 0 : catchUpMillis(ours));
+          sourceless.isPresent() ? ReplicaReports.of(sourceless.get()) : comparedWithSource(ours);
       ReplicaProof.of(ours)
           .ifPresent(
               proof ->
                   report.fact("provedRevision", proof.revision()).fact("provedAt", proof.at()));
       output.print(report);
       return ExitCodes.DONE;
+    }
+  }
+
+  private Report comparedWithSource(EtcdConnection ours) throws IOException {
+    try (EtcdConnection theirs = EtcdConnection.open(source.toClientOptions())) {
+      long sourceRevision = theirs.revision();
+      StatusResponse status = ours.status(ours.endpoints().get(0));
+      long applied = status.getHeader().getRevision();
+      return new Report()
+          .fact("clusterId", Long.toHexString(status.getHeader().getClusterId()))
+          .fact("sameCluster", status.getHeader().getClusterId() == theirs.clusterId())
+          .fact("appliedRevision", applied)
+          .fact("sourceRevision", sourceRevision)
+          .fact("lagRevisions", Math.max(0, sourceRevision - applied))
+          .fact("lagMillis", applied >= sourceRevision ? 0 : catchUpMillis(ours));
     }
   }
 

@@ -34,8 +34,7 @@ public final class ReplicaVerifyCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     try (ScratchDirectory work = ScratchDirectory.create("verify");
         EtcdConnection theirs = EtcdConnection.open(source.toClientOptions());
-        EtcdConnection ours =
-            EtcdConnection.open(source.toClientOptions("--replica", replica.endpoints()))) {
+        EtcdConnection ours = replica.connect(source)) {
       ComparisonResult outcome =
           ClusterComparison.ofReplica(theirs, ours, work.path()).newestKeys();
       output.print(report(outcome));

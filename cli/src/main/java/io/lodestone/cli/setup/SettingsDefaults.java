@@ -36,6 +36,7 @@ public final class SettingsDefaults {
   private static final String CLUSTER = "--cluster";
   private static final String CONFIG = "--config";
   private static final String REPOSITORY = "--repository";
+  private static final String OF_STANDBY = "--from-repository";
   private static final String ENDPOINTS = "--endpoints";
   private static final String CLUSTER_HELP =
       "take endpoints, certificates, repository and key from this cluster of the settings; other"
@@ -150,7 +151,11 @@ public final class SettingsDefaults {
       options.put(REPOSITORY, named.repositoryAddress());
       named.keyset().ifPresent(keyset -> options.put("--keyset", keyset));
     }
-    if (has(command, ENDPOINTS) && (explicit || !given.containsKey(ENDPOINTS))) {
+    if (Stream.of("--follow", "--delay", "--at").anyMatch(given::containsKey)
+        && has(command, OF_STANDBY)) {
+      options.put(OF_STANDBY, named.repositoryAddress());
+      named.keyset().ifPresent(keyset -> options.put("--keyset", keyset));
+    } else if (has(command, ENDPOINTS) && (explicit || !given.containsKey(ENDPOINTS))) {
       addSource(named, given, options);
       if (has(command, "--take-over")) {
         named.prefix().ifPresent(prefix -> options.put("--prefix", prefix));

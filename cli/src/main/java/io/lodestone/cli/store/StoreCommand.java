@@ -71,7 +71,7 @@ public final class StoreCommand implements Callable<Integer> {
       command.root().commandLine().printVersionHelp(command.commandLine().getOut());
       return ExitCodes.DONE;
     }
-    Thread.setDefaultUncaughtExceptionHandler(StoreCommand::end);
+    endOnLostThread();
     StoreConfig config = StoreConfig.read(flags, System.getenv());
     boolean warmUp = wantsWarmUp();
     StoreLogging.use(config.log());
@@ -93,6 +93,11 @@ public final class StoreCommand implements Callable<Integer> {
       log().atInfo().log("was stopped while it started");
     }
     return ExitCodes.DONE;
+  }
+
+  /** Makes the process end if one of its threads fails. */
+  public static void endOnLostThread() {
+    Thread.setDefaultUncaughtExceptionHandler(StoreCommand::end);
   }
 
   private static boolean wantsWarmUp() {

@@ -15,5 +15,7 @@ public enum ClientRemedy implements Remedy {
   /** Switch a proxy although the new cluster is behind. */
   FORCE_PROXY_SWITCH,
   /** Look at a proxy's status. */
-  PROXY_STATUS
+  PROXY_STATUS,
+  /** Promote a replica without knowing that its source is gone. */
+  FORCE_PROMOTION
 }

@@ -246,7 +246,8 @@ public final class EtcdConnection implements AutoCloseable {
     return ask(endpoint, method, request, options.callTimeout());
   }
 
-  private <Q extends Message, A extends Message> A ask(
+  /** The same for a request that may take longer than usual. */
+  public <Q extends Message, A extends Message> A ask(
       Endpoint endpoint, MethodDescriptor<Q, A> method, Q request, Duration timeout) {
     Call<Q, A> call = new Call<>(method, request, timeout, Channels.MAX_ANSWER_BYTES);
     return withAuthRetries(endpoint, call, channel(endpoint));

@@ -12,6 +12,8 @@ public enum ReplicaRemedy implements Remedy {
   WATCH_MODE,
   /** Follow the source as a Raft learner. */
   RAFT_MODE,
+  /** Follow a backup repository. */
+  STANDBY,
   /** Remove the learner from its cluster, and forget its membership. */
   LEAVE,
   /** Name another repository for the first base, or none. */

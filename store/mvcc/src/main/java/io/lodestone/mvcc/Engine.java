@@ -14,6 +14,7 @@ import io.lodestone.mvcc.apply.Alarms;
 import io.lodestone.mvcc.apply.Applier;
 import io.lodestone.mvcc.apply.ApplyBatch;
 import io.lodestone.mvcc.apply.NonKeyState;
+import io.lodestone.mvcc.apply.PromotionApplier;
 import io.lodestone.mvcc.apply.QuotaCheck;
 import io.lodestone.mvcc.apply.ReplicatedChangeApplier;
 import io.lodestone.mvcc.compaction.Compactor;
@@ -318,6 +319,25 @@ public final class Engine implements AutoCloseable {
       throw takenBack(e.getCause());
     }
     broken = false;
+  }
+
+  /**
+   * Makes an engine that has followed another store the first member of a new cluster, durably; see
+   * {@link PromotionApplier}. Does nothing if that was done before. Like {@link #apply} in
+   * everything else.
+   *
+   * @param revision where the store continues. If that is above {@link #revision}, the history is
+   *     compacted, and all watches end
+   */
+  public void promote(long revision) throws IOException {
+    if (appliedTerm() > 0) {
+      return;
+    }
+    boolean skips = revision > revision();
+    attempt(() -> new PromotionApplier(batch, nonKeyState).apply(revision), Durability.SYNCED);
+    if (skips) {
+      listeners.forEach(listener -> listener.skipped(revision));
+    }
   }
 
   /** Discards what {@link #followBeginning} has accepted: the revision will not be completed. */

@@ -7,6 +7,7 @@ import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.server.cluster.MembersFile.Stored;
 import io.lodestone.server.config.StoreConfig;
 import java.net.URI;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.TreeSet;
 
@@ -45,6 +46,21 @@ final class InitialMembership {
             .orElseThrow()
             .getID();
     return new Stored(cluster.clusterId(), localId, members);
+  }
+
+  /**
+   * The only member of the cluster that a promoted replica begins. The cluster's id is random: one
+   * that is derived from flags could equal that of the lost cluster.
+   */
+  static Stored ofPromotedReplica(StoreConfig config, long replicaId) {
+    Member self =
+        Member.newBuilder()
+            .setID(replicaId)
+            .addAllPeerURLs(
+                config.advertisePeerUrls().stream().map(URI::toString).sorted().toList())
+            .build();
+    long clusterId = new SecureRandom().nextLong(1, Long.MAX_VALUE);
+    return new Stored(clusterId, replicaId, List.of(published(self, config)));
   }
 
   /** Fails if the advertised URLs do not match the initial cluster; the message is etcd's. */

@@ -1,45 +1,50 @@
 package io.lodestone.server;
 
+import io.grpc.BindableService;
+import io.lodestone.auth.TokenProvider;
 import io.lodestone.mvcc.Engine;
-import io.lodestone.mvcc.EngineView;
-import io.lodestone.ports.CloseStack;
+import io.lodestone.mvcc.EngineOptions;
 import io.lodestone.ports.Listeners;
 import io.lodestone.ports.transport.ListenUrl;
-import io.lodestone.revisions.StreamOrigin;
-import io.lodestone.server.call.ResponseHeaders;
 import io.lodestone.server.cluster.FixedMembership;
+import io.lodestone.server.cluster.MembersFile.Stored;
+import io.lodestone.server.cluster.SwitchableMembership;
 import io.lodestone.server.config.StoreConfig;
 import io.lodestone.server.forward.ForwardedMethods;
-import io.lodestone.server.forward.SourceCluster;
+import io.lodestone.server.forward.ReplicaAdminService;
+import io.lodestone.server.forward.ReplicaLogins;
+import io.lodestone.server.forward.ReplicaSource;
 import io.lodestone.server.forward.SourceProposals;
 import io.lodestone.server.forward.SourceTokens;
 import io.lodestone.server.forward.StatusTrailers;
 import io.lodestone.server.lease.LeaseTimes;
-import io.lodestone.server.maintenance.EngineSnapshotWriter;
-import io.lodestone.server.maintenance.ReportedVersion;
-import io.lodestone.server.maintenance.Snapshots;
-import io.lodestone.server.metrics.ServerMetrics;
+import io.lodestone.server.lease.SwitchableLeaseTimes;
+import io.lodestone.server.metrics.MemberMetrics;
+import io.lodestone.server.proposal.SwitchableProposals;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
- * Serves a copy of another cluster, the source. Answers reads and watches itself, and forwards all
- * other calls to the source. Leases expire here only if they expire in the source, and history is
- * compacted here only if the source compacts it. Thread-safe.
+ * Serves a copy of another cluster, the source. Answers reads and watches itself, and forwards or
+ * refuses all other calls. Leases expire here only if they expire in the source, and history is
+ * compacted here only if the source compacts it. {@link #promote} makes it a store, with the same
+ * ports, connections and engine. Thread-safe.
  */
 public final class ReplicaServer implements AutoCloseable {
-  private final CloseStack closeables = new CloseStack();
-  private final ServerMetrics metrics;
-  private final ServerThreadPools pools =
-      new ServerThreadPools(Runtime.getRuntime().availableProcessors());
   private final StoreConfig config;
-  private final Engine engine;
+  private final Identity identity;
+  private final ReplicaSource source;
   private final StatusTrailers facts = new StatusTrailers();
-  private final Listeners listeners;
+  private final SwitchableMembership membership;
+  private final ServedReplica parts;
+  private volatile Optional<StoreServer> store = Optional.empty();
+  private volatile boolean promoted;
 
   /** Which copy of which cluster this is. Immutable. */
   public record Identity(long clusterId, long replicaId) {}
@@ -47,6 +52,11 @@ public final class ReplicaServer implements AutoCloseable {
   /** Fails with a hint if a server with these settings could not listen. */
   public static void requireUsable(StoreConfig config) {
     Listeners.requireUsable(config.listeners());
+  }
+
+  /** The options for an engine that may be promoted. */
+  public static EngineOptions engineOptions(StoreConfig config, Identity identity) {
+    return StoreServer.engineOptions(config, identity.replicaId());
   }
 
   /**
@@ -57,92 +67,55 @@ public final class ReplicaServer implements AutoCloseable {
    * @param forwards whether calls that change something are forwarded to the source, or refused
    */
   public ReplicaServer(
-      StoreConfig config, Engine engine, Identity identity, SourceCluster source, boolean forwards)
+      StoreConfig config,
+      Engine engine,
+      Identity identity,
+      ReplicaSource source,
+      boolean forwards,
+      ReplicaAdminService.Commands commands)
       throws IOException {
     this.config = config;
-    this.engine = engine;
-    this.metrics = new ServerMetrics(config.extensiveMetrics());
-    closeables.add(pools);
-    try {
-      listeners = closeables.add(listeners(identity, source, forwards));
-    } catch (IOException | RuntimeException e) {
-      closeables.close();
-      throw e;
-    }
-  }
-
-  private Listeners listeners(Identity identity, SourceCluster source, boolean forwards)
-      throws IOException {
-    SourceTokens tokens = closeables.add(new SourceTokens(config.authTokenTtl()));
-    engine.auth().useTokens(tokens);
-    SourceProposals proposals = new SourceProposals(source, engine);
-    ForwardedMethods forwarding =
-        new ForwardedMethods(source, forwards, () -> engine.auth().view().enabled(), tokens);
-    describe(identity, source, proposals);
-    Services services = services(identity, proposals, tokens);
-    services.listeners.forEach(engine::listen);
-    closeables.add(services.watches);
-    services.watches.start();
-    return new Listeners(
-        config.listeners(),
-        services.all.stream().map(forwarding::over).map(facts::over).toList(),
-        List.of(),
-        StorePages.of(new Health(engine, proposals, () -> false, source::fault, metrics), metrics),
-        metrics.grpc());
-  }
-
-  private void describe(Identity identity, SourceCluster source, SourceProposals proposals) {
-    metrics.describe(
-        proposals,
-        Long.toHexString(identity.replicaId()),
-        ReportedVersion.SERVER,
-        ReportedVersion.CLUSTER);
-    metrics.gauge(
+    this.identity = identity;
+    this.source = source;
+    membership =
+        new SwitchableMembership(
+            new FixedMembership(engine.members().all(), Clock.systemUTC(), members -> {}));
+    SwitchableProposals proposals =
+        new SwitchableProposals(new SourceProposals(source, engine, identity.replicaId()));
+    SwitchableLeaseTimes leaseTimes = new SwitchableLeaseTimes(LeaseTimes.of(engine.leases()));
+    RunningServices serving =
+        new RunningServices(
+            config,
+            engine,
+            new RunningServices.Identity(identity.clusterId(), identity.replicaId()),
+            membership,
+            leaseTimes,
+            proposals,
+            new MemberMetrics(),
+            new ReplicaRole(engine, forwards, commands));
+    parts = new ServedReplica(engine, serving, proposals, leaseTimes, membership);
+    gauge(
         "lodestone_replica_staleness_seconds",
-        "Since when the copy is not known to be what the source is.",
-        () -> source.staleness().toMillis() / 1000.0);
+        "For how long the copy has not been known to be up to date.",
+        () -> promoted ? 0 : source.staleness().toMillis() / 1000.0);
+    gauge(
+        "lodestone_replica_fault",
+        "1 while the copy needs a person; /health has the reason.",
+        () -> fault().isPresent() ? 1 : 0);
   }
 
-  private Services services(Identity identity, SourceProposals proposals, SourceTokens tokens)
-      throws IOException {
-    ResponseHeaders headers =
-        new ResponseHeaders(
-            identity.clusterId(), identity.replicaId(), proposals::term, this::revision);
-    StreamOrigin origin =
-        new StreamOrigin(identity.clusterId(), identity.replicaId(), ReportedVersion.SERVER);
-    FixedMembership sources =
-        new FixedMembership(engine.members().all(), Clock.systemUTC(), members -> {});
-    Snapshots snapshots =
-        new Snapshots(
-            config.dataDir().resolve("snapshots"),
-            new EngineSnapshotWriter(engine, sources::members, origin, Clock.systemUTC()));
-    return new Services(
-        config,
-        engine,
-        proposals,
-        sources,
-        LeaseTimes.of(engine.leases()),
-        tokens,
-        snapshots,
-        headers,
-        metrics,
-        pools);
-  }
-
-  private long revision() {
-    try (EngineView view = engine.view()) {
-      return view.revision();
-    }
+  private Optional<String> fault() {
+    return promoted ? Optional.empty() : source.fault();
   }
 
   /** Adds a metric of the replica's own. */
   public void gauge(String name, String help, DoubleSupplier value) {
-    metrics.gauge(name, help, value);
+    parts.serving().metrics().gauge(name, help, value);
   }
 
   /** Adds a metric of the replica's own that only rises. */
   public void counter(String name, String help, DoubleSupplier value) {
-    metrics.counter(name, help, value);
+    parts.serving().metrics().counter(name, help, value);
   }
 
   /** Adds a value to each response of Status, in the trailer {@code name}, if it is known. */
@@ -152,17 +125,101 @@ public final class ReplicaServer implements AutoCloseable {
 
   /** Opens the ports. When this returns, clients can connect. */
   public void start() throws IOException {
-    listeners.start();
+    parts.serving().openPorts();
   }
 
   /** The URLs for clients, with the actual ports; only after {@link #start}. */
   public List<ListenUrl> clientUrls() {
-    return listeners.clientUrls();
+    return parts.serving().clientUrls();
+  }
+
+  /** Names another cluster in all further responses, for a copy that follows a migration. */
+  public void useClusterId(long clusterId) {
+    parts.serving().useClusterId(clusterId);
+  }
+
+  /**
+   * Makes this server the only member of a new cluster. Nothing may be applied to the engine from
+   * now on. If this fails, the process has to end; the data directory then holds either the replica
+   * or the store.
+   *
+   * @param engineDirectory where the engine lies, within the data directory
+   * @param revision where the store continues; see {@link Engine#promote}
+   * @return the store, which takes writes; closing this server closes it
+   */
+  public synchronized StoreServer promote(Path engineDirectory, long revision) throws IOException {
+    Stored self = InitialMembership.ofPromotedReplica(config, identity.replicaId());
+    parts.engine().sync();
+    new PromotedDirectory(config.dataDir()).commit(engineDirectory, self, revision);
+    parts.engine().promote(revision);
+    useClusterId(self.clusterId());
+    StoreServer started = StoreServer.takeOver(config, self, parts);
+    store = Optional.of(started);
+    promoted = true;
+    return started;
   }
 
   /** Ends all calls. */
   @Override
   public synchronized void close() {
-    closeables.close();
+    store.ifPresentOrElse(StoreServer::close, this::closeReplica);
+  }
+
+  private void closeReplica() {
+    try {
+      parts.serving().closePorts();
+    } finally {
+      parts.serving().close();
+    }
+  }
+
+  private final class ReplicaRole implements ServerRole {
+    private final Engine engine;
+    private final boolean forwards;
+    private final ReplicaAdminService.Commands commands;
+    private Optional<SourceTokens> tokens = Optional.empty();
+
+    ReplicaRole(Engine engine, boolean forwards, ReplicaAdminService.Commands commands) {
+      this.engine = engine;
+      this.forwards = forwards;
+      this.commands = commands;
+    }
+
+    @Override
+    public boolean isMember() {
+      return promoted;
+    }
+
+    @Override
+    public TokenProvider tokens(TokenProvider configured) {
+      SourceTokens both =
+          new SourceTokens(
+              config.authTokenTtl(),
+              configured,
+              this::isMember,
+              () -> promoted && membership.members().size() > 1);
+      tokens = Optional.of(both);
+      return both;
+    }
+
+    @Override
+    public List<BindableService> served(Services services) {
+      ForwardedMethods forwarding =
+          new ForwardedMethods(
+              source,
+              forwards,
+              () -> engine.auth().view().enabled(),
+              new ReplicaLogins(services.logins, tokens.orElseThrow(), services.headers),
+              this::isMember);
+      return Stream.concat(
+              services.all.stream().map(forwarding::over).map(facts::over),
+              Stream.of(new ReplicaAdminService(commands, services.access)))
+          .toList();
+    }
+
+    @Override
+    public Optional<String> fault() {
+      return ReplicaServer.this.fault();
+    }
   }
 }

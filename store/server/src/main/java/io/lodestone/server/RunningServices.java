@@ -30,7 +30,6 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -56,6 +55,7 @@ final class RunningServices implements AutoCloseable {
   private final MemberMetrics memberMetrics;
   private final Services services;
   private final Listeners ports;
+  private final ServerRole role;
 
   /** Which member of which cluster serves. Immutable. */
   record Identity(long clusterId, long memberId) {}
@@ -69,6 +69,28 @@ final class RunningServices implements AutoCloseable {
       Proposals proposals,
       MemberMetrics memberMetrics)
       throws IOException {
+    this(
+        config,
+        engine,
+        identity,
+        membership,
+        leaseTimes,
+        proposals,
+        memberMetrics,
+        ServerRole.MEMBER);
+  }
+
+  RunningServices(
+      StoreConfig config,
+      Engine engine,
+      Identity identity,
+      Membership membership,
+      LeaseTimes leaseTimes,
+      Proposals proposals,
+      MemberMetrics memberMetrics,
+      ServerRole role)
+      throws IOException {
+    this.role = role;
     this.config = config;
     this.engine = engine;
     this.identity = identity;
@@ -78,34 +100,44 @@ final class RunningServices implements AutoCloseable {
     closeables.add(pools);
     try {
       TokenProvider tokens =
-          closeables.add(
-              TokenSpec.parse(config.authTokenSpec())
-                  .open(config.authTokenTtl(), new SecureRandom(), Clock.systemUTC()));
+          role.tokens(
+              closeables.add(
+                  TokenSpec.parse(config.authTokenSpec())
+                      .open(config.authTokenTtl(), new SecureRandom(), Clock.systemUTC())));
       engine.auth().useTokens(tokens);
       services = services(membership, leaseTimes, tokens);
       services.listeners.forEach(engine::listen);
       closeables.add(services.watches);
       services.watches.start();
-      LeaderInterceptor leader = new LeaderInterceptor(proposals::leader);
+      LeaderInterceptor leader = new LeaderInterceptor(this::requiredLeader);
       every(config.electionTimeout(), leader::tick);
       ports =
           new Listeners(
               config.listeners(),
-              services.all,
+              role.served(services),
               List.of(
                   new TokenInterceptor(
                       tokens::neededIndex, engine::appliedIndex, loginTimeout(config), pools.timer),
                   leader,
-                  new LearnerInterceptor(proposals::learns)),
+                  new LearnerInterceptor(this::isLearner)),
               StorePages.of(
-                  new Health(engine, proposals, proposals::learns, Optional::empty, metrics),
-                  metrics),
+                  new Health(engine, proposals, this::isLearner, role::fault, metrics), metrics),
               metrics.grpc());
       startTicks();
     } catch (IOException | RuntimeException e) {
       closeables.close();
       throw e;
     }
+  }
+
+  /** A replica serves without a leader, so it stands in for one itself. */
+  private long requiredLeader() {
+    return role.isMember() ? proposals.leader() : identity.memberId();
+  }
+
+  /** Returns whether this is a member without a vote, which serves far less than a replica. */
+  private boolean isLearner() {
+    return role.isMember() && proposals.learns();
   }
 
   /**
@@ -207,6 +239,15 @@ final class RunningServices implements AutoCloseable {
     ports.drain();
   }
 
+  ServerMetrics metrics() {
+    return metrics;
+  }
+
+  /** Names another cluster in all further responses. Thread-safe. */
+  void useClusterId(long clusterId) {
+    services.headers.useClusterId(clusterId);
+  }
+
   /** The metrics that exist longer than this object. */
   MemberMetrics memberMetrics() {
     return memberMetrics;
@@ -216,7 +257,7 @@ final class RunningServices implements AutoCloseable {
   void logStart() {
     log.atInfo()
         .addKeyValue("local-member-id", Long.toHexString(identity.memberId()))
-        .addKeyValue("cluster-id", Long.toHexString(identity.clusterId()))
+        .addKeyValue("cluster-id", Long.toHexString(services.headers.clusterId()))
         .addKeyValue("name", config.name())
         .addKeyValue("client-urls", config.advertiseClientUrls())
         .addKeyValue("term", proposals.term())

@@ -54,6 +54,7 @@ final class Services {
 
   final ResponseHeaders headers;
   final Access access;
+  final Authenticator logins;
   final ProposalSubmitter submissions;
   final Proposals proposals;
   final LeaseExpiry leaseExpiry;
@@ -76,7 +77,7 @@ final class Services {
       ServerThreadPools pools) {
     this.headers = headers;
     this.proposals = proposals;
-    Authenticator logins =
+    logins =
         new Authenticator(() -> engine.auth().view(), tokens, config.bcryptCost(), pools.logins);
     access = new Access(() -> engine.auth().view(), logins, id -> keysOf(engine.leases(), id));
     RequestIds ids = new RequestIds(headers.memberId(), System.currentTimeMillis());

@@ -96,9 +96,7 @@ final class StandaloneMember implements RunningMember {
       engine = closeables.add(Engine.open(dataDir.engine(), options));
       environment.files().keep(DirectoryLock.file(dataDir.engine()));
       direct = newLog();
-      alone =
-          new FixedMembership(
-              self.members(), Clock.systemUTC(), members -> write(file, self, members));
+      alone = membership(file, self);
       proposals = new SwitchableProposals(through(direct));
       leaseTimes = new SwitchableLeaseTimes(LeaseTimes.of(engine.leases()));
       serving =
@@ -111,10 +109,7 @@ final class StandaloneMember implements RunningMember {
                   leaseTimes,
                   proposals,
                   new MemberMetrics()));
-      engine.leases().promote(Duration.ZERO);
-      direct.start();
-      closeables.add(this::closeLog);
-      closeables.add(serving::closePorts);
+      startWriting();
       environment.startup().close();
       serving.openPorts();
       serving.logStart();
@@ -122,6 +117,47 @@ final class StandaloneMember implements RunningMember {
       closeables.close();
       throw e;
     }
+  }
+
+  /**
+   * Takes over the engine, services and ports of a replica that was just promoted. When this
+   * returns, it takes writes, and this object closes all of them.
+   */
+  StandaloneMember(
+      StoreConfig config,
+      Stored self,
+      EngineOptions options,
+      MemberEnvironment environment,
+      ServedReplica replica)
+      throws IOException {
+    this.config = config;
+    this.self = self;
+    this.options = options;
+    this.environment = environment;
+    this.dataDir = new DataDirectory(config.dataDir());
+    environment.files().keep(DirectoryLock.file(dataDir.engine()));
+    engine = closeables.add(replica.engine());
+    serving = closeables.add(replica.serving());
+    proposals = replica.proposals();
+    leaseTimes = replica.leaseTimes();
+    alone = membership(new MembersFile(dataDir.members()), self);
+    direct = newLog();
+    startWriting();
+    replica.membership().goOn(new GrowableMembership(alone, this::grow));
+    proposals.goOn(through(direct));
+    serving.logStart();
+  }
+
+  private synchronized void startWriting() {
+    engine.leases().promote(Duration.ZERO);
+    direct.start();
+    closeables.add(this::closeLog);
+    closeables.add(serving::closePorts);
+  }
+
+  private static FixedMembership membership(MembersFile file, Stored self) {
+    return new FixedMembership(
+        self.members(), Clock.systemUTC(), members -> write(file, self, members));
   }
 
   private static void write(MembersFile file, Stored self, List<Member> members) {

@@ -56,9 +56,32 @@ public final class StoreServer implements AutoCloseable {
     DataDirectory dataDir = new DataDirectory(config.dataDir());
     dataDir.requireNotOfEtcd();
     dataDir.requireNotHalfRestored();
+    PromotedDirectory promoted = new PromotedDirectory(config.dataDir());
+    promoted.requireNotOfReplica();
     Listeners.requireUsable(config.listeners());
     PrivateFiles.createDirectories(config.dataDir());
+    promoted.finish();
     return new StoreServer(config, reachable);
+  }
+
+  /** Continues a replica that was just promoted, on its open ports. */
+  static StoreServer takeOver(StoreConfig config, Stored self, ServedReplica replica)
+      throws IOException {
+    return new StoreServer(config, self, replica);
+  }
+
+  private StoreServer(StoreConfig config, Stored self, ServedReplica replica) throws IOException {
+    this.config = config;
+    StartupPorts startup = new StartupPorts(config);
+    files = new DataDirectoryWatch(lost -> endByItself(Optional.of(lost)));
+    try {
+      MemberEnvironment environment = new MemberEnvironment(startup, files, this::endByItself);
+      member = new StandaloneMember(config, self, options(self), environment, replica);
+    } catch (IOException | RuntimeException e) {
+      files.close();
+      throw e;
+    }
+    started.complete(null);
   }
 
   private StoreServer(StoreConfig config, boolean reachable) throws IOException {
@@ -112,9 +135,13 @@ public final class StoreServer implements AutoCloseable {
   }
 
   private EngineOptions options(Stored self) {
+    return engineOptions(config, self.localId());
+  }
+
+  static EngineOptions engineOptions(StoreConfig config, long memberId) {
     return new EngineOptions(
         config.electionTimeout().multipliedBy(3).dividedBy(2),
-        self.localId(),
+        memberId,
         config.limits().quotaBytes(),
         config.bcryptCost(),
         EngineOptions.DEFAULT.cacheBytes());

@@ -274,11 +274,20 @@ public final class WatchHub implements ChangeListener, AutoCloseable {
    * changes were dropped.
    */
   private void overrun(long revision) {
-    LOG.atWarn()
-        .addKeyValue("from", head + 1)
-        .addKeyValue("to", revision)
-        .log("watchers cannot keep up with changes and read them from history");
+    if (!synced.isEmpty() && !isCompactedAt(revision)) {
+      LOG.atWarn()
+          .addKeyValue("from", head + 1)
+          .addKeyValue("to", revision)
+          .log("watchers cannot keep up with changes and read them from history");
+    }
     unsync(revision);
+  }
+
+  /** A promotion skips revisions that never existed, and compacts at the last of them. */
+  private boolean isCompactedAt(long revision) {
+    try (EngineView view = views.get()) {
+      return view.compactRevision() >= revision;
+    }
   }
 
   /** Advances to {@code revision}, and makes the synced watchers read up to it from the history. */

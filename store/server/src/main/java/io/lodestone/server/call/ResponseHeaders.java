@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  * the store's revision. Thread-safe.
  */
 public final class ResponseHeaders {
-  private final long clusterId;
+  private volatile long clusterId;
   private final long memberId;
   private final LongSupplier term;
   private final LongSupplier revision;
@@ -29,6 +29,11 @@ public final class ResponseHeaders {
 
   public long clusterId() {
     return clusterId;
+  }
+
+  /** Names another cluster from now on, as a promoted replica does. */
+  public void useClusterId(long id) {
+    clusterId = id;
   }
 
   public long memberId() {

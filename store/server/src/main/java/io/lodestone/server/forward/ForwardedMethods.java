@@ -2,11 +2,13 @@ package io.lodestone.server.forward;
 
 import io.grpc.BindableService;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ClientCalls;
@@ -29,13 +31,15 @@ import io.lodestone.api.v3lockpb.LockGrpc;
 import io.lodestone.ports.call.CallStatus;
 import io.lodestone.ports.call.Caller;
 import io.lodestone.ports.call.ReadOnlyTxns;
+import io.lodestone.server.call.LearnerInterceptor;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
  * Forwards calls from a replica to the source cluster if the replica's copy cannot answer them. The
- * source sees them as calls of the original caller. If forwarding is off, they are refused as by
- * etcd's learners. Thread-safe.
+ * source sees them as calls of the original caller. If forwarding is off, or there is no running
+ * source, they are refused as by etcd's learners. A promoted replica answers all calls itself.
+ * Thread-safe.
  *
  * <p>A forwarded call has no login except the token of its caller. Without a token, the source
  * would take it for a call of the replica itself. So while authentication is on, the replica
@@ -71,21 +75,27 @@ public final class ForwardedMethods {
   private static final Set<MethodDescriptor<?, ?>> BETTER_ASKED =
       Set.of(LeaseGrpc.getLeaseTimeToLiveMethod(), ClusterGrpc.getMemberListMethod());
 
-  private final SourceCluster source;
+  private final ReplicaSource source;
   private final boolean enabled;
   private final BooleanSupplier authEnabled;
-  private final SourceTokens tokens;
+  private final ReplicaLogins logins;
+  private final BooleanSupplier promoted;
 
   /**
    * @param enabled whether to forward; logins are forwarded even if not
    * @param authEnabled whether authentication is on, as far as the copy knows
    */
   public ForwardedMethods(
-      SourceCluster source, boolean enabled, BooleanSupplier authEnabled, SourceTokens tokens) {
+      ReplicaSource source,
+      boolean enabled,
+      BooleanSupplier authEnabled,
+      ReplicaLogins logins,
+      BooleanSupplier promoted) {
     this.source = source;
-    this.enabled = enabled;
+    this.enabled = enabled && source.cluster().isPresent();
     this.authEnabled = authEnabled;
-    this.tokens = tokens;
+    this.logins = logins;
+    this.promoted = promoted;
   }
 
   /** Returns the service with some of its methods forwarded to the source. */
@@ -97,9 +107,19 @@ public final class ForwardedMethods {
     ServerServiceDefinition.Builder builder =
         ServerServiceDefinition.builder(local.getServiceDescriptor());
     for (ServerMethodDefinition<?, ?> method : local.getMethods()) {
-      builder.addMethod(over(service, method));
+      builder.addMethod(untilPromoted(method, over(service, method)));
     }
     return builder.build();
+  }
+
+  @SuppressWarnings("unchecked") // both are definitions of the same method
+  private <Q, A> ServerMethodDefinition<Q, A> untilPromoted(
+      ServerMethodDefinition<Q, A> local, ServerMethodDefinition<?, ?> replica) {
+    ServerCallHandler<Q, A> before = (ServerCallHandler<Q, A>) replica.getServerCallHandler();
+    return local.withServerCallHandler(
+        (call, headers) ->
+            (promoted.getAsBoolean() ? local.getServerCallHandler() : before)
+                .startCall(call, headers));
   }
 
   private ServerMethodDefinition<?, ?> over(
@@ -109,6 +129,10 @@ public final class ForwardedMethods {
       return ServerMethodDefinition.create(
           AuthGrpc.getAuthenticateMethod(), ServerCalls.asyncUnaryCall(this::authenticate));
     }
+    if (descriptor.getFullMethodName().equals(KVGrpc.getRangeMethod().getFullMethodName())
+        && !source.servesLinearizableReads()) {
+      return serializableOnly(method);
+    }
     if (descriptor.equals(KVGrpc.getTxnMethod()) && service instanceof KVGrpc.AsyncService kv) {
       return ServerMethodDefinition.create(
           KVGrpc.getTxnMethod(),
@@ -117,6 +141,17 @@ public final class ForwardedMethods {
     }
     boolean change = SERVICES.contains(descriptor.getServiceName()) || CHANGES.contains(descriptor);
     return change || (enabled && BETTER_ASKED.contains(descriptor)) ? elsewhere(method) : method;
+  }
+
+  private static <Q, A> ServerMethodDefinition<Q, A> serializableOnly(
+      ServerMethodDefinition<Q, A> range) {
+    LearnerInterceptor learner = new LearnerInterceptor(() -> true);
+    return range.withServerCallHandler(
+        (call, headers) -> learner.interceptCall(call, headers, range.getServerCallHandler()));
+  }
+
+  private Channel channel() {
+    return source.cluster().orElseThrow().channel();
   }
 
   private <Q, A> ServerMethodDefinition<Q, A> elsewhere(ServerMethodDefinition<Q, A> method) {
@@ -131,8 +166,7 @@ public final class ForwardedMethods {
       call.close(CallStatus.of(e), new Metadata());
       return new ServerCall.Listener<>() {};
     }
-    ClientCall<Q, A> onward =
-        source.channel().newCall(call.getMethodDescriptor(), CallOptions.DEFAULT);
+    ClientCall<Q, A> onward = channel().newCall(call.getMethodDescriptor(), CallOptions.DEFAULT);
     return ForwardedCall.start(call, onward, callersToken());
   }
 
@@ -152,7 +186,8 @@ public final class ForwardedMethods {
   }
 
   private void txn(KVGrpc.AsyncService local, TxnRequest request, StreamObserver<TxnResponse> out) {
-    if (ReadOnlyTxns.isReadOnly(request)) {
+    if (ReadOnlyTxns.isReadOnly(request)
+        && (source.servesLinearizableReads() || ReadOnlyTxns.isSerializable(request))) {
       local.txn(request, out);
       return;
     }
@@ -166,32 +201,17 @@ public final class ForwardedMethods {
   }
 
   private void authenticate(AuthenticateRequest request, StreamObserver<AuthenticateResponse> out) {
-    forward(
-        AuthGrpc.getAuthenticateMethod(),
-        request,
-        new StreamObserver<AuthenticateResponse>() {
-          @Override
-          public void onNext(AuthenticateResponse response) {
-            tokens.remember(response.getToken(), request.getName());
-            out.onNext(response);
-          }
-
-          @Override
-          public void onError(Throwable failure) {
-            out.onError(failure);
-          }
-
-          @Override
-          public void onCompleted() {
-            out.onCompleted();
-          }
-        });
+    if (source.cluster().filter(cluster -> cluster.leader() != 0).isPresent()) {
+      forward(AuthGrpc.getAuthenticateMethod(), request, logins.forwarded(request, out));
+    } else {
+      logins.logInHere(request, out);
+    }
   }
 
   private <Q, A> void forward(MethodDescriptor<Q, A> method, Q request, StreamObserver<A> out) {
     ClientCalls.asyncUnaryCall(
         ClientInterceptors.intercept(
-                source.channel(), MetadataUtils.newAttachHeadersInterceptor(callersToken()))
+                channel(), MetadataUtils.newAttachHeadersInterceptor(callersToken()))
             .newCall(method, CallOptions.DEFAULT),
         request,
         out);

@@ -1,17 +1,14 @@
 package io.lodestone.server.forward;
 
 import io.grpc.Channel;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Connects the server of a replica to the source cluster that the replica copies. Provides a
- * channel for forwarded calls, read barriers, and the term and the leader of the source. Also tells
- * how long the replica's copy may have been out of date, and whether it needs repair. Thread-safe;
+ * Connects the server of a replica to the running cluster that the replica copies. Thread-safe;
  * never blocks.
  */
-public interface SourceCluster {
+public interface SourceCluster extends ReplicaSource {
   /**
    * A channel to a member of the source that can be reached, as far as is known. The channel adds
    * no login of its own: the token of each call decides what the call may do there.
@@ -31,12 +28,13 @@ public interface SourceCluster {
   /** The last known id of the source's leader; 0 for none. */
   long leader();
 
-  /**
-   * Why the copy is not healthy and somebody has to repair it, even if it still responds; empty if
-   * it is healthy.
-   */
-  Optional<String> fault();
+  @Override
+  default Optional<SourceCluster> cluster() {
+    return Optional.of(this);
+  }
 
-  /** For how long the copy has not been known to equal the source. */
-  Duration staleness();
+  @Override
+  default boolean servesLinearizableReads() {
+    return true;
+  }
 }

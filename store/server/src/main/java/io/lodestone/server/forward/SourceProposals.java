@@ -6,6 +6,7 @@ import io.lodestone.api.etcdserverpb.InternalRaftRequest;
 import io.lodestone.mvcc.Engine;
 import io.lodestone.mvcc.log.ApplyResult;
 import io.lodestone.server.proposal.Proposals;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -14,11 +15,13 @@ import java.util.concurrent.CompletableFuture;
  * Thread-safe.
  */
 public final class SourceProposals implements Proposals {
-  private final SourceCluster source;
+  private final Optional<SourceCluster> source;
+  private final long replicaId;
   private final Engine engine;
 
-  public SourceProposals(SourceCluster source, Engine engine) {
-    this.source = source;
+  public SourceProposals(ReplicaSource source, Engine engine, long replicaId) {
+    this.source = source.cluster();
+    this.replicaId = replicaId;
     this.engine = engine;
   }
 
@@ -29,17 +32,20 @@ public final class SourceProposals implements Proposals {
 
   @Override
   public CompletableFuture<Void> readBarrier() {
-    return source.readBarrier();
+    return source
+        .map(SourceCluster::readBarrier)
+        .orElseGet(() -> CompletableFuture.completedFuture(null));
   }
 
   @Override
   public long term() {
-    return source.term();
+    return source.map(SourceCluster::term).orElse(1L);
   }
 
+  /** A copy from a repository needs no leader. It names itself, so that health checks pass. */
   @Override
   public long leader() {
-    return source.leader();
+    return source.map(SourceCluster::leader).orElse(replicaId);
   }
 
   @Override

@@ -1,0 +1,502 @@
+package io.lodestone.replica;
+
+import com.google.common.collect.Streams;
+import io.lodestone.api.ErrorCode;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.api.StoreException;
+import io.lodestone.concurrent.Backoff;
+import io.lodestone.concurrent.Interrupts;
+import io.lodestone.mvcc.rocks.DiskFullException;
+import io.lodestone.replica.remedy.ReplicaRemedy;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LineageResolver;
+import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.chain.Damage;
+import io.lodestone.repository.follow.LogFeed;
+import io.lodestone.repository.follow.Successor;
+import io.lodestone.repository.objects.UnreachableStoreException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a standby's copy up to date from a backup repository. Failures of the repository are
+ * retried for good once there is a copy to serve. {@link #resume} and {@link #run} are confined to
+ * one thread; the other methods are thread-safe.
+ *
+ * <p>It goes on in another lineage only if that continues its own. So it stays where it is if the
+ * cluster comes back empty, or is restored to an earlier point.
+ */
+@NullMarked
+final class StandbyFollower implements SourceFollower, Promotable {
+  private static final Logger LOG = LoggerFactory.getLogger(StandbyFollower.class);
+  private static final Duration POLL = Duration.ofMillis(400);
+  private static final Duration LONGEST_RETRY = Duration.ofSeconds(5);
+
+  /** With more revisions between the copy and a base, loading that base is quicker. */
+  private static final long LONGEST_REPLAY = 1_000_000;
+
+  /** A forced promotion gives the rest of the log up if nothing of it arrives for this long. */
+  private static final Duration FORCED_PATIENCE = Duration.ofSeconds(2);
+
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  /** Asks the follower to read the log to its present end, as far as the pace allows. */
+  private record CatchUp(boolean ignoringDelay, CompletableFuture<Void> done) {}
+
+  private final StandbyOptions options;
+  private final LazyRepository repository;
+  private final StandbyCopy copy;
+  private final RepositoryUpstream upstream;
+  private final Listener audience;
+  private final Clock clock;
+  private final Backoff backoff = Backoff.doubling(POLL, LONGEST_RETRY);
+  private final Queue<CatchUp> requests = new ConcurrentLinkedQueue<>();
+  private final Semaphore wakeUps = new Semaphore(0);
+  private Optional<LineageReading> reading = Optional.empty();
+  private Optional<Damage> reported = Optional.empty();
+  private long baseTriedAfterDamage;
+  private volatile boolean loading;
+
+  StandbyFollower(
+      StandbyOptions options,
+      LazyRepository repository,
+      StandbyCopy copy,
+      RepositoryUpstream upstream,
+      Listener audience,
+      Clock clock) {
+    this.options = options;
+    this.repository = repository;
+    this.copy = copy;
+    this.upstream = upstream;
+    this.audience = audience;
+    this.clock = clock;
+  }
+
+  @Override
+  public void resume() throws IOException {
+    Optional<StandbyFile> stored = copy.stored();
+    if (options.at().isEmpty() && stored.isPresent() && isWanted(stored.get().lineage())) {
+      copy.reopen(stored.get());
+      stored
+          .get()
+          .limit()
+          .ifPresent(
+              revision ->
+                  LOG.atWarn().addKeyValue("revision", revision).log("the standby is paused"));
+    }
+  }
+
+  /**
+   * A standby that was started with a lineage stays in that lineage's successors after a restart.
+   */
+  private boolean isWanted(Lineage stored) throws IOException {
+    if (options.lineage().map(stored.toString()::equals).orElse(true)) {
+      return true;
+    }
+    Lineage named = resolver().current();
+    return continuations(named).contains(stored);
+  }
+
+  private LineageResolver resolver() throws IOException {
+    return repository.get().resolver(clock).naming(options.lineage());
+  }
+
+  /** Returns {@code first}, and the lineages that continue it one after another. */
+  private List<Lineage> continuations(Lineage first) throws IOException {
+    List<Lineage> chain = new ArrayList<>();
+    Optional<Lineage> next = Optional.of(first);
+    while (next.isPresent() && !chain.contains(next.get())) {
+      chain.add(next.get());
+      next =
+          repository
+              .get()
+              .successor(next.get())
+              .filter(Successor::continues)
+              .map(Successor::lineage);
+    }
+    return chain;
+  }
+
+  @Override
+  public void run() throws IOException, InterruptedException {
+    try {
+      if (!copy.isLoaded()) {
+        loadFirst();
+      }
+      while (!copy.hasEnded()) {
+        Duration pause = attempt();
+        if (!pause.isZero() && wakeUps.tryAcquire(pause.toNanos(), TimeUnit.NANOSECONDS)) {
+          wakeUps.drainPermits();
+        }
+      }
+    } finally {
+      copy.end();
+      reading.ifPresent(LineageReading::close);
+      fail(List.copyOf(requests), new StoreException(ErrorCode.STOPPED));
+    }
+  }
+
+  private void loadFirst() throws IOException, InterruptedException {
+    if (options.at().isPresent()) {
+      loadMoment(resolver().toRead(options.at().get()));
+      return;
+    }
+    Lineage lineage = resolver().toRestore(RecoveryTarget.NEWEST).lineage();
+    RepositorySource newest = repository.get().source(lineage);
+    try (LogFeed feed = repository.get().feed(lineage)) {
+      copy.load(options.delay().isZero() ? newest : newest.at(goal(feed, false).revision()));
+    }
+  }
+
+  private void loadMoment(RepositorySource moment) throws IOException, InterruptedException {
+    long revision = moment.revision();
+    Optional<StandbyFile> same =
+        copy.stored()
+            .filter(
+                file ->
+                    file.lineage().equals(moment.lineage())
+                        && file.limit().equals(OptionalLong.of(revision)));
+    if (same.isPresent()) {
+      copy.reopen(same.get());
+    } else {
+      copy.limitTo(revision);
+      copy.load(moment.at(revision));
+    }
+  }
+
+  /** Takes one step. Returns how long to wait before the next. */
+  private Duration attempt() throws IOException, InterruptedException {
+    List<CatchUp> waiting = List.copyOf(requests);
+    try {
+      if (step(waiting)) {
+        return Duration.ZERO;
+      }
+      backoff.reset();
+      requests.removeAll(waiting);
+      waiting.forEach(request -> request.done().complete(null));
+      return POLL;
+    } catch (DiskFullException e) {
+      throw e;
+    } catch (LodestoneException e) {
+      return recover(e, waiting);
+    } catch (IOException | UncheckedIOException e) {
+      Interrupts.throwIfInterrupted(e);
+      return recover(
+          new LodestoneException(
+              "the repository cannot be read: " + e.getMessage(), "check the repository", e),
+          waiting);
+    }
+  }
+
+  /** Returns whether more is due. */
+  private boolean step(List<CatchUp> waiting) throws IOException, InterruptedException {
+    boolean ignoringDelay = waiting.stream().anyMatch(CatchUp::ignoringDelay);
+    if (reading.isEmpty()) {
+      return open(ignoringDelay);
+    }
+    LineageReading log = reading.get();
+    log.refresh(Streams.findLast(waiting.stream()));
+    BackupReplay.Progress progress = BackupReplay.Progress.HELD;
+    if (!copy.pace().stopsAt(copy.engine().revision())) {
+      log.replay().read();
+      progress = copy.apply(log.replay(), ignoringDelay, clock.instant());
+    }
+    if (progress == BackupReplay.Progress.GAP) {
+      load(goal(log.feed(), ignoringDelay));
+      return true;
+    }
+    if (progress == BackupReplay.Progress.CAUGHT_UP && switchToSuccessor(log.successor())) {
+      return true;
+    }
+    if (log.isEndDue(progress)) {
+      upstream.endsAt(log.feed().end());
+    }
+    upstream.troubled(Optional.empty());
+    if (progress != BackupReplay.Progress.MORE) {
+      reported = Optional.empty();
+      report(log.successor().filter(next -> !next.continues()).map(this::replaced));
+    }
+    return progress == BackupReplay.Progress.MORE;
+  }
+
+  private boolean open(boolean ignoringDelay) throws IOException, InterruptedException {
+    copy.discardPartialRevision();
+    Repository backups = repository.get();
+    BackupReplay.requireSameHistory(backups, copy.lineage(), copy.engine());
+    LineageReading opened = new LineageReading(backups, copy.lineage(), copy.engine(), audience);
+    reading = Optional.of(opened);
+    long revision = copy.engine().revision();
+    if (opened.feed().end().revision() - revision > LONGEST_REPLAY
+        && !copy.pace().stopsAt(revision)) {
+      LogFeed.Point goal = goal(opened.feed(), ignoringDelay);
+      if (goal.baseRevision() - revision > LONGEST_REPLAY) {
+        load(goal);
+      }
+    }
+    return true;
+  }
+
+  /** Returns the point that the pace allows now, within the present lineage. */
+  private LogFeed.Point goal(LogFeed feed, boolean ignoringDelay) throws IOException {
+    Pace pace = copy.pace();
+    LogFeed.Point due = feed.pointAt(ignoringDelay ? Instant.MAX : pace.horizon(clock.instant()));
+    return pace.stopsAt(due.revision()) ? feed.pointAt(pace.limit().orElseThrow()) : due;
+  }
+
+  private void load(LogFeed.Point goal) throws IOException, InterruptedException {
+    closeReading();
+    if (goal.revision() <= copy.engine().revision()) {
+      throw new LodestoneException(
+          "lineage " + copy.lineage() + " lacks the revisions after " + copy.engine().revision(),
+          "the standby goes on when a later base is due");
+    }
+    loading = true;
+    try {
+      copy.load(repository.get().source(copy.lineage()).at(goal.revision()));
+    } finally {
+      loading = false;
+    }
+  }
+
+  private void closeReading() {
+    reading.ifPresent(LineageReading::close);
+    reading = Optional.empty();
+  }
+
+  private boolean switchToSuccessor(Optional<Successor> successor) throws IOException {
+    if (successor.filter(Successor::continues).isEmpty()) {
+      return false;
+    }
+    Lineage next = successor.get().lineage();
+    BackupReplay.requireSameHistory(repository.get(), next, copy.engine());
+    LOG.atInfo()
+        .addKeyValue("from", copy.lineage())
+        .addKeyValue("to", next)
+        .log("following the next lineage");
+    closeReading();
+    copy.switchTo(next);
+    return true;
+  }
+
+  private String replaced(Successor successor) {
+    return "lineage "
+        + successor.lineage()
+        + " does not continue "
+        + copy.lineage()
+        + ", as when a cluster comes back empty or is restored to an earlier point. The standby keeps its data, and does not follow";
+  }
+
+  private void report(Optional<String> fault) {
+    if (fault.isPresent() && !fault.equals(upstream.fault())) {
+      LOG.atError().addKeyValue("reason", fault.get()).log("the standby cannot advance");
+    }
+    upstream.faulty(fault);
+  }
+
+  /** Returns how long to wait before the next attempt. */
+  private Duration recover(LodestoneException failure, List<CatchUp> waiting)
+      throws IOException, InterruptedException {
+    closeReading();
+    if (copy.hasEnded()) {
+      return Duration.ZERO;
+    }
+    try {
+      if (avoid(failure)) {
+        return Duration.ZERO;
+      }
+    } catch (DiskFullException e) {
+      throw e;
+    } catch (IOException | UncheckedIOException | LodestoneException e) {
+      Interrupts.throwIfInterrupted(e);
+      failure.addSuppressed(e);
+    }
+    if (upstream.status().getFault().isEmpty()) {
+      LOG.atWarn()
+          .addKeyValue("reason", failure.getMessage())
+          .log("cannot read the repository; trying again");
+    }
+    upstream.troubled(Optional.ofNullable(failure.getMessage()));
+    fail(waiting, failure);
+    return backoff.next();
+  }
+
+  /**
+   * Reports a failure that waiting will not end, and tries a way around it. Returns whether one is
+   * found.
+   */
+  private boolean avoid(LodestoneException failure) throws IOException, InterruptedException {
+    if (failure instanceof UnreachableStoreException) {
+      return false;
+    }
+    try (LogFeed feed = repository.get().feed(copy.lineage())) {
+      Optional<Damage> damage = feed.damageOf(failure);
+      if (damage.isEmpty() && Damage.of(failure).isPresent()) {
+        return true; // The object was merged or has expired while it was read.
+      }
+      report(Optional.ofNullable(failure.getMessage()));
+      if (damage.isPresent() && !damage.equals(reported)) {
+        reported = damage;
+        repository.get().recordDamage(copy.lineage(), damage.get());
+      }
+      return !(failure instanceof SourceMismatchException)
+          && (switchToSuccessor(repository.get().successor(copy.lineage()))
+              || (damage.isPresent() && loadPastDamage(feed)));
+    }
+  }
+
+  /** Tries each base once, since a load that fails may have read all of it. */
+  private boolean loadPastDamage(LogFeed feed) throws IOException, InterruptedException {
+    LogFeed.Point goal = goal(feed, false);
+    if (goal.revision() <= copy.engine().revision()
+        || goal.baseRevision() == baseTriedAfterDamage) {
+      return false;
+    }
+    baseTriedAfterDamage = goal.baseRevision();
+    load(goal);
+    return true;
+  }
+
+  private void fail(List<CatchUp> waiting, LodestoneException failure) {
+    requests.removeAll(waiting);
+    waiting.forEach(request -> request.done().completeExceptionally(failure));
+  }
+
+  @Override
+  public void stop() {
+    copy.end();
+    wakeUps.release();
+  }
+
+  void pause() throws IOException {
+    copy.pause();
+  }
+
+  void unpause() throws IOException {
+    if (options.at().isPresent()) {
+      throw new LodestoneException(
+          "this server shows one moment, and follows nothing",
+          "roll it forward, or start a standby that follows");
+    }
+    copy.unlimit();
+    wakeUps.release();
+  }
+
+  /**
+   * Goes on to {@code target}, whatever the delay, and pauses there. Returns once it is reached.
+   */
+  void rollForward(RecoveryTarget target) throws IOException, InterruptedException {
+    long revision = revisionOf(target);
+    copy.limitTo(revision);
+    catchUp(false, PATIENCE);
+    if (copy.engine().revision() != revision) {
+      throw new LodestoneException(
+          "the standby has stopped at revision "
+              + copy.engine().revision()
+              + ", not at "
+              + revision,
+          "look at its status: somebody may have paused or resumed it meanwhile");
+    }
+  }
+
+  /** Asks the last lineage that continues the standby's, then the ones before it. */
+  private long revisionOf(RecoveryTarget target) throws IOException {
+    List<Lineage> chain = continuations(copy.lineage());
+    for (int i = chain.size() - 1; ; i--) {
+      try {
+        return repository
+            .get()
+            .resolver(clock)
+            .naming(Optional.of(chain.get(i).toString()))
+            .toRead(target)
+            .revision();
+      } catch (LodestoneException e) {
+        if (i == 0 || e.getClass() != LodestoneException.class) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /** Waits as long as the follower makes progress, and fails as it does. */
+  private void catchUp(boolean ignoringDelay, Duration patience) throws InterruptedException {
+    CatchUp request = new CatchUp(ignoringDelay, new CompletableFuture<>());
+    requests.add(request);
+    wakeUps.release();
+    try {
+      long before;
+      do {
+        before = progress();
+      } while (!isDoneWithin(request, patience) && requireProgress(before, patience));
+    } finally {
+      requests.remove(request);
+    }
+  }
+
+  private long progress() {
+    return copy.engine().appliedIndex() + copy.engine().partsApplied();
+  }
+
+  private boolean requireProgress(long before, Duration patience) {
+    if (!loading && progress() == before) {
+      throw new LodestoneException(
+          "nothing has come from the repository for " + patience.toSeconds() + " seconds",
+          "check the repository");
+    }
+    return true;
+  }
+
+  private static boolean isDoneWithin(CatchUp request, Duration time) throws InterruptedException {
+    try {
+      request.done().get(time.toNanos(), TimeUnit.NANOSECONDS);
+      return true;
+    } catch (TimeoutException e) {
+      return false;
+    } catch (ExecutionException e) {
+      LodestoneException cause = (LodestoneException) Objects.requireNonNull(e.getCause());
+      throw new LodestoneException(String.valueOf(cause.getMessage()), cause.hint(), cause);
+    }
+  }
+
+  /** A paused standby is promoted where it stands; any other first takes the rest of the log. */
+  @Override
+  public Handover handOver(boolean force) throws IOException, InterruptedException {
+    try {
+      catchUp(true, force ? FORCED_PATIENCE : PATIENCE);
+    } catch (LodestoneException e) {
+      if (!force) {
+        throw new LodestoneException(
+                "the standby cannot take the rest of the backup: " + e.getMessage(),
+                "mend that, or force the promotion at revision " + copy.engine().revision(),
+                e)
+            .remediedBy(ReplicaRemedy.FORCE_PROMOTION);
+      }
+      LOG.atWarn()
+          .addKeyValue("reason", e.getMessage())
+          .log("promoting without the rest of the backup");
+    }
+    Path directory = copy.handOver();
+    wakeUps.release();
+    return new Handover(directory, upstream.repositoryRevision());
+  }
+}

@@ -1,0 +1,75 @@
+package io.lodestone.mvcc.apply;
+
+import com.google.protobuf.ByteString;
+import io.lodestone.api.etcdserverpb.AlarmMember;
+import io.lodestone.api.etcdserverpb.AlarmRequest;
+import io.lodestone.api.etcdserverpb.AlarmRequest.AlarmAction;
+import io.lodestone.api.etcdserverpb.Member;
+import io.lodestone.api.leasepb.Lease;
+import io.lodestone.mvcc.keyspace.AppliedState;
+import io.lodestone.mvcc.keyspace.LeaseKeys;
+import io.lodestone.mvcc.keyspace.RowKeys;
+import io.lodestone.mvcc.members.MemberChange;
+import io.lodestone.mvcc.rocks.ColumnFamily;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Turns the copy of another cluster into the state of a new one, as one log entry of term 1. A copy
+ * has term 0, so the term tells whether this was done.
+ */
+@NullMarked
+public final class PromotionApplier {
+  private static final long FIRST_TERM = 1;
+
+  private final ApplyBatch batch;
+  private final NonKeyState state;
+
+  public PromotionApplier(ApplyBatch batch, NonKeyState state) {
+    this.batch = batch;
+    this.state = state;
+  }
+
+  /**
+   * Drops the alarms and members of the source, and gives each lease its granted TTL.
+   *
+   * @param revision where the store continues. If that is above the copy's revision, the history
+   *     below it is compacted
+   */
+  public void apply(long revision) {
+    state.alarms().raised().forEach(this::disarm);
+    for (Member member : state.members().all()) {
+      state.members().apply(new MemberChange.Removed(member.getID()), batch::put);
+    }
+    state.leases().all().stream()
+        .filter(lease -> lease.getRemainingTTL() > 0)
+        .forEach(this::restart);
+    if (revision > batch.revision()) {
+      skipTo(revision);
+    }
+    AppliedState applied = batch.appliedState();
+    batch.advanceTo(applied.applied(applied.appliedIndex() + 1, FIRST_TERM));
+  }
+
+  private void disarm(AlarmMember alarm) {
+    AlarmRequest request =
+        AlarmRequest.newBuilder()
+            .setAction(AlarmAction.DEACTIVATE)
+            .setMemberID(alarm.getMemberID())
+            .setAlarm(alarm.getAlarm())
+            .build();
+    var unused = state.alarms().apply(request, batch);
+  }
+
+  private void restart(Lease lease) {
+    Lease full = lease.toBuilder().clearRemainingTTL().build();
+    state.leases().put(full);
+    batch.put(ColumnFamily.LEASE, LeaseKeys.id(full.getID()), full.toByteString());
+  }
+
+  /** Writes a row without a key, as {@code etcdutl snapshot restore --bump-revision} does. */
+  private void skipTo(long revision) {
+    batch.putRow(RowKeys.of(revision, 0, false), ByteString.EMPTY);
+    batch.advanceTo(batch.appliedState().atRevision(revision));
+    batch.compacted(revision);
+  }
+}
