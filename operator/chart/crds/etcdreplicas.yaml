@@ -48,25 +48,103 @@ spec:
     schema:
       openAPIV3Schema:
         description: Live copies of a cluster that serve reads and watches, behind
-          the Service NAME-replica. Deleting the resource deletes them and their claims.
+          the Service NAME-replica. Deleting the resource deletes them and their claims,
+          except that of a promoted copy.
         properties:
           spec:
             description: What is copied, and how it is served.
             properties:
               cluster:
-                description: The EtcdCluster to follow.
+                description: The EtcdCluster to follow. A standby takes only its TLS
+                  settings and login, and asks its members before a promotion.
                 pattern: ^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$
                 type: string
               forward:
                 default: true
-                description: Hand writes to the cluster. Otherwise they are refused.
+                description: Forward writes to the cluster. Otherwise they are refused,
+                  as they always are by a standby.
                 type: boolean
+              promote:
+                description: Make the copy a store that takes writes, unless the cluster
+                  has a quorum. This cannot be undone. Its claim is then kept when
+                  the resource is deleted.
+                properties:
+                  bumpRevision:
+                    default: 1000000
+                    description: How many revisions to skip, since clients may have
+                      seen some that were lost. With 0, their watches continue.
+                    minimum: 0.0
+                    type: integer
+                  force:
+                    default: false
+                    description: Do not check the cluster, and go on if the backup
+                      cannot be read.
+                    type: boolean
+                type: object
               replicas:
                 default: 1
                 description: How many copies there are.
                 maximum: 64.0
                 minimum: 0.0
                 type: integer
+              standby:
+                description: Follow the cluster's backup instead of the cluster.
+                properties:
+                  at:
+                    description: 'Serve one moment, read-only: a revision, a time,
+                      or ''10 minutes ago'', counted from the creation of this resource.'
+                    type: string
+                  delay:
+                    description: Stay this far behind, for example 1h.
+                    type: string
+                  lineage:
+                    description: Which history of the repository, if it has several.
+                    type: string
+                  paused:
+                    description: True pauses the copies, false lets them follow. Without
+                      it, they stay as they are.
+                    type: boolean
+                  repository:
+                    description: The repository to follow. Read access is enough.
+                    properties:
+                      address:
+                        description: s3://bucket/prefix?region=NAME&endpoint=URL,
+                          or minio://host:port/bucket/prefix?tls=false.
+                        maxLength: 2048
+                        type: string
+                        x-kubernetes-validations:
+                        - message: must begin with s3:// or minio://
+                          rule: self.startsWith('s3://') || self.startsWith('minio://')
+                      credentialsSecret:
+                        description: A Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY,
+                          and with ca.crt if the object store has a private authority.
+                          Without it, the identity of the pod is used, if the chart
+                          allows that for this namespace.
+                        pattern: ^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$
+                        type: string
+                      keysetSecret:
+                        description: A Secret with keyset.json from 'lodestone backup
+                          keygen', which encrypts the backup. Keep a copy outside
+                          of this cluster.
+                        pattern: ^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$
+                        type: string
+                    required:
+                    - address
+                    type: object
+                  rollForwardTo:
+                    description: 'Go on to this point and pause there: a revision,
+                      a time, or ''before the last mass deletion''.'
+                    type: string
+                required:
+                - repository
+                type: object
+                x-kubernetes-validations:
+                - message: at excludes delay and paused
+                  rule: '!(has(self.at) && (has(self.delay) || has(self.paused)))'
+                - message: 'rollForwardTo pauses the standby: remove it, or paused'
+                  rule: '!has(self.rollForwardTo) || !has(self.paused) || self.paused'
+                - message: a standby needs repository.credentialsSecret
+                  rule: has(self.repository.credentialsSecret)
               storage:
                 default: {}
                 description: The volume of each copy, with room for the database twice.
@@ -94,11 +172,18 @@ spec:
               verifyInterval:
                 description: 'How often each copy is compared with the cluster by
                   HashKV, for example 1h. A member of etcd answers no writes meanwhile.
-                  Default: never.'
+                  Default: never. A standby proves its backup instead, by default
+                  every 6h.'
                 type: string
             required:
             - cluster
             type: object
+            x-kubernetes-validations:
+            - message: only a single copy can be promoted
+              rule: '!has(self.promote) || self.replicas == 1'
+            - message: 'a replica cannot become a standby, or a standby a replica:
+                create another resource'
+              rule: has(self.standby) == has(oldSelf.standby)
           status:
             description: How far the copies are behind.
             properties:
@@ -147,9 +232,49 @@ spec:
                 description: When an operator last confirmed this status. It does
                   so at least once a minute, except for a migration that is over.
                 type: string
+              paused:
+                description: Whether that standby is paused.
+                type: boolean
+              promoted:
+                description: Whether the copy has become a store.
+                type: boolean
+              promotedAtRevision:
+                description: The last revision that it took from the cluster.
+                type: integer
+              promotionPoint:
+                description: What a promotion would keep now. Later writes would be
+                  lost.
+                properties:
+                  revision:
+                    description: The revision.
+                    type: integer
+                  time:
+                    description: The time.
+                    type: string
+                type: object
               readyReplicas:
                 description: How many copies answer.
                 type: integer
+              rolledForward:
+                description: The revision that rollForwardTo has led to.
+                properties:
+                  revision:
+                    description: The revision.
+                    type: integer
+                  to:
+                    description: The point in the spec.
+                    type: string
+                type: object
+              served:
+                description: The state that the slowest standby serves.
+                properties:
+                  revision:
+                    description: The revision.
+                    type: integer
+                  time:
+                    description: The time.
+                    type: string
+                type: object
             type: object
         type: object
         x-kubernetes-validations:

@@ -169,6 +169,32 @@ final class LodestoneOperatorTest {
   }
 
   @Test
+  void aStandbyGetsTheRepositoryAndNotTheCluster() throws Exception {
+    cluster.kubectl(
+        "create secret generic reader -n shop --from-literal=AWS_ACCESS_KEY_ID=id --from-literal=AWS_SECRET_ACCESS_KEY=hidden");
+    String repository =
+        "repository: {address: 's3://b/p?endpoint=http://127.0.0.1:1&region=r', credentialsSecret: reader}";
+    declare(
+        "EtcdReplica",
+        "late",
+        "cluster: own, promote: {}, standby: {delay: 1h, " + repository + "}");
+
+    eventually()
+        .until(() -> field("etcdreplica/late", ".status.endpoint").contains("late-replica"));
+    assertThat(field("statefulset/late-replica", ".spec.template.spec.containers[0]"))
+        .contains("--delay=3600000ms", "--from-repository=s3://b/p", "AWS_SECRET_ACCESS_KEY")
+        .doesNotContain(cluster.etcdEndpoint(), "hidden");
+    assertThat(
+            field(
+                "statefulset/late-replica",
+                ".spec.persistentVolumeClaimRetentionPolicy.whenDeleted"))
+        .isEqualTo("Retain");
+    assertThatThrownBy(
+            () -> declare("EtcdReplica", "two", "cluster: own, replicas: 2, promote: {}"))
+        .hasMessageContaining("only a single copy");
+  }
+
+  @Test
   void aReplicaWithTlsOfAClusterWithoutItIsRefused() throws Exception {
     declare("EtcdReplica", "mixed", "cluster: own, tlsSecret: served");
 

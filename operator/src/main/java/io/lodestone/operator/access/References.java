@@ -86,10 +86,16 @@ public final class References {
 
   /** The settings for all members that a cluster has now. */
   public AccessSettings cluster(ClusterResource cluster) throws IOException {
+    return cluster(cluster, endpoints(cluster));
+  }
+
+  /** The TLS settings and the login of a cluster, for other servers with its data. */
+  public AccessSettings cluster(ClusterResource cluster, List<String> endpoints)
+      throws IOException {
     EtcdClusterSpec spec = cluster.getSpec();
     Map<String, String> values = new HashMap<>();
     Map<String, SecretEntry> files = new HashMap<>();
-    values.put("endpoints", String.join(",", endpoints(cluster)));
+    values.put("endpoints", String.join(",", endpoints));
     values.put("command-timeout", spec.commandTimeout());
     if (spec.tls().isPresent()) {
       Secret tls = require(Secret.class, spec.tls().get().secret());

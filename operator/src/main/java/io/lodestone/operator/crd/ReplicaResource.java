@@ -21,7 +21,7 @@ import io.fabric8.kubernetes.model.annotation.Version;
     message = LodestoneResource.SHORT_NAME_MESSAGE)
 @JsonClassDescription(
     "Live copies of a cluster that serve reads and watches, behind the Service NAME-replica."
-        + " Deleting the resource deletes them and their claims.")
+        + " Deleting the resource deletes them and their claims, except that of a promoted copy.")
 @AdditionalPrinterColumn(name = "Cluster", jsonPath = ".spec.cluster")
 @AdditionalPrinterColumn(
     name = "Serving",

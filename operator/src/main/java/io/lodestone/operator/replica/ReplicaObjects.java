@@ -1,5 +1,6 @@
 package io.lodestone.operator.replica;
 
+import io.fabric8.kubernetes.api.model.EnvVarBuilder;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
@@ -13,11 +14,14 @@ import io.lodestone.operator.access.AccessSettings;
 import io.lodestone.operator.access.SecretEntry;
 import io.lodestone.operator.control.OwnedObjects;
 import io.lodestone.operator.control.PodTemplates;
+import io.lodestone.operator.crd.EtcdReplicaSpec;
 import io.lodestone.operator.crd.LodestoneResource;
 import io.lodestone.operator.crd.ReplicaResource;
 import io.lodestone.settings.Durations;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -80,7 +84,7 @@ record ReplicaObjects(ReplicaResource resource, OwnedObjects owned) {
   }
 
   /**
-   * @param flags those for the source, and for the copies' own TLS
+   * @param flags those for the source or the repository, and for the copies' own TLS
    * @param loginVersion changes with the password, which a copy reads at its start only
    */
   StatefulSet statefulSet(PodTemplates templates, AccessSettings flags, String loginVersion) {
@@ -92,6 +96,11 @@ record ReplicaObjects(ReplicaResource resource, OwnedObjects owned) {
             .addToAnnotations(LodestoneResource.GROUP + "/login-version", loginVersion)
             .build());
     pod.getSpec().setAutomountServiceAccountToken(false);
+    resource
+        .getSpec()
+        .standby()
+        .flatMap(standby -> standby.repository().credentialsSecret())
+        .ifPresent(secret -> addCredentials(pod, secret));
     PodTemplates.mount(pod, PodTemplates.DATA_VOLUME, PodTemplates.DATA);
     // A copy serves serializable reads and watches also while its source is away.
     PodTemplates.container(pod)
@@ -104,6 +113,21 @@ record ReplicaObjects(ReplicaResource resource, OwnedObjects owned) {
                 .withNewPort(METRICS_PORT)
                 .endHttpGet()
                 .build());
+
+    return statefulSet(pod);
+  }
+
+  /** Returns the StatefulSet with the pods that {@code running} has. */
+  StatefulSet keepingPodsOf(StatefulSet running) {
+    return statefulSet(running.getSpec().getTemplate());
+  }
+
+  private StatefulSet statefulSet(PodTemplateSpec pod) {
+    // A promoted copy has the only data of a cluster.
+    String retention =
+        resource.getSpec().promote().isPresent() || resource.getStatus().promoted
+            ? "Retain"
+            : "Delete";
     ObjectMeta claim = new ObjectMetaBuilder().withName(PodTemplates.DATA_VOLUME).build();
     return new StatefulSetBuilder()
         .withMetadata(owned.metadata(name()))
@@ -116,7 +140,7 @@ record ReplicaObjects(ReplicaResource resource, OwnedObjects owned) {
         .endSelector()
         .withTemplate(pod)
         .withVolumeClaimTemplates(PodTemplates.claim(claim, resource.getSpec().storage()))
-        .withNewPersistentVolumeClaimRetentionPolicy("Delete", "Delete")
+        .withNewPersistentVolumeClaimRetentionPolicy(retention, retention)
         .endSpec()
         .build();
   }
@@ -127,7 +151,12 @@ record ReplicaObjects(ReplicaResource resource, OwnedObjects owned) {
     flags.put("listen-client-urls", url("0.0.0.0"));
     flags.put("advertise-client-urls", url(host()));
     flags.put("listen-metrics-urls", "http://0.0.0.0:" + METRICS_PORT);
-    flags.put("forward", Boolean.toString(resource.getSpec().forward()));
+    resource
+        .getSpec()
+        .standby()
+        .ifPresentOrElse(
+            standby -> addFlags(standby, flags),
+            () -> flags.put("forward", Boolean.toString(resource.getSpec().forward())));
     resource
         .getSpec()
         .verifyInterval()
@@ -137,5 +166,33 @@ record ReplicaObjects(ReplicaResource resource, OwnedObjects owned) {
             Stream.of("replica"),
             flags.entrySet().stream().map(flag -> "--" + flag.getKey() + "=" + flag.getValue()))
         .toList();
+  }
+
+  private void addFlags(EtcdReplicaSpec.StandbySpec standby, Map<String, String> flags) {
+    Instant created = Instant.parse(resource.getMetadata().getCreationTimestamp());
+    standby
+        .at()
+        .ifPresentOrElse(
+            text -> flags.put("at", ReplicaPoints.fixed(text, created)),
+            () -> flags.put("follow", "true"));
+    standby
+        .delay()
+        .ifPresent(text -> flags.put("delay", Durations.positive(text).toMillis() + "ms"));
+    standby.lineage().ifPresent(name -> flags.put("lineage", name));
+    flags.put("from-repository", Objects.requireNonNull(flags.remove("address")));
+  }
+
+  private static void addCredentials(PodTemplateSpec pod, String secret) {
+    for (String name : List.of("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY")) {
+      PodTemplates.container(pod)
+          .getEnv()
+          .add(
+              new EnvVarBuilder()
+                  .withName(name)
+                  .withNewValueFrom()
+                  .withNewSecretKeyRef(name, secret, false)
+                  .endValueFrom()
+                  .build());
+    }
   }
 }

@@ -1,5 +1,6 @@
 package io.lodestone.operator.replica;
 
+import com.google.common.collect.Maps;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.lodestone.client.ClientOptions;
@@ -12,7 +13,11 @@ import io.lodestone.operator.control.OwnedObjects;
 import io.lodestone.operator.control.ResourceReconciler;
 import io.lodestone.operator.crd.Assessment;
 import io.lodestone.operator.crd.ClusterResource;
+import io.lodestone.operator.crd.ConditionException;
+import io.lodestone.operator.crd.EtcdReplicaSpec;
+import io.lodestone.operator.crd.EtcdReplicaStatus;
 import io.lodestone.operator.crd.ReplicaResource;
+import io.lodestone.operator.crd.RepositorySpec;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.time.Duration;
@@ -23,10 +28,11 @@ import java.util.Optional;
 
 /**
  * Runs a StatefulSet of replicas with a Service in front for each {@code EtcdReplica}, and shows
- * their lag.
+ * their lag. Pauses and promotes them as the spec says.
  */
 public final class ReplicaReconciler extends ResourceReconciler<ReplicaResource> {
   private final BackgroundCalls<ReplicaLag> lags = backgroundCalls("Unreachable");
+  private final BackgroundCalls<ReplicaSteering.Result> steerings = backgroundCalls("Refused");
 
   public ReplicaReconciler(OperatorContext operator) {
     super(operator);
@@ -40,36 +46,142 @@ public final class ReplicaReconciler extends ResourceReconciler<ReplicaResource>
     References references = operator.references(resource);
     ClusterResource cluster =
         references.require(ClusterResource.class, resource.getSpec().cluster());
-    AccessSettings access = references.cluster(cluster);
-    ClientOptions source = access.toCluster(references.secrets().root());
-    if (source.endpoints().get(0).tls() != resource.getSpec().tlsSecret().isPresent()) {
+    if (resource.getStatus().promoted && resource.getSpec().replicas() > 1) {
+      throw new InvalidConfigException(
+          "a promoted copy is a store, and cannot be scaled here",
+          "set replicas to 1, and move its data with an EtcdMigration");
+    }
+    OwnedObjects owned = new OwnedObjects(operator.client(), resource);
+    ReplicaObjects objects = new ReplicaObjects(resource, owned);
+    Optional<AccessSettings> members = members(resource, cluster, references);
+    Optional<ClientOptions> source =
+        members.map(access -> access.toCluster(references.secrets().root()));
+    if (source
+        .filter(one -> one.endpoints().get(0).tls() != resource.getSpec().tlsSecret().isPresent())
+        .isPresent()) {
       throw new InvalidConfigException(
           "copies are served with TLS exactly if their cluster is",
           "give tlsSecret for a cluster with TLS, and for no other");
     }
-    String loginVersion =
-        cluster
-            .getSpec()
-            .loginSecret()
-            .map(name -> references.require(Secret.class, name).getMetadata().getResourceVersion())
-            .orElse("none");
+    AccessSettings ofCopies = references.cluster(cluster, List.of(objects.url(objects.host())));
 
-    OwnedObjects owned = new OwnedObjects(operator.client(), resource);
-    ReplicaObjects objects = new ReplicaObjects(resource, owned);
     owned.create(objects.clientService());
     owned.create(objects.headlessService());
-    StatefulSet set =
-        owned.apply(
-            objects.statefulSet(
-                operator.pods(), withServerTls(access, resource, references), loginVersion));
+    StatefulSet set = deploy(objects, cluster, references, members, ofCopies);
     resource.getStatus().endpoint = Optional.of(objects.url(objects.host()));
-    return showLag(
-        objects, source, Optional.ofNullable(set.getStatus().getReadyReplicas()).orElse(0));
+    List<ClientOptions> copies = copies(objects, ofCopies.toCluster(references.secrets().root()));
+    boolean follows = resource.getSpec().standby().isEmpty() && !resource.getStatus().promoted;
+    Duration next =
+        showLag(
+            objects,
+            source.filter(any -> follows),
+            copies,
+            Optional.ofNullable(set.getStatus().getReadyReplicas()).orElse(0));
+    return steer(resource, source, copies) ? next : SOON;
+  }
+
+  /** Empty if the cluster has no members any more, and the copies can do without. */
+  private static Optional<AccessSettings> members(
+      ReplicaResource resource, ClusterResource cluster, References references) throws IOException {
+    try {
+      return Optional.of(references.cluster(cluster));
+    } catch (ConditionException e) {
+      if (resource.getSpec().standby().isEmpty()
+          && resource.getSpec().promote().isEmpty()
+          && !resource.getStatus().promoted) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Leaves the pods of a replica as they are once its cluster is gone, since their flags name its
+   * members.
+   */
+  private StatefulSet deploy(
+      ReplicaObjects objects,
+      ClusterResource cluster,
+      References references,
+      Optional<AccessSettings> members,
+      AccessSettings ofCopies)
+      throws IOException {
+    ReplicaResource resource = objects.resource();
+    Optional<RepositorySpec> repository =
+        resource.getSpec().standby().map(EtcdReplicaSpec.StandbySpec::repository);
+    if (repository.isEmpty() && members.isEmpty()) {
+      StatefulSet running = references.require(StatefulSet.class, objects.name());
+      return objects.owned().apply(objects.keepingPodsOf(running));
+    }
+    AccessSettings flags =
+        repository.isPresent()
+            ? withoutKeys(references.repository(repository.get()))
+            : members.orElseThrow();
+    String loginVersion =
+        repository
+            .map(RepositorySpec::credentialsSecret)
+            .orElseGet(cluster.getSpec()::loginSecret)
+            .map(name -> references.require(Secret.class, name).getMetadata().getResourceVersion())
+            .orElse("none");
+    return objects
+        .owned()
+        .apply(
+            objects.statefulSet(
+                operator.pods(),
+                withServerTls(flags, ofCopies, resource, references),
+                loginVersion));
+  }
+
+  /** A pod gets the keys of an object store as variables. */
+  private static AccessSettings withoutKeys(AccessSettings repository) {
+    return new AccessSettings(
+        repository.values(),
+        Maps.filterKeys(repository.files(), name -> !name.endsWith("-key-file")));
+  }
+
+  /** Returns whether the copies are as the spec asks. */
+  private boolean steer(
+      ReplicaResource resource, Optional<ClientOptions> source, List<ClientOptions> copies) {
+    EtcdReplicaStatus status = resource.getStatus();
+    Optional<String> point =
+        resource.getSpec().standby().flatMap(EtcdReplicaSpec.StandbySpec::rollForwardTo);
+    status.rolledForward =
+        status.rolledForward.filter(done -> point.equals(Optional.of(done.to())));
+    if (status.promoted || !ReplicaSteering.isAsked(resource.getSpec())) {
+      return true;
+    }
+    ReplicaSteering steering =
+        new ReplicaSteering(
+            resource.getSpec(),
+            source,
+            status.rolledForward.map(EtcdReplicaStatus.RolledForward::revision));
+    var reply =
+        steerings.latest(
+            resource, List.of(steering, copies), result -> STEADY, () -> steering.applyTo(copies));
+    reply.failure().ifPresent(resource::setReady);
+    reply
+        .value()
+        .ifPresent(
+            result -> {
+              status.promoted = result.promoted();
+              status.promotedAtRevision = result.revision().filter(any -> result.promoted());
+              status.rolledForward =
+                  point.flatMap(
+                      to ->
+                          result
+                              .revision()
+                              .map(revision -> new EtcdReplicaStatus.RolledForward(to, revision)));
+            });
+    return reply.value().filter(result -> !result.promoted()).isPresent();
   }
 
   /** Copies admit the same clients as their cluster, since they hold the same data. */
   private static AccessSettings withServerTls(
-      AccessSettings source, ReplicaResource resource, References references) throws IOException {
+      AccessSettings source,
+      AccessSettings cluster,
+      ReplicaResource resource,
+      References references)
+      throws IOException {
     if (resource.getSpec().tlsSecret().isEmpty()) {
       return source;
     }
@@ -78,28 +190,32 @@ public final class ReplicaReconciler extends ResourceReconciler<ReplicaResource>
     Map<String, SecretEntry> files = new HashMap<>(source.files());
     files.put("cert-file", references.secrets().require(secret, "tls.crt"));
     files.put("key-file", references.secrets().require(secret, "tls.key"));
-    if (files.containsKey("cert")) {
+    if (cluster.files().containsKey("cert")) {
       values.put("client-cert-auth", "true");
       files.put(
           "trusted-ca-file",
-          files.containsKey(AccessSettings.AUTHORITY)
-              ? files.get(AccessSettings.AUTHORITY)
+          cluster.files().containsKey(AccessSettings.AUTHORITY)
+              ? cluster.files().get(AccessSettings.AUTHORITY)
               : references.secrets().require(secret, "ca.crt"));
     }
     return new AccessSettings(values, files);
   }
 
-  private Duration showLag(ReplicaObjects objects, ClientOptions source, int readyPods) {
+  private static List<ClientOptions> copies(ReplicaObjects objects, ClientOptions any) {
+    return objects.podEndpoints().stream()
+        .map(
+            pod ->
+                any.withEndpoints(List.of(pod))
+                    .withTls(pod.tls() ? any.tls().withServerName(objects.host()) : any.tls()))
+        .toList();
+  }
+
+  private Duration showLag(
+      ReplicaObjects objects,
+      Optional<ClientOptions> source,
+      List<ClientOptions> copies,
+      int readyPods) {
     ReplicaResource resource = objects.resource();
-    List<ClientOptions> copies =
-        objects.podEndpoints().stream()
-            .map(
-                pod ->
-                    source
-                        .withEndpoints(List.of(pod))
-                        .withTls(
-                            pod.tls() ? source.tls().withServerName(objects.host()) : source.tls()))
-            .toList();
     var reply =
         lags.latest(
             resource,
@@ -126,7 +242,16 @@ public final class ReplicaReconciler extends ResourceReconciler<ReplicaResource>
       return SOON;
     }
     failure
-        .or(() -> reply.value().map(lag -> Assessment.yes("Serving", "all copies serve")))
+        .or(
+            () ->
+                reply
+                    .value()
+                    .map(
+                        lag ->
+                            resource.getStatus().promoted
+                                ? Assessment.yes(
+                                    "Promoted", "the copy is a store, and takes writes")
+                                : Assessment.yes("Serving", "all copies serve")))
         .ifPresent(resource::setReady);
     return failure.isEmpty() ? STEADY : SOON;
   }

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.etcdserverpb.KVGrpc;
+import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.TlsOptions;
@@ -229,6 +232,49 @@ final class ChartStoreTest {
                 anonymous.withTls(anonymous.tls().withClientCertificate(certificate, key)))) {
       assertThat(client.revision()).isPositive();
       assertThatThrownBy(stranger::revision).isInstanceOf(LodestoneException.class);
+    }
+  }
+
+  @Test
+  @LongForm
+  void aDelayedStandbyIsRolledForwardAndPromotedOnceItsClusterIsGone(TestNamespace here) {
+    scale(here, 1);
+    long wanted;
+    try (EtcdConnection store = here.connectToService(STORE);
+        SteadyWriter writer = SteadyWriter.start(store)) {
+      here.awaitDurable(STORE, store.revision());
+      here.declare(
+          "EtcdReplica",
+          "late",
+          "cluster: db-store, standby: {delay: 1h, repository: {credentialsSecret: backups, address: '"
+              + here.repository("db")
+              + "'}}");
+      here.awaitReason(ReplicaResource.class, "late", "Serving");
+      wanted = store.revision();
+      writer.awaitWrites();
+      writer.stop();
+      here.awaitDurable(STORE, store.revision());
+    }
+
+    here.change(
+        ReplicaResource.class,
+        "late",
+        "standby: {rollForwardTo: '" + wanted + "'}, promote: {bumpRevision: 0}");
+    assertThat(TestNamespace.message(here.awaitReason(ReplicaResource.class, "late", "Refused")))
+        .contains("the source answers");
+    here.kubectl("delete", "statefulset/" + STORE);
+
+    assertThat(
+            here.awaitReason(ReplicaResource.class, "late", "Promoted")
+                .getStatus()
+                .promotedAtRevision)
+        .contains(wanted);
+    here.kubectl("delete", "pod/late-replica-0");
+    here.awaitRollout("statefulset/late-replica");
+    try (EtcdConnection promoted = here.connectToPods("lodestone.io/etcdreplica")) {
+      PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("after")).build();
+      assertThat(promoted.write(KVGrpc.getPutMethod(), put).getHeader().getRevision())
+          .isEqualTo(wanted + 1);
     }
   }
 }
