@@ -53,7 +53,7 @@ public final class MemberNetworks implements AutoCloseable {
 
   private void make() throws IOException, InterruptedException {
     run("ip", "link", "add", BRIDGE, "type", "bridge");
-    run("ip", "addr", "add", NETWORK + "254/24", "dev", BRIDGE);
+    run("ip", "addr", "add", gateway() + "/24", "dev", BRIDGE);
     run("ip", "link", "set", BRIDGE, "up");
     for (int id = 1; id <= size; id++) {
       run("ip", "netns", "add", name(id));
@@ -72,6 +72,11 @@ public final class MemberNetworks implements AutoCloseable {
 
   private static String link(int id) {
     return "lodet" + id;
+  }
+
+  /** The address at which the members reach this process. */
+  public String gateway() {
+    return NETWORK + 254;
   }
 
   /** The address of a member that has not left. */

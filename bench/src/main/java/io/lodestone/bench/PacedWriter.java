@@ -1,0 +1,85 @@
+package io.lodestone.bench;
+
+import com.google.common.util.concurrent.Futures;
+import com.google.common.util.concurrent.ListenableFuture;
+import com.google.common.util.concurrent.MoreExecutors;
+import com.google.protobuf.ByteString;
+import io.grpc.Channel;
+import io.lodestone.api.etcdserverpb.KVGrpc;
+import io.lodestone.api.etcdserverpb.PutRequest;
+import io.lodestone.api.etcdserverpb.PutResponse;
+import io.lodestone.concurrent.Threads;
+import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Puts at a steady rate until it is closed, and remembers when each revision was acknowledged.
+ * Thread-safe.
+ */
+final class PacedWriter implements AutoCloseable {
+  private static final int MOST_IN_FLIGHT = 512;
+  private static final int KEYS = 100_000;
+  private static final ByteString VALUE = ByteString.copyFrom(new byte[256]);
+
+  private final NavigableMap<Long, Long> nanosByRevision = new ConcurrentSkipListMap<>();
+  private final Semaphore inFlight = new Semaphore(MOST_IN_FLIGHT);
+  private final ScheduledExecutorService timer =
+      Executors.newSingleThreadScheduledExecutor(Threads.daemons("paced-writer"));
+  private final KVGrpc.KVFutureStub kv;
+  private final int perSecond;
+  private final long beganNanos = System.nanoTime();
+  private long due;
+
+  PacedWriter(Channel channel, int perSecond) {
+    this.kv = KVGrpc.newFutureStub(channel);
+    this.perSecond = perSecond;
+    var unused = timer.scheduleAtFixedRate(this::send, 0, 5, TimeUnit.MILLISECONDS);
+  }
+
+  /** Leaves out the puts for which the server has no room. */
+  private void send() {
+    for (long until = (System.nanoTime() - beganNanos) / 1000 * perSecond / 1_000_000;
+        due < until;
+        due++) {
+      if (inFlight.tryAcquire()) {
+        ListenableFuture<PutResponse> put =
+            kv.put(
+                PutRequest.newBuilder()
+                    .setKey(ByteString.copyFromUtf8("load/" + due % KEYS))
+                    .setValue(VALUE)
+                    .build());
+        put.addListener(inFlight::release, MoreExecutors.directExecutor());
+        var unused =
+            Futures.transform(
+                put,
+                done -> nanosByRevision.put(done.getHeader().getRevision(), System.nanoTime()),
+                MoreExecutors.directExecutor());
+      }
+    }
+  }
+
+  long lastRevision() {
+    return nanosByRevision.lastKey();
+  }
+
+  /** The acknowledged puts in a second. */
+  double rate() {
+    return nanosByRevision.size() * 1e9 / (nanosByRevision.lastEntry().getValue() - beganNanos);
+  }
+
+  /** For how long puts were acknowledged after {@code revision}. */
+  double secondsAfter(long revision) {
+    return (nanosByRevision.lastEntry().getValue()
+            - nanosByRevision.floorEntry(revision).getValue())
+        / 1e9;
+  }
+
+  @Override
+  public void close() {
+    timer.shutdownNow();
+  }
+}
