@@ -324,7 +324,10 @@ final class OperatorsPromises {
     awaitStandby(now.revision());
   }
 
-  /** Only after the whole bucket was lost may it need a person, and it must say so then. */
+  /**
+   * Only if the bucket was emptied, and the cluster compacted, may it need a person. It must say so
+   * then.
+   */
   private void awaitStandby(long revision) throws IOException {
     if (cluster.standby().isEmpty()) {
       cluster.renewStandby(awaitRestorable(revision));

@@ -333,6 +333,24 @@ final class StandbyTest {
     }
   }
 
+  @Test
+  void afterTheBucketWasEmptiedItGoesOnIfTheNewBaseHasItsLastChange() throws Exception {
+    try (RunningStandby standby = start(source.standby())) {
+      standby.awaitRevision(write("a"));
+      Lineage first = verdict().lineage();
+      source.stopAgent();
+      DurableFiles.deleteTree(source.repository.resolve("lineages"));
+      try (Repository backups = source.open()) {
+        backups.beginAfter(first);
+      }
+      write("b");
+
+      source.startAgent(ClientOptions.of(source.endpoint));
+
+      assertEqual(standby);
+    }
+  }
+
   private static void flipABit(Path object) throws IOException {
     byte[] bytes = Files.readAllBytes(object);
     bytes[bytes.length - 40] ^= 1;

@@ -11,6 +11,7 @@ import io.lodestone.migrate.FenceKind;
 import io.lodestone.migrate.Migration;
 import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.replica.Replica;
+import io.lodestone.replica.Standby;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.FreePorts;
 import io.lodestone.server.EmbeddedCluster;
@@ -316,6 +317,65 @@ final class ClustersInBrowserTest {
             .sees("<i>web</i>", "readers", "read /app/*")
             .inspect("users");
         visitor.follow("Leases").sees(Long.toHexString(lease), "/services/web-1").inspect("leases");
+      }
+    }
+  }
+
+  @Test
+  void aDelayedStandbyIsRolledForwardAndPromotedWithWhatItLosesInSight(@TempDir Path folder)
+      throws Exception {
+    try (Stage stage = new Stage(folder)) {
+      EtcdCluster cluster = stage.etcd("etcd", 1);
+      String from = cluster.member(0).endpoint();
+      String url = "http://127.0.0.1:" + FreePorts.take();
+      stage.settings(
+          """
+          clusters:
+            prod: {source: {endpoints: %s}, repository: 'file:FOLDER/backups', flush-interval: 100ms}
+          console: {clusters: {prod: {replicas: ['%s']}}}
+          """,
+          from, url);
+      stage.agent();
+      stage.awaitBackup("backups", 1);
+      Standby standby =
+          Standby.builder(stage.path("backups").toString())
+              .dataDir(stage.path("standby"))
+              .listenClientUrls(url)
+              .delay(Duration.ofHours(1))
+              .build();
+      runUntilClosed(stage, standby::run, standby::stop);
+      long good = stage.client(from).put("key", "good");
+      stage.awaitBackup("backups", stage.client(from).put("key", "mistake"));
+      stage.console();
+      try (Visitor visitor = chromium.visit(stage.link())) {
+        visitor.follow("prod").follow("Replicas").sees("standby, delayed by", "no known write");
+        visitor
+            .follow("Pause…")
+            .confirm("Pause the standby")
+            .follow("Continue")
+            .follow("Replicas")
+            .sees("standby, paused", "2 revisions");
+        visitor
+            .type("Time or revision to roll forward to", Long.toString(good))
+            .press("Roll forward…")
+            .confirm("Roll forward the standby");
+        visitor
+            .follow("Continue")
+            .follow("Replicas")
+            .sees("after revision " + good)
+            .inspect("standby");
+        visitor.follow("Promote…").sees("1 later revision will be lost", "Stop its members first");
+
+        cluster.member(0).kill();
+
+        visitor
+            .follow("Overview")
+            .sees("o member is responding")
+            .follow("Replicas")
+            .follow("Promote…")
+            .confirm("Promote");
+        visitor.follow("Continue").follow("Replicas").sees("It has been promoted");
+        assertThat(stage.client(url).get("key")).contains("good");
       }
     }
   }

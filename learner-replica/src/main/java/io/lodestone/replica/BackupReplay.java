@@ -4,13 +4,11 @@ import com.google.common.collect.Iterables;
 import io.lodestone.api.LeaseId;
 import io.lodestone.mvcc.Durability;
 import io.lodestone.mvcc.Engine;
-import io.lodestone.mvcc.EngineView;
 import io.lodestone.mvcc.keyspace.AuthItems;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.follow.LogFeed;
 import io.lodestone.repository.follow.LogStep;
-import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.revisions.StreamItem.LeaseGone;
@@ -164,7 +162,7 @@ final class BackupReplay {
   static void drain(
       Repository repository, Lineage lineage, Engine engine, SourceFollower.Listener audience)
       throws IOException {
-    requireSameHistory(repository, lineage, engine);
+    HistoryMatch.requireNoDifference(repository, lineage, engine);
     try (LogFeed feed = repository.feed(lineage)) {
       BackupReplay replay = new BackupReplay(feed, engine, audience);
       do {
@@ -172,42 +170,6 @@ final class BackupReplay {
       } while (replay.apply(Pace.NEWEST, Instant.EPOCH) == Progress.MORE);
     } finally {
       engine.discardPartialRevision();
-    }
-  }
-
-  /**
-   * Fails if the lineage has another change than the engine at the engine's revision, which shows
-   * that they are two histories. Passes if either no longer has that change.
-   */
-  static void requireSameHistory(Repository repository, Lineage lineage, Engine engine)
-      throws IOException {
-    long revision = engine.revision();
-    if (isCompactedAt(engine, revision)
-        || repository.restorable(lineage).stream()
-            .noneMatch(
-                range -> range.firstRevision() < revision && revision <= range.lastRevision())) {
-      return;
-    }
-    Optional<RevisionRecord> theirs = repository.lastChange(lineage, revision);
-    List<RevisionRecord> ours = new ArrayList<>();
-    try (EngineView view = engine.view()) {
-      view.rowsFrom(revision)
-          .scan(
-              row -> {
-                ours.clear();
-                return ours.add(row);
-              });
-    }
-    if (theirs.isPresent() && !ours.isEmpty() && !ours.contains(theirs.get())) {
-      throw new SourceMismatchException(
-          "revision " + revision + " of lineage " + lineage + " is not the one that this copy has",
-          "check the repository; to copy it as it is now, start with an empty data directory");
-    }
-  }
-
-  private static boolean isCompactedAt(Engine engine, long revision) {
-    try (EngineView view = engine.view()) {
-      return view.compactRevision() >= revision;
     }
   }
 }

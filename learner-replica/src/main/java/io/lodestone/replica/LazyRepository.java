@@ -26,6 +26,10 @@ final class LazyRepository implements AutoCloseable {
     return opened.orElseThrow();
   }
 
+  boolean isOpen() {
+    return opened.isPresent();
+  }
+
   @Override
   public void close() {
     opened.ifPresent(Repository::close);

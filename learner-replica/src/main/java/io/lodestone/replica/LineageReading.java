@@ -27,6 +27,7 @@ final class LineageReading implements AutoCloseable {
   private final LogFeed feed;
   private final BackupReplay replay;
   private Optional<Successor> successor = Optional.empty();
+  private boolean successorIsNew;
   private Optional<?> refreshedFor = Optional.empty();
   private long polledNanos = System.nanoTime();
   private long relistedNanos = polledNanos;
@@ -66,6 +67,7 @@ final class LineageReading implements AutoCloseable {
     if (search) {
       searchedNanos = now;
       successor = repository.successor(lineage);
+      successorIsNew = true;
     }
   }
 
@@ -85,6 +87,13 @@ final class LineageReading implements AutoCloseable {
 
   BackupReplay replay() {
     return replay;
+  }
+
+  /** Returns the successor once after each search, since judging it costs requests. */
+  Optional<Successor> takeNewSuccessor() {
+    Optional<Successor> found = successorIsNew ? successor : Optional.empty();
+    successorIsNew = false;
+    return found;
   }
 
   Optional<Successor> successor() {

@@ -16,6 +16,7 @@ import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.follow.LogFeed;
 import io.lodestone.repository.follow.Successor;
+import io.lodestone.repository.objects.RefusedStoreException;
 import io.lodestone.repository.objects.UnreachableStoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -226,7 +227,7 @@ final class StandbyFollower implements SourceFollower, Promotable {
       load(goal(log.feed(), ignoringDelay));
       return true;
     }
-    if (progress == BackupReplay.Progress.CAUGHT_UP && switchToSuccessor(log.successor())) {
+    if (progress == BackupReplay.Progress.CAUGHT_UP && switchToSuccessor(log.takeNewSuccessor())) {
       return true;
     }
     if (log.isEndDue(progress)) {
@@ -235,7 +236,8 @@ final class StandbyFollower implements SourceFollower, Promotable {
     upstream.troubled(Optional.empty());
     if (progress != BackupReplay.Progress.MORE) {
       reported = Optional.empty();
-      report(log.successor().filter(next -> !next.continues()).map(this::replaced));
+      boolean atEnd = progress == BackupReplay.Progress.CAUGHT_UP;
+      report(log.successor().filter(next -> atEnd || !next.continues()).map(this::replaced));
     }
     return progress == BackupReplay.Progress.MORE;
   }
@@ -243,7 +245,7 @@ final class StandbyFollower implements SourceFollower, Promotable {
   private boolean open(boolean ignoringDelay) throws IOException, InterruptedException {
     copy.discardPartialRevision();
     Repository backups = repository.get();
-    BackupReplay.requireSameHistory(backups, copy.lineage(), copy.engine());
+    HistoryMatch.requireNoDifference(backups, copy.lineage(), copy.engine());
     LineageReading opened = new LineageReading(backups, copy.lineage(), copy.engine(), audience);
     reading = Optional.of(opened);
     long revision = copy.engine().revision();
@@ -285,11 +287,11 @@ final class StandbyFollower implements SourceFollower, Promotable {
   }
 
   private boolean switchToSuccessor(Optional<Successor> successor) throws IOException {
-    if (successor.filter(Successor::continues).isEmpty()) {
+    if (successor.isEmpty() || !mayFollow(successor.get())) {
       return false;
     }
     Lineage next = successor.get().lineage();
-    BackupReplay.requireSameHistory(repository.get(), next, copy.engine());
+
     LOG.atInfo()
         .addKeyValue("from", copy.lineage())
         .addKeyValue("to", next)
@@ -297,6 +299,14 @@ final class StandbyFollower implements SourceFollower, Promotable {
     closeReading();
     copy.switchTo(next);
     return true;
+  }
+
+  private boolean mayFollow(Successor successor) throws IOException {
+    if (successor.continuity() == Successor.Continuity.BROKEN) {
+      return false;
+    }
+    HistoryMatch match = HistoryMatch.of(repository.get(), successor.lineage(), copy.engine());
+    return match == HistoryMatch.SAME || (match == HistoryMatch.UNKNOWN && successor.continues());
   }
 
   private String replaced(Successor successor) {
@@ -349,19 +359,28 @@ final class StandbyFollower implements SourceFollower, Promotable {
     if (failure instanceof UnreachableStoreException) {
       return false;
     }
+    if (failure instanceof RefusedStoreException || !repository.isOpen()) {
+      report(Optional.ofNullable(failure.getMessage()));
+      return false;
+    }
     try (LogFeed feed = repository.get().feed(copy.lineage())) {
       Optional<Damage> damage = feed.damageOf(failure);
       if (damage.isEmpty() && Damage.of(failure).isPresent()) {
         return true; // The object was merged or has expired while it was read.
       }
-      report(Optional.ofNullable(failure.getMessage()));
       if (damage.isPresent() && !damage.equals(reported)) {
         reported = damage;
         repository.get().recordDamage(copy.lineage(), damage.get());
       }
-      return !(failure instanceof SourceMismatchException)
-          && (switchToSuccessor(repository.get().successor(copy.lineage()))
-              || (damage.isPresent() && loadPastDamage(feed)));
+      Optional<Successor> successor =
+          failure instanceof SourceMismatchException
+              ? Optional.empty()
+              : repository.get().successor(copy.lineage());
+      if (switchToSuccessor(successor)) {
+        return true;
+      }
+      report(successor.map(this::replaced).or(() -> Optional.ofNullable(failure.getMessage())));
+      return damage.isPresent() && loadPastDamage(feed);
     }
   }
 

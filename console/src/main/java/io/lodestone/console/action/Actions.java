@@ -42,6 +42,12 @@ public final class Actions {
               cluster, moment(cluster, parameters), parameters, keys.spoolDirectory());
       case "restore-objects" ->
           new RestoreObjectsAction(cluster, moment(cluster, parameters), parameters, keys);
+      case "pause" -> StandbyAction.pause(ConfiguredReplica.named(cluster, parameters));
+      case "resume" -> StandbyAction.resume(ConfiguredReplica.named(cluster, parameters));
+      case "roll-forward" ->
+          StandbyAction.rollForward(
+              ConfiguredReplica.named(cluster, parameters), moment(cluster, parameters));
+      case "promote" -> new PromoteAction(ConfiguredReplica.named(cluster, parameters));
       case "cutover" -> new CutoverAction(cluster);
       case "rollback" -> new RollbackAction(cluster);
       default ->

@@ -113,7 +113,10 @@ public record Concern(Kind kind, Verdict verdict, String text) {
             full >= NEAR_QUOTA, "the database is at " + Math.round(100 * full) + "% of its quota"),
         Kind.REPLICA_DOWN.when(
             cluster.replicas().stream().anyMatch(replica -> replica.failure().isPresent()),
-            "a replica is not responding"));
+            "a replica is not responding"),
+        Kind.REPLICA_DOWN.when(
+            cluster.replicas().stream().anyMatch(replica -> replica.fault().isPresent()),
+            "a replica has a fault"));
   }
 
   private static Stream<Optional<Concern>> ofBackup(BackupHealth backup, Cluster cluster) {

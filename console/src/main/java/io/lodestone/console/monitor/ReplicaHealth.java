@@ -1,5 +1,6 @@
 package io.lodestone.console.monitor;
 
+import io.lodestone.client.ReplicaState;
 import io.lodestone.console.request.Failure;
 import java.time.Instant;
 import java.util.Optional;
@@ -9,6 +10,10 @@ import java.util.Optional;
  *
  * @param sameCluster whether it is a copy of this cluster
  * @param provedRevision the revision at which it was last found equal to its source
+ * @param standby present if it follows the backup, and not the cluster
+ * @param promotion what promoting it now would keep and lose; empty if it cannot be promoted
+ * @param promoted whether it has become a store
+ * @param fault why it does not advance, or why its last drill has failed
  */
 public record ReplicaHealth(
     String endpoint,
@@ -18,4 +23,53 @@ public record ReplicaHealth(
     boolean sameCluster,
     Optional<Long> provedRevision,
     Optional<Instant> provedAt,
-    Optional<Failure> failure) {}
+    Optional<Failure> failure,
+    Optional<Standby> standby,
+    Optional<Promotion> promotion,
+    boolean promoted,
+    Optional<String> fault) {
+
+  /**
+   * @param stateAt when the cluster was in the state that is served
+   */
+  public record Standby(boolean paused, long delaySeconds, Optional<Instant> stateAt) {}
+
+  /**
+   * @param keptRevision the last revision of the cluster that the promoted store would have
+   * @param keptUntil when that was the newest
+   * @param lostRevisions the later ones that the console or the backup has seen
+   */
+  public record Promotion(long keptRevision, Optional<Instant> keptUntil, long lostRevisions) {
+    /**
+     * @param seen the newest revision that the console has seen in the cluster
+     */
+    public static Promotion of(ReplicaState state, long seen) {
+      long newest = Math.max(seen, state.revision() + state.unappliedRevisions());
+      return new Promotion(
+          state.promotionRevision(),
+          state.promotionTime(),
+          Math.max(0, newest - state.promotionRevision()));
+    }
+  }
+
+  static ReplicaHealth silent(String endpoint, Failure failure) {
+    return new ReplicaHealth(
+        endpoint,
+        0,
+        0,
+        0,
+        true,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.of(failure),
+        Optional.empty(),
+        Optional.empty(),
+        false,
+        Optional.empty());
+  }
+
+  /** Returns whether it answers, and has nothing that needs a person. */
+  public boolean hasNoProblem() {
+    return failure.isEmpty() && fault.isEmpty() && (sameCluster || promoted);
+  }
+}

@@ -5,6 +5,8 @@ import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.ReplicaControl;
+import io.lodestone.client.ReplicaState;
 import io.lodestone.compare.ReplicaProof;
 import io.lodestone.console.monitor.ClusterStatus.Sighting;
 import io.lodestone.console.request.Failure;
@@ -35,6 +37,8 @@ final class ReplicaProbe {
       StatusResponse status = connection.status(endpoint);
       long revision = status.getHeader().getRevision();
       Optional<ReplicaProof> proof = ReplicaProof.of(connection);
+      Optional<ReplicaState> told = new ReplicaControl(connection).status();
+      Optional<ReplicaState> state = told.filter(one -> !one.isPromoted());
       return new ReplicaHealth(
           endpoint.toString(),
           revision,
@@ -43,22 +47,24 @@ final class ReplicaProbe {
           source.map(seen -> seen.clusterId() == status.getHeader().getClusterId()).orElse(true),
           proof.map(ReplicaProof::revision),
           proof.map(ReplicaProof::at),
-          Optional.empty());
+          Optional.empty(),
+          state
+              .filter(one -> one.backup().isPresent())
+              .map(
+                  one ->
+                      new ReplicaHealth.Standby(
+                          one.paused(), one.delay().toSeconds(), one.stateAt())),
+          state.map(
+              one -> ReplicaHealth.Promotion.of(one, source.map(Sighting::revision).orElse(0L))),
+          told.filter(ReplicaState::isPromoted).isPresent(),
+          state.flatMap(ReplicaState::fault));
     } catch (LodestoneException e) {
       Failure failure = Failure.of(e);
       if (!failure.isAbsence()) { // it may copy another cluster now, which this connection refuses
         close();
         connection = EtcdConnection.open(options);
       }
-      return new ReplicaHealth(
-          endpoint.toString(),
-          0,
-          0,
-          0,
-          true,
-          Optional.empty(),
-          Optional.empty(),
-          Optional.of(failure));
+      return ReplicaHealth.silent(endpoint.toString(), failure);
     }
   }
 

@@ -10,14 +10,22 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * A lineage that has taken the place of another. Immutable.
- *
- * @param continues whether it has all revisions of the other, as after a migration, or when an
- *     agent has left a damaged log. If not, the cluster came back empty or was restored to an
- *     earlier point
- */
-public record Successor(Lineage lineage, boolean continues) {
+/** A lineage that has taken the place of another. Immutable. */
+public record Successor(Lineage lineage, Continuity continuity) {
+  /** Whether a successor has all revisions of its predecessor, the worst case first. */
+  public enum Continuity {
+    /** The cluster came back empty, or was restored to an earlier point. */
+    BROKEN,
+    /** The agent could not tell, since nothing of the predecessor was left in the repository. */
+    UNKNOWN,
+    /** As after a migration, or when an agent has left a damaged log. */
+    COMPLETE
+  }
+
+  public boolean continues() {
+    return continuity == Continuity.COMPLETE;
+  }
+
   /**
    * Finds the successor of {@code lineage} among {@code all}, preferring one that continues it. A
    * lineage counts once its agent has recorded its origin.
@@ -29,10 +37,10 @@ public record Successor(Lineage lineage, boolean continues) {
       Optional<LineageOrigin> origin =
           other.equals(lineage) ? Optional.empty() : origins.recorded(other);
       if (origin.isPresent() && replaces(origins, other, origin.get(), lineage)) {
-        found.add(new Successor(other, hasEverything(origins, origin.get(), lineage)));
+        found.add(new Successor(other, continuity(origins, origin.get(), lineage)));
       }
     }
-    return found.stream().max(Comparator.comparing(Successor::continues));
+    return found.stream().max(Comparator.comparing(Successor::continuity));
   }
 
   private static boolean replaces(
@@ -46,6 +54,14 @@ public record Successor(Lineage lineage, boolean continues) {
 
   private static boolean isAfter(LineageOrigin origin, Lineage lineage) {
     return origin.predecessor().equals(Optional.of(lineage.toString()));
+  }
+
+  private static Continuity continuity(Origins origins, LineageOrigin origin, Lineage lineage)
+      throws IOException {
+    if (origin.relation() == LineageOrigin.Relation.NONE) {
+      return Continuity.UNKNOWN;
+    }
+    return hasEverything(origins, origin, lineage) ? Continuity.COMPLETE : Continuity.BROKEN;
   }
 
   private static boolean hasEverything(Origins origins, LineageOrigin origin, Lineage lineage)
