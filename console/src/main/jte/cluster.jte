@@ -114,7 +114,7 @@
         <form class="card chart stack" action="${frame.action("compact").path()}">
           <h2>Maintenance</h2>
           <div class="field"><label class="muted" for="compact-at">Discard history before revision</label><input id="compact-at" name="revision" inputmode="numeric" value="${page.suggestedCompaction()}" required></div>
-          <p class="row"><button>Compact…</button> <button formaction="${frame.action("free-space").path()}">Compact and defragment…</button></p>
+          <p class="row"><button>Compact…</button> <button formaction="${frame.action("free-space").path()}">Free space…</button></p>
         </form>
       @endif
     </div>

@@ -252,11 +252,7 @@ final class ClustersInBrowserTest {
         PlaywrightAssertions.assertThat(
                 visitor.sees("revision " + newest).page().locator("#compact-at"))
             .hasValue(newest);
-        visitor
-            .press("Compact and defragment…")
-            .confirm("Free space")
-            .follow("Continue")
-            .follow("Keys");
+        visitor.press("Free space…").confirm("Free space").follow("Continue").follow("Keys");
 
         visitor.sees("app/", "value", "5 B"); // the first level that branches
         visitor.page().keyboard().press("/");
