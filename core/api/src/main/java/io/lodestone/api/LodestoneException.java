@@ -21,8 +21,9 @@ public class LodestoneException extends RuntimeException {
     this.hint = hint;
   }
 
+  /** A message may end with that of its cause, which {@link FailureText} puts in plain words. */
   public LodestoneException(String message, String hint, Throwable cause) {
-    super(message, cause);
+    super(message == null || cause == null ? message : FailureText.reworded(message, cause), cause);
     this.hint = hint;
   }
 
