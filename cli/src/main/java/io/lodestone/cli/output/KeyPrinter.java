@@ -45,7 +45,7 @@ public final class KeyPrinter {
               .fact("modRevision", row.getModRevision())
               .fact("createRevision", row.getCreateRevision())
               .fact("version", row.getVersion())
-              .fact("lease", Long.toHexString(row.getLease()))
+              .fact("lease", row.getLease() == 0 ? "none" : Long.toHexString(row.getLease()))
               .fact("size", new Report.Size(row.getValue().size()))
               .fact("value", format.shownValue(row.getValue(), object)));
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lodestone.kubernetes.print.KubectlYaml;
 import java.io.PrintWriter;
+import java.time.Instant;
 import java.util.Locale;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
@@ -70,7 +71,7 @@ public final class OutputOption {
     if (isYaml()) {
       printYaml(report.tree());
     } else {
-      out().print(isJson() ? report.json() : report.text());
+      out().print(isJson() ? report.json() : report.text(Instant.now(), width()));
     }
     out().flush();
   }
@@ -111,6 +112,15 @@ public final class OutputOption {
 
   public void flush() {
     out().flush();
+  }
+
+  /**
+   * Returns the width of the terminal, which the launcher passes. In a pipe or a file there is no
+   * limit, so that each row is one line.
+   */
+  private static int width() {
+    int columns = Integer.getInteger("lodestone.columns", 0);
+    return columns > 0 ? columns : Integer.MAX_VALUE;
   }
 
   private PrintWriter out() {

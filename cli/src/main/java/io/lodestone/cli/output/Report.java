@@ -5,18 +5,18 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.google.protobuf.ByteString;
-import io.lodestone.api.KeyText;
+import io.lodestone.api.Quantities;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /**
  * The result of a command, which can be printed as JSON or as text for people. It consists of
  * facts, each with a name and a value, and of named lists of objects. JSON has one object with all
- * of them. Text has a line for each fact, and a table for each list.
+ * of them. Text has a line for each fact, and a table for each list: see {@link ReportText}.
  *
  * <p>Values are strings, numbers, booleans, times, {@link Size}s, or users' keys as bytes. If a key
  * is not text, JSON has it in Base64, and {@code Base64} is added to the field's name.
@@ -32,12 +32,7 @@ public final class Report {
   public record Size(long bytes) {
     @Override
     public String toString() {
-      if (bytes < 1024) {
-        return bytes + " B";
-      }
-      int unit = (63 - Long.numberOfLeadingZeros(bytes)) / 10;
-      return String.format(
-          Locale.ROOT, "%.1f %siB", bytes / Math.pow(1024, unit), "kMGTPE".charAt(unit - 1));
+      return Quantities.bytes(bytes);
     }
   }
 
@@ -111,80 +106,8 @@ public final class Report {
     return value instanceof Number || value instanceof Boolean ? value : value.toString();
   }
 
-  String text() {
-    StringBuilder text = new StringBuilder();
-    int width =
-        facts.keySet().stream().map(Report::spoken).mapToInt(String::length).max().orElse(0);
-    facts.forEach(
-        (name, value) ->
-            text.append(
-                String.format(Locale.ROOT, "%-" + width + "s  %s%n", spoken(name), shown(value))));
-    lists.forEach(
-        (name, rows) -> {
-          text.append(text.isEmpty() ? "" : "\n")
-              .append(rows.isEmpty() ? spoken(name) + ": none\n" : table(rows));
-        });
-    return text.toString();
-  }
-
-  private static String table(List<Map<String, Object>> rows) {
-    TextTable table =
-        new TextTable(
-            rows.get(0).keySet().stream()
-                .map(key -> spoken(key).toUpperCase(Locale.ROOT))
-                .toList());
-    rows.forEach(row -> table.add(row.values().stream().map(Report::shown).toList()));
-    return table.toString();
-  }
-
-  /** Formats a value on one line, and a key so that it can be typed again. */
-  private static String shown(Object value) {
-    return value instanceof ByteString key ? KeyText.of(key) : KeyText.visible(value.toString());
-  }
-
-  /** {@code lastRevision} as people write it: {@code last revision}. */
-  private static String spoken(String name) {
-    return name.replaceAll("(?<=[a-z])(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
-  }
-
-  /**
-   * Formats rows as a table with headings. Each column is as wide as its widest cell, and numbers
-   * are aligned to the right.
-   */
-  private static final class TextTable {
-    private final List<List<String>> rows = new ArrayList<>();
-
-    TextTable(List<String> headings) {
-      rows.add(headings);
-    }
-
-    void add(List<String> cells) {
-      rows.add(cells);
-    }
-
-    @Override
-    public String toString() {
-      int columns = rows.get(0).size();
-      StringBuilder text = new StringBuilder();
-      for (List<String> row : rows) {
-        StringBuilder line = new StringBuilder();
-        for (int column = 0; column < columns; column++) {
-          line.append(column == 0 ? "" : "  ").append(cell(row, column));
-        }
-        text.append(line.toString().stripTrailing()).append('\n');
-      }
-      return text.toString();
-    }
-
-    private String cell(List<String> row, int column) {
-      int width = rows.stream().mapToInt(cells -> cells.get(column).length()).max().orElse(0);
-      boolean number =
-          rows.size() > 1
-              && rows.stream()
-                  .skip(1)
-                  .allMatch(cells -> cells.get(column).matches("[-0-9.,]*( [kMGT]i?B)?"));
-      String padding = " ".repeat(width - row.get(column).length());
-      return number ? padding + row.get(column) : row.get(column) + padding;
-    }
+  /** Returns the text for people, with ages as of {@code now} and tables of {@code width}. */
+  String text(Instant now, int width) {
+    return new ReportText(now, width).of(facts, lists);
   }
 }

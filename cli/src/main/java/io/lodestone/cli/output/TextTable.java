@@ -1,0 +1,157 @@
+package io.lodestone.cli.output;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Lays out a table for a terminal. A table that is too wide has its sentences wrapped; if that is
+ * not enough, each row becomes a block with one line for each cell. No cell is ever cut. Immutable.
+ */
+final class TextTable {
+  private static final String GAP = "  ";
+  private static final int NARROWEST_PROSE = 20;
+
+  /** A word, or a phrase in quotes or short parentheses, which stays on one line. */
+  private static final Pattern WORD = Pattern.compile("'[^']*'\\S*|\\([^()]{1,18}\\)\\S*|\\S+");
+
+  enum Kind {
+    /** Aligned to the right. */
+    NUMBER,
+    /** Text that people copy, such as a key or a path. Never wrapped. */
+    LITERAL,
+    /** Sentences, which are wrapped between words. */
+    PROSE,
+    /** Printed on a line of its own below its row, unwrapped, since it may contain a command. */
+    NOTE
+  }
+
+  record Column(String label, Kind kind, List<String> cells) {
+    int width() {
+      return Math.max(label.length(), cells.stream().mapToInt(String::length).max().orElse(0));
+    }
+
+    int narrowest() {
+      if (kind != Kind.PROSE) {
+        return width();
+      }
+      int longestWord =
+          cells.stream()
+              .flatMap(cell -> words(cell).stream())
+              .mapToInt(String::length)
+              .max()
+              .orElse(0);
+      return Math.min(width(), Math.max(Math.max(NARROWEST_PROSE, label.length()), longestWord));
+    }
+  }
+
+  private final List<Column> all;
+  private final List<Column> columns;
+  private final int rows;
+
+  TextTable(List<Column> columns) {
+    this.all = List.copyOf(columns);
+    this.columns = columns.stream().filter(column -> column.kind() != Kind.NOTE).toList();
+    this.rows = columns.isEmpty() ? 0 : columns.get(0).cells().size();
+  }
+
+  /** Returns a line for each label, with its value beside it. */
+  static String pairs(List<String> labels, List<String> values) {
+    int width = labels.stream().mapToInt(String::length).max().orElse(0);
+    return IntStream.range(0, labels.size())
+        .mapToObj(i -> labels.get(i) + padding(labels.get(i), width) + GAP + values.get(i) + "\n")
+        .collect(Collectors.joining());
+  }
+
+  String fittedTo(int width) {
+    int[] widths = columns.stream().mapToInt(Column::width).toArray();
+    int[] narrowest = columns.stream().mapToInt(Column::narrowest).toArray();
+    int gaps = GAP.length() * (columns.size() - 1);
+    if (columns.size() > 1 && Arrays.stream(narrowest).sum() + gaps > width) {
+      return blocks();
+    }
+    int excess = Arrays.stream(widths).sum() + gaps - width;
+    for (int i = widths.length - 1; i >= 0 && excess > 0; i--) {
+      int given = Math.min(excess, widths[i] - narrowest[i]);
+      widths[i] -= given;
+      excess -= given;
+    }
+    return table(widths);
+  }
+
+  private String table(int[] widths) {
+    StringBuilder text = new StringBuilder();
+    text.append(lines(columns.stream().map(TextTable::heading).toList(), widths));
+    for (int i = 0; i < rows; i++) {
+      int row = i;
+      text.append(lines(columns.stream().map(column -> column.cells().get(row)).toList(), widths));
+      for (Column note : all) {
+        if (note.kind() == Kind.NOTE && !note.cells().get(row).isEmpty()) {
+          text.append(GAP + note.label() + ": " + note.cells().get(row) + "\n");
+        }
+      }
+    }
+    return text.toString();
+  }
+
+  private static String heading(Column column) {
+    return column.label().toUpperCase(Locale.ROOT);
+  }
+
+  private String lines(List<String> cells, int[] widths) {
+    List<List<String>> wrapped =
+        IntStream.range(0, widths.length).mapToObj(i -> wrap(cells.get(i), widths[i])).toList();
+    int height = wrapped.stream().mapToInt(List::size).max().orElse(0);
+    StringBuilder text = new StringBuilder();
+    for (int line = 0; line < height; line++) {
+      List<String> parts = new ArrayList<>();
+      for (int i = 0; i < widths.length; i++) {
+        String part = line < wrapped.get(i).size() ? wrapped.get(i).get(line) : "";
+        String padding = padding(part, widths[i]);
+        parts.add(columns.get(i).kind() == Kind.NUMBER ? padding + part : part + padding);
+      }
+      text.append(String.join(GAP, parts).stripTrailing()).append('\n');
+    }
+    return text.toString();
+  }
+
+  private String blocks() {
+    return IntStream.range(0, rows).mapToObj(this::block).collect(Collectors.joining("\n"));
+  }
+
+  private String block(int row) {
+    List<Column> filled = all.stream().filter(one -> !one.cells().get(row).isEmpty()).toList();
+    return pairs(
+        filled.stream().map(column -> GAP + column.label()).toList(),
+        filled.stream().map(column -> column.cells().get(row)).toList());
+  }
+
+  private static List<String> wrap(String cell, int width) {
+    if (cell.length() <= width) {
+      return List.of(cell);
+    }
+    List<String> lines = new ArrayList<>();
+    for (String word : words(cell)) {
+      int last = lines.size() - 1;
+      if (last >= 0 && lines.get(last).length() + 1 + word.length() <= width) {
+        lines.set(last, lines.get(last) + " " + word);
+      } else {
+        lines.add(word);
+      }
+    }
+    return lines;
+  }
+
+  private static List<String> words(String cell) {
+    return WORD.matcher(cell).results().map(MatchResult::group).toList();
+  }
+
+  private static String padding(String text, int width) {
+    return " ".repeat(Math.max(0, width - text.length()));
+  }
+}
