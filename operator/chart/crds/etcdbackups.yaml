@@ -51,12 +51,12 @@ spec:
     schema:
       openAPIV3Schema:
         description: 'A continuous backup: one snapshot, then every change, about
-          a second behind. Deleting the resource stops it, and deletes nothing in
-          the repository.'
+          a second behind. Deleting the resource stops the backup, and deletes nothing
+          in the repository.'
         properties:
           spec:
-            description: The words and values are those of a cluster's section in
-              agent.yaml, in camel case.
+            description: The fields and values match those of a cluster's section
+              in agent.yaml, in camel case.
             properties:
               cluster:
                 description: The EtcdCluster to back up.
@@ -67,7 +67,7 @@ spec:
                   it. Default: true.'
                 type: boolean
               compressionLevel:
-                description: 'The level of zstd. Default: 1.'
+                description: 'The zstd compression level. Default: 1.'
                 maximum: 19.0
                 minimum: 1.0
                 type: integer
@@ -99,18 +99,19 @@ spec:
                 - address
                 type: object
               flushInterval:
-                description: 'How long changes may wait before they are stored. Default:
-                  1s.'
+                description: 'How long changes may be buffered before they are stored.
+                  Default: 1s.'
                 type: string
               flushSize:
-                description: 'How much may wait before it is stored. Default: 8 MiB.'
+                description: 'How much may be buffered before it is stored. Default:
+                  8 MiB.'
                 type: string
               hashInterval:
-                description: 'How often the cluster is asked for its hash, for drills
-                  to compare with; or never. Default: 1h.'
+                description: 'How often to record the cluster''s hash, which drills
+                  compare against; or never. Default: 1h.'
                 type: string
               hashMaxSize:
-                description: 'The most that a member may hold to be asked for its
+                description: 'Members with more data than this are not asked for their
                   hash. Default: 256 MiB.'
                 type: string
               idleInterval:
@@ -118,24 +119,24 @@ spec:
                   Default: 10s.'
                 type: string
               keep:
-                description: 'What is kept, for example: any point for 48 h, daily
-                  for 30 d. The rest is deleted at 04:00, or as schedules.expire says.
+                description: 'The retention policy, for example: any point for 48
+                  h, daily for 30 d. The rest is deleted at 04:00, or as set in schedules.expire.
                   Without it, everything is kept.'
                 type: string
               massDeletions:
-                description: With never, the revision before a mass deletion is not
-                  marked. By default it is kept for seven days, and the operator's
-                  log names it.
+                description: By default, the revision before a mass deletion is kept
+                  for seven days and named in the operator's log. Set this to never
+                  to turn that off.
                 pattern: ^never$
                 type: string
               parallelUploads:
-                description: 'How many parts of a base are uploaded at a time; each
-                  takes 8 MiB. Default: 1.'
+                description: 'How many parts of a base are uploaded in parallel; each
+                  uses 8 MiB. Default: 1.'
                 maximum: 16.0
                 minimum: 1.0
                 type: integer
               prefix:
-                description: Back up only the keys that begin with this.
+                description: Back up only the keys with this prefix.
                 minLength: 1
                 type: string
               quotaBytes:
@@ -144,11 +145,11 @@ spec:
                 type: string
               reclaimAbove:
                 description: Compact, defragment and disarm the cluster when a member
-                  has reached this share of its quota, as in 80%. Each member serves
-                  nothing for a while.
+                  reaches this share of its quota, such as 80%. Each member pauses
+                  for a while.
                 type: string
               repository:
-                description: Where the backup is kept.
+                description: Where the backup is stored.
                 properties:
                   address:
                     description: s3://bucket/prefix?region=NAME&endpoint=URL, or minio://host:port/bucket/prefix?tls=false.
@@ -184,52 +185,51 @@ spec:
                     type: string
                   compact:
                     default: 0 0/10 * * * ?
-                    description: Merge the log's entries as they age.
+                    description: Merge older log entries into larger ones.
                     type: string
                   copy:
                     description: Bring copyTo up to date.
                     type: string
                   defragment:
-                    description: Defragment the members one by one. A member serves
-                      nothing meanwhile.
+                    description: Defragment the members one by one. Each member serves
+                      no requests meanwhile.
                     type: string
                   drill:
-                    description: Restore the newest point as a test, and compare it
-                      with the cluster's hash. The operator needs room for the database
-                      twice.
+                    description: Test-restore the newest point, and compare it with
+                      the cluster's hash. The operator needs disk space for two copies
+                      of the database.
                     type: string
                   expire:
-                    description: Delete what keep does not promise.
+                    description: Delete whatever keep does not retain.
                     type: string
                   inspect:
                     description: Inspect health, alarms and consistency, for metrics
-                      and for a history in the repository. A member of etcd answers
-                      no writes while it is compared.
+                      and for a history in the repository. An etcd member blocks writes
+                      while it is compared.
                     type: string
                   synthesize:
-                    description: Make a new base out of the log, without asking the
-                      cluster.
+                    description: Build a new base from the log, without contacting
+                      the cluster.
                     type: string
                   verify:
                     description: Read and check every object again.
                     type: string
                 type: object
               timeZone:
-                description: 'The zone of the schedules. Default: UTC.'
+                description: 'The time zone of the schedules. Default: UTC.'
                 type: string
               uploadRate:
-                description: The most that is written to the repository each second,
-                  for example 10 MiB.
+                description: The upload limit per second, for example 10 MiB.
                 type: string
             required:
             - cluster
             - repository
             type: object
             x-kubernetes-validations:
-            - message: keep and schedules.expire only work together
+            - message: keep and schedules.expire must be set together
               rule: '!has(self.schedules.expire) || has(self.keep) == (self.schedules.expire
                 != ''never'')'
-            - message: copyTo and schedules.copy only work together
+            - message: copyTo and schedules.copy must be set together
               rule: has(self.copyTo) == (has(self.schedules.copy) && self.schedules.copy
                 != 'never')
             - message: 'copyTo needs no keysetSecret: contents are copied as they
@@ -237,10 +237,10 @@ spec:
               rule: '!has(self.copyTo) || !has(self.copyTo.keysetSecret)'
           status:
             description: What the backup has stored, as of observedTime. The condition
-              Accepted says whether the present spec is in effect; if it is not, the
-              backup goes on as before. TasksSucceeded says whether all scheduled
+              Accepted says whether the current spec is in effect; if not, the backup
+              continues with the previous one. TasksSucceeded says whether all scheduled
               tasks succeeded when they last ran. JobsCanStart says whether this namespace
-              has the Secrets that the Job of a restore needs to start.
+              has the Secrets that a restore Job needs.
             properties:
               conditions:
                 description: Ready says whether the resource does what it declares.
@@ -270,8 +270,8 @@ spec:
                   newest.
                 type: string
               gaps:
-                description: How many stretches between the two were compacted before
-                  they were read.
+                description: 'The number of gaps between the two points: ranges that
+                  were compacted before they were backed up.'
                 type: integer
               lastBase:
                 description: The newest base.
@@ -284,8 +284,8 @@ spec:
                     type: string
                 type: object
               lastProof:
-                description: The revision that the last drill has restored, and the
-                  time of that drill.
+                description: The revision that the last drill restored, and when that
+                  drill ran.
                 properties:
                   revision:
                     description: The revision.
@@ -295,8 +295,8 @@ spec:
                     type: string
                 type: object
               lineage:
-                description: The history that is written, as 'lodestone backup list'
-                  names it. A cluster that was restored or replaced begins a new one.
+                description: The lineage being written, as shown by 'lodestone backup
+                  list'. A cluster that was restored or replaced starts a new one.
                 type: string
               observedGeneration:
                 description: The generation of the spec that the operator has last
@@ -331,7 +331,7 @@ spec:
                   vanished.
                 type: number
               writer:
-                description: The pod of the operator that has written last.
+                description: The operator pod that wrote last.
                 type: string
             type: object
         type: object

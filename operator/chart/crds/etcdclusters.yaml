@@ -47,20 +47,20 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: An etcd cluster, or one of lodestone store, that the other resources
-          of its namespace refer to. The operator watches its health. Deleting the
-          resource leaves the cluster alone.
+        description: An etcd or lodestone store cluster that other resources in its
+          namespace refer to. The operator monitors its health. Deleting the resource
+          does not affect the cluster.
         properties:
           spec:
             description: Where the members are, and how to log in.
             properties:
               commandTimeout:
                 default: 5s
-                description: How long a member may take to answer one call.
+                description: The timeout for each call to a member.
                 type: string
               endpoints:
                 description: 'The client address of every member, as host:port or
-                  URL. Names must have their namespace: etcd-0.etcd.shop.svc:2379.'
+                  URL. Host names must include their namespace: etcd-0.etcd.shop.svc:2379.'
                 items:
                   type: string
                 maxItems: 16
@@ -69,12 +69,12 @@ spec:
               inspections:
                 default:
                   consistency: false
-                description: What 'lodestone inspect' does, by a schedule.
+                description: Runs 'lodestone inspect' on a schedule.
                 properties:
                   consistency:
                     default: false
                     description: Also compare the members by HashKV, if they hold
-                      less than 256 MiB. A member of etcd answers no writes meanwhile.
+                      less than 256 MiB. An etcd member blocks writes meanwhile.
                     type: boolean
                   quota:
                     default: 2GiB
@@ -88,7 +88,7 @@ spec:
                     type: string
                   timeZone:
                     default: UTC
-                    description: The zone of the schedule.
+                    description: The time zone of the schedule.
                     type: string
                 type: object
               kubeadm:
@@ -98,7 +98,7 @@ spec:
                 type: boolean
               loginSecret:
                 description: A Secret with username and password, if authentication
-                  is on. Most jobs need the root role.
+                  is enabled. Most jobs need the root role.
                 pattern: ^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$
                 type: string
               service:
@@ -110,7 +110,7 @@ spec:
                     type: string
                   port:
                     default: 2379
-                    description: The port at which its pods serve clients.
+                    description: The port on which its pods serve clients.
                     maximum: 65535.0
                     minimum: 1.0
                     type: integer
@@ -121,10 +121,11 @@ spec:
                 description: The members are the pods of this StatefulSet.
                 properties:
                   members:
-                    description: 'Only for the store of Lodestone''s chart: the operator
-                      scales it to so many members, one at a time, and replaces members
-                      that have lost their volume. It deletes the claims of removed
-                      members. 0 stops all pods and keeps their data.'
+                    description: 'Only for the store from Lodestone''s chart: the
+                      operator scales it to this many members, one at a time, and
+                      replaces members that have lost their volume. It deletes the
+                      claims of removed members. 0 stops all pods and keeps their
+                      data.'
                     type: integer
                     x-kubernetes-validations:
                     - message: must be 0, 1, 3, 5 or 7
@@ -136,14 +137,13 @@ spec:
                     type: string
                   peerUrl:
                     default: http://{pod}.{service}.{namespace}.svc:2380
-                    description: What a member has as --initial-advertise-peer-urls,
-                      letter by letter. Restores into volumes and new members need
-                      it.
+                    description: A member's exact --initial-advertise-peer-urls. Needed
+                      for restores into volumes and for new members.
                     pattern: ^https?://[-a-z0-9.{}]*\{pod\}[-a-z0-9.{}]*:[0-9]+$
                     type: string
                   port:
                     default: 2379
-                    description: The port at which its pods serve clients.
+                    description: The port on which its pods serve clients.
                     maximum: 65535.0
                     minimum: 1.0
                     type: integer
@@ -151,30 +151,30 @@ spec:
                 - name
                 type: object
               tls:
-                description: Speak TLS to the members.
+                description: Connect to the members over TLS.
                 properties:
                   secret:
                     description: A Secret with ca.crt, and with tls.crt and tls.key
-                      if the members ask for a client certificate. Without ca.crt,
-                      public authorities are trusted.
+                      if the members require a client certificate. Without ca.crt,
+                      public CAs are trusted.
                     pattern: ^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$
                     type: string
                   serverName:
                     description: The name to expect in the members' certificates,
-                      if it is not that of their address.
+                      if it differs from their address.
                     type: string
                 required:
                 - secret
                 type: object
             type: object
             x-kubernetes-validations:
-            - message: give one of endpoints, service, statefulSet and kubeadm
+            - message: set exactly one of endpoints, service, statefulSet and kubeadm
               rule: '[has(self.endpoints), has(self.service), has(self.statefulSet),
                 self.kubeadm].exists_one(given, given)'
             - message: kubeadm's etcd needs tls
               rule: '!self.kubeadm || has(self.tls)'
           status:
-            description: What the members have last answered.
+            description: What the members last reported.
             properties:
               alarms:
                 description: 'The alarms that are raised: NOSPACE, CORRUPT.'
@@ -182,7 +182,7 @@ spec:
                   type: string
                 type: array
               clusterId:
-                description: The cluster's id, in hexadecimal digits.
+                description: The cluster ID, in hexadecimal.
                 type: string
               conditions:
                 description: Ready says whether the resource does what it declares.
@@ -208,15 +208,16 @@ spec:
                 description: The result of the last inspection.
                 properties:
                   problems:
-                    description: What does not work, each with what to do.
+                    description: Problems found, each with a suggested fix.
                     items:
                       type: string
                     type: array
                   time:
-                    description: When it ended.
+                    description: When the inspection finished.
                     type: string
                   warnings:
-                    description: What will not work for ever, each with what to do.
+                    description: Things that will become problems, each with a suggested
+                      fix.
                     items:
                       type: string
                     type: array
@@ -229,16 +230,16 @@ spec:
                 items:
                   properties:
                     id:
-                      description: Its id, in hexadecimal digits.
+                      description: The member ID, in hexadecimal.
                       type: string
                     learner:
-                      description: Whether it has no vote.
+                      description: Whether it is a non-voting member.
                       type: boolean
                     name:
-                      description: Its name; empty if it has never started.
+                      description: The member's name; empty if it has never started.
                       type: string
                     ready:
-                      description: Whether it answers at one of the endpoints.
+                      description: Whether it responds at one of the endpoints.
                       type: boolean
                   type: object
                 type: array
@@ -251,7 +252,7 @@ spec:
                   so at least once a minute, except for a migration that is over.
                 type: string
               readyMembers:
-                description: 'How many members answer, of how many: 2/3.'
+                description: 'How many members respond, out of the total: 2/3.'
                 type: string
               revision:
                 description: The newest revision.
@@ -260,7 +261,7 @@ spec:
                 description: The size of the largest member's database.
                 type: integer
               version:
-                description: The versions of the members that answer.
+                description: The versions of the members that respond.
                 type: string
             type: object
         type: object

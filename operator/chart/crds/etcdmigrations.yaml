@@ -50,40 +50,40 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: A move to another cluster while clients write, with every revision
-          kept. Deleting the resource gives the move up before the cutover, and finishes
-          it afterwards.
+        description: A migration to another cluster while clients keep writing, with
+          every revision kept. Deleting the resource aborts the migration before the
+          cutover, and finishes it after.
         properties:
           spec:
-            description: 'Both sides, and the steps that are asked for: cutover, then
-              finish or rollback.'
+            description: 'Both clusters, and the requested steps: cutover, then finish
+              or rollback.'
             properties:
               copyUsers:
                 default: false
                 description: Replace the destination's users, roles and passwords
-                  by the source's before the cutover. Its EtcdCluster then needs a
-                  login that the source has too.
+                  with the source's before the cutover. Its EtcdCluster then needs
+                  a login that also exists on the source.
                 type: boolean
               cutover:
                 default: false
-                description: 'Once the destination has caught up: stop writes, prove
-                  both sides equal, and move the clients.'
+                description: 'Once the destination has caught up: stop writes, verify
+                  that both sides are equal, and switch the clients.'
                 type: boolean
                 x-kubernetes-validations:
-                - message: 'cannot be taken back: set rollback'
+                - message: 'cannot be unset: set rollback'
                   rule: self || !oldSelf
               cutoverJob:
-                description: 'A Job of yours with suspend: true. The cutover starts
-                  it after the Service is changed, and waits until it is complete.'
+                description: 'Your own Job with suspend: true. The cutover starts
+                  it after changing the Service, and waits for it to complete.'
                 pattern: ^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$
                 type: string
                 x-kubernetes-validations:
                 - message: cannot be changed
                   rule: self == oldSelf
               destination:
-                description: The EtcdCluster that takes its place. It must run and
-                  be empty, and nobody else may write to it. Users and roles are moved
-                  only with copyUsers.
+                description: The EtcdCluster that replaces it. It must be running
+                  and empty, and no other client may write to it. Users and roles
+                  are migrated only with copyUsers.
                 pattern: ^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$
                 type: string
                 x-kubernetes-validations:
@@ -91,8 +91,8 @@ spec:
                   rule: self == oldSelf
               dryRun:
                 default: false
-                description: Only check whether the move can succeed. Set it to false
-                  to begin.
+                description: Only check whether the migration can succeed. Set it
+                  to false to start.
                 type: boolean
                 x-kubernetes-validations:
                 - message: the migration has begun
@@ -100,8 +100,8 @@ spec:
               fence:
                 default: alarm
                 description: 'How writes on the source are stopped: alarm (a CORRUPT
-                  alarm), auth (roles lose their permissions to write), or none (you
-                  have stopped the writers).'
+                  alarm), auth (roles lose their write permissions), or none (you
+                  stop the writers yourself).'
                 pattern: ^(alarm|auth|none)$
                 type: string
                 x-kubernetes-validations:
@@ -109,26 +109,27 @@ spec:
                   rule: self == oldSelf
               finish:
                 default: false
-                description: Stay with the destination, and give up the way back.
+                description: Stay on the destination, and end the option to roll back.
                   The source stays fenced.
                 type: boolean
               leaseGrace:
                 default: 30s
-                description: After the cutover, how long leases are kept for clients
-                  on their way. Rollback and finish wait for its end.
+                description: How long after the cutover leases are kept alive for
+                  clients that are still switching. Rollback and finish wait until
+                  this has passed.
                 type: string
                 x-kubernetes-validations:
                 - message: cannot be changed
                   rule: self == oldSelf
               merge:
                 default: false
-                description: If the source cannot repeat the destination's revisions,
+                description: If the source cannot replay the destination's revisions,
                   roll back key by key.
                 type: boolean
               rollback:
                 default: false
-                description: Go back to the source, with all that was written to the
-                  destination. Before the cutover, give the move up.
+                description: Go back to the source, keeping everything written to
+                  the destination. Before the cutover, abort the migration.
                 type: boolean
               rollbackJob:
                 description: The same for a rollback.
@@ -143,10 +144,10 @@ spec:
                 properties:
                   disconnectClients:
                     default: false
-                    description: A selector moves only new connections. With this,
-                      the pods of the side that is left are restarted, so that all
-                      clients connect again. Both sides must be StatefulSets with
-                      their data in volume claims.
+                    description: A new selector affects only new connections. This
+                      restarts the pods of the side being left, so that all clients
+                      reconnect. Both sides must be StatefulSets with their data in
+                      volume claims.
                     type: boolean
                   name:
                     description: The Service's name.
@@ -173,8 +174,8 @@ spec:
                   rule: self == oldSelf
               storage:
                 default: {}
-                description: The volume for the journal, with room for the database
-                  twice and for changes that wait.
+                description: The volume for the journal, with room for two copies
+                  of the database and for buffered changes.
                 properties:
                   size:
                     default: 8Gi
@@ -200,17 +201,18 @@ spec:
               rule: '!(self.dryRun && self.cutover)'
             - message: finish comes after cutover
               rule: '!self.finish || self.cutover'
-            - message: finish and rollback exclude each other
+            - message: finish and rollback cannot both be set
               rule: '!(self.finish && self.rollback)'
-            - message: merge goes with rollback
+            - message: merge requires rollback
               rule: '!self.merge || self.rollback'
             - message: service, cutoverJob and rollbackJob cannot be added or removed
               rule: has(self.service) == has(oldSelf.service) && has(self.cutoverJob)
                 == has(oldSelf.cutoverJob) && has(self.rollbackJob) == has(oldSelf.rollbackJob)
           status:
-            description: How far the migration is. It is Ready whenever it has done
-              all that the spec asks for. The condition SwitchIsSafe warns of what
-              could leave the clients without a cluster after the cutover.
+            description: The migration's progress. It is Ready whenever it has done
+              everything that the spec requests. The condition SwitchIsSafe warns
+              of anything that could leave the clients without a cluster after the
+              cutover.
             properties:
               conditions:
                 description: Ready says whether the resource does what it declares.
@@ -233,7 +235,7 @@ spec:
                   type: object
                 type: array
               ended:
-                description: 'Whether it is over: finished, rolled back or given up.'
+                description: 'Whether it is over: finished, rolled back or aborted.'
                 type: boolean
               observedGeneration:
                 description: The generation of the spec that the operator has last
@@ -244,13 +246,12 @@ spec:
                   so at least once a minute, except for a migration that is over.
                 type: string
               plan:
-                description: What the checks have found before it began, with an estimate
-                  of its time.
+                description: The results of the preflight checks, with a time estimate.
                 items:
                   type: string
                 type: array
               progress:
-                description: What the migration has last reported.
+                description: What the migration last reported.
                 properties:
                   finalRevision:
                     description: The source's last revision, at which both sides were
@@ -260,27 +261,26 @@ spec:
                     description: How many revisions the destination is behind.
                     type: integer
                   phase:
-                    description: 'The phase as ''lodestone migrate status'' names
-                      it, or how it has ended: DONE, ABORTED, ROLLED_BACK.'
+                    description: 'The phase as shown by ''lodestone migrate status'',
+                      or the outcome: DONE, ABORTED, ROLLED_BACK.'
                     type: string
                   secondsToCatchUp:
-                    description: When it will have caught up at the present rates.
-                      Absent if the source is faster.
+                    description: The time to catch up at the current rates. Absent
+                      if the source is faster.
                     type: integer
                   sourceFenced:
-                    description: Whether the source is kept from writes.
+                    description: Whether the source is fenced against writes.
                     type: boolean
                   writersWaitedMillis:
-                    description: From the fence until the Service was changed and
-                      cutoverJob was complete. The nodes then need a moment to follow
-                      the Service.
+                    description: The time from the fence until the Service was changed
+                      and cutoverJob completed. Nodes then need a moment to pick up
+                      the change.
                     type: integer
                 type: object
               sourceSelector:
                 additionalProperties:
                   type: string
-                description: The selector that the Service had, and gets again at
-                  a rollback.
+                description: The Service's original selector, which a rollback restores.
                 type: object
             type: object
         type: object

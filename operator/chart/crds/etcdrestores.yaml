@@ -44,30 +44,30 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: One restore of any revision or time. It is tried until it has
-          succeeded or cannot succeed, and never again after that. Deleting the resource
-          stops it; what it has written stays.
+        description: A one-time restore of any revision or time. It is retried until
+          it succeeds or cannot succeed, and never runs again. Deleting the resource
+          stops it; what it has written remains.
         properties:
           spec:
-            description: 'What to restore, and into what. Without volumes and keys,
-              the cluster must run and be empty: it gets every revision through its
-              API, but no users and roles.'
+            description: 'What to restore, and where. Without volumes or keys, the
+              cluster must be running and empty: every revision is replayed through
+              its API, without users and roles.'
             properties:
               backup:
-                description: The EtcdBackup whose repository is read.
+                description: The EtcdBackup to restore from.
                 pattern: ^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$
                 type: string
               cluster:
-                description: The EtcdCluster that is written to.
+                description: The EtcdCluster to restore into.
                 pattern: ^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$
                 type: string
               keys:
-                description: Put selected keys back into the cluster while it is in
+                description: Restore selected keys into the cluster while it is in
                   use.
                 properties:
                   deleteExtra:
                     default: false
-                    description: Also delete keys below the prefixes that did not
+                    description: Also delete keys under the prefixes that did not
                       exist at that point.
                     type: boolean
                   dryRun:
@@ -83,10 +83,10 @@ spec:
                     type: array
                   overwrite:
                     default: false
-                    description: Also put back keys that have another value now.
+                    description: Also restore keys that have a different value now.
                     type: boolean
                   prefixes:
-                    description: All keys below these.
+                    description: All keys with these prefixes.
                     items:
                       type: string
                     minItems: 1
@@ -94,8 +94,8 @@ spec:
                   rename:
                     additionalProperties:
                       type: string
-                    description: Keys that begin with a name of this map begin with
-                      its value in the cluster.
+                    description: Maps a prefix in the backup to the prefix to use
+                      in the cluster.
                     type: object
                   withLeases:
                     default: false
@@ -103,7 +103,7 @@ spec:
                     type: boolean
                 type: object
                 x-kubernetes-validations:
-                - message: give names or prefixes
+                - message: set names or prefixes
                   rule: has(self.names) || has(self.prefixes)
                 - message: 'a restore cannot be changed, except keys.dryRun to false:
                     delete it, and create another one'
@@ -115,11 +115,11 @@ spec:
                     && self.deleteExtra == oldSelf.deleteExtra && self.withLeases
                     == oldSelf.withLeases && (oldSelf.dryRun || !self.dryRun)'
               lineage:
-                description: Which history of the repository. Needed only if several
-                  have the point; the condition then lists them.
+                description: The lineage to restore from. Needed only if several contain
+                  the point; the condition then lists them.
                 type: string
               repository:
-                description: The repository that is read, if there is no EtcdBackup.
+                description: The repository to restore from, if there is no EtcdBackup.
                 properties:
                   address:
                     description: s3://bucket/prefix?region=NAME&endpoint=URL, or minio://host:port/bucket/prefix?tls=false.
@@ -145,63 +145,63 @@ spec:
                 - address
                 type: object
               toRevision:
-                description: The state at this revision. Without it and toTime, the
-                  newest.
+                description: The state at this revision. If neither this nor toTime
+                  is set, the newest.
                 minimum: 1.0
                 type: integer
               toTime:
                 description: 'The state at this time: 2026-11-01T12:00:00Z, or ''10
-                  minutes ago'', counted from the creation of this resource. Without
-                  a zone, UTC.'
+                  minutes ago'', counted from the creation of this resource. The default
+                  time zone is UTC.'
                 type: string
               volumes:
-                description: Write the volumes of the cluster's StatefulSet, with
+                description: Write the volumes of the cluster's StatefulSet, including
                   users and roles, and then start it. Without volumes.replace, it
-                  must be scaled to 0, and its claims be deleted or empty.
+                  must be scaled to 0, and its claims must be deleted or empty.
                 properties:
                   bumpRevision:
                     default: false
-                    description: Continue a million revisions above the last one of
-                      the backup, and mark all below as compacted. For clients that
-                      saw later revisions and live on, such as API servers.
+                    description: Continue a million revisions above the backup's last
+                      one, and mark everything below as compacted. Needed if clients
+                      that saw later revisions are still running, such as API servers.
                     type: boolean
                   dataDir:
-                    description: 'The members'' --data-dir. Default: what the pods
-                      have as that flag, or as ETCD_DATA_DIR.'
+                    description: 'The members'' --data-dir. Default: the pods'' value
+                      of that flag, or of ETCD_DATA_DIR.'
                     pattern: ^/
                     type: string
                   format:
                     default: etcd
-                    description: 'The program in the pods: stock etcd, or lodestone
-                      store. The chart''s store is recognized.'
+                    description: 'The program in the pods: stock etcd or lodestone
+                      store. The chart''s store is detected automatically.'
                     enum:
                     - etcd
                     - store
                     type: string
                   initialClusterToken:
                     description: 'The members'' --initial-cluster-token. Default:
-                      what the pods have.'
+                      the pods'' value.'
                     type: string
                   members:
                     default: 3
-                    description: How many members are written and started. The chart's
-                      store gets one, and grows from there.
+                    description: How many members to write and start. The chart's
+                      store starts with one, and grows from there.
                     maximum: 7.0
                     minimum: 1.0
                     type: integer
                   replace:
-                    description: Stop the members, and replace their data, which are
-                      kept in a folder of each volume. With ifLost, the restore fails
-                      if the cluster has a quorum and the revision of the point. With
-                      always, it goes on.
+                    description: Stop the members and replace their data; the old
+                      data is kept in a folder on each volume. With ifLost, the restore
+                      fails if the cluster has a quorum and has reached the point's
+                      revision. With always, it proceeds regardless.
                     enum:
                     - always
                     - ifLost
                     type: string
                   runAsUser:
-                    description: 'The user that the files belong to. Default: the
-                      members'' runAsUser. Needed if only their image names their
-                      user, unless that is root with its capabilities.'
+                    description: 'The user that owns the files. Default: the members''
+                      runAsUser. Needed if their user is set only in their image,
+                      unless it is root with its capabilities.'
                     minimum: 0.0
                     type: integer
                 type: object
@@ -221,14 +221,14 @@ spec:
                 && self.toTime == oldSelf.toTime : !has(oldSelf.toTime)) && (has(self.volumes)
                 ? has(oldSelf.volumes) && self.volumes == oldSelf.volumes : !has(oldSelf.volumes))
                 && has(self.keys) == has(oldSelf.keys)'
-            - message: give one of backup and repository
+            - message: set exactly one of backup and repository
               rule: has(self.backup) != has(self.repository)
-            - message: toRevision and toTime exclude each other
+            - message: toRevision and toTime cannot both be set
               rule: '!(has(self.toRevision) && has(self.toTime))'
-            - message: volumes and keys exclude each other
+            - message: volumes and keys cannot both be set
               rule: '!(has(self.volumes) && has(self.keys))'
           status:
-            description: How far the restore is. It is Ready once it is complete.
+            description: The restore's progress. It is Ready once it is complete.
             properties:
               conditions:
                 description: Ready says whether the resource does what it declares.
@@ -251,11 +251,10 @@ spec:
                   type: object
                 type: array
               dryRun:
-                description: Whether keys and keyNames only tell what would be done.
+                description: Whether keys and keyNames only show what would be done.
                 type: boolean
               hashKv:
-                description: The HashKV that the backup's rows have, for a restore
-                  into volumes.
+                description: The HashKV of the backup's data, for a restore into volumes.
                 properties:
                   compactRevision:
                     description: The compact revision; -1 if there is none.
@@ -271,12 +270,12 @@ spec:
                     type: integer
                 type: object
               hashKvEqual:
-                description: Whether every member has answered with the HashKV of
-                  the backup's rows. Absent for keys, and if the members compacted
-                  before they were asked.
+                description: Whether every member returned the HashKV of the backup's
+                  data. Absent for keys, and if the members compacted before they
+                  were asked.
                 type: boolean
               keyNames:
-                description: Names up to 20 of these keys for each result.
+                description: Lists up to 20 keys for each result.
                 properties:
                   created:
                     description: Keys that were missing.
@@ -284,22 +283,22 @@ spec:
                       type: string
                     type: array
                   deleted:
-                    description: Keys that the backup has not.
+                    description: Keys that are not in the backup.
                     items:
                       type: string
                     type: array
                   keptNewer:
-                    description: Keys that keep another value.
+                    description: Keys that keep their different value.
                     items:
                       type: string
                     type: array
                   leftOutForLease:
-                    description: Keys that were left out, since they had a lease.
+                    description: Keys that were skipped because they had a lease.
                     items:
                       type: string
                     type: array
                   overwritten:
-                    description: Keys that got their old value.
+                    description: Keys that were set back to their old value.
                     items:
                       type: string
                     type: array
@@ -308,26 +307,26 @@ spec:
                 description: What was done with the selected keys.
                 properties:
                   changedMeanwhile:
-                    description: Keys that were left alone, since somebody changed
-                      them meanwhile.
+                    description: Keys that were skipped because they changed during
+                      the restore.
                     type: integer
                   created:
                     description: Keys that were missing.
                     type: integer
                   deleted:
-                    description: Keys that the backup has not.
+                    description: Keys that are not in the backup.
                     type: integer
                   keptNewer:
-                    description: Keys that keep another value.
+                    description: Keys that keep their different value.
                     type: integer
                   leftOutForLease:
-                    description: Keys that were left out, since they had a lease.
+                    description: Keys that were skipped because they had a lease.
                     type: integer
                   overwritten:
-                    description: Keys that got their old value.
+                    description: Keys that were set back to their old value.
                     type: integer
                   same:
-                    description: Keys that were as in the backup.
+                    description: Keys that already matched the backup.
                     type: integer
                 type: object
               observedGeneration:
@@ -335,16 +334,16 @@ spec:
                   acted on.
                 type: integer
               oldData:
-                description: Where the replaced data are, relative to each data directory.
+                description: Where the replaced data is, relative to each data directory.
                 type: string
               percent:
                 description: How much is done.
                 type: integer
               phase:
-                description: Pending until the point is found and the target may be
+                description: Pending until the point is found and the target can be
                   written, then Restoring; Starting while members start on restored
                   volumes; Completed. Failed if the point lacks the selected keys,
-                  or a cluster is not lost.
+                  or if the cluster is not lost.
                 enum:
                 - Completed
                 - Failed
@@ -353,14 +352,14 @@ spec:
                 - Starting
                 type: string
               point:
-                description: The point that is restored. It is chosen once, before
-                  anything is written.
+                description: The point being restored. It is chosen once, before anything
+                  is written.
                 properties:
                   leftOutRevisions:
-                    description: How many later revisions that history had.
+                    description: How many later revisions that lineage had.
                     type: integer
                   lineage:
-                    description: The history that has it.
+                    description: The lineage that contains the point.
                     type: string
                   revision:
                     description: Its revision.
@@ -370,7 +369,7 @@ spec:
                 description: The revision that the target has reached.
                 type: integer
               stopsMembers:
-                description: Whether the restore keeps the members stopped, until
+                description: Whether the restore is keeping the members stopped until
                   their volumes are written.
                 type: boolean
             type: object

@@ -1,6 +1,7 @@
 package io.lodestone.backup;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.concurrent.Backoff;
@@ -162,9 +163,9 @@ public final class BackupAgent {
           throw e;
         }
         LOG.atWarn()
-            .addKeyValue("reason", e.getMessage())
+            .addKeyValue("reason", FailureText.reason(e))
             .addKeyValue("hint", e.hint())
-            .log("beginning again");
+            .log("restarting");
         if (stopped.await(repairPauses.next().toMillis(), TimeUnit.MILLISECONDS)) {
           throw e;
         }
@@ -212,7 +213,7 @@ public final class BackupAgent {
   private static LodestoneException endedBefore() {
     return new LodestoneException(
         "the agent stopped writing before the base was durable",
-        "see the agent's log for why it stopped; the next one that writes can take a base");
+        "the agent's log says why it stopped; the next agent that writes can take a base");
   }
 
   /** Makes {@link #run} end soon, from any thread. */
@@ -381,7 +382,7 @@ public final class BackupAgent {
 
   private boolean isBaseDue(BackupSession before, StopCondition stopCondition) {
     if (before.needsBase()) {
-      LOG.atWarn().log("the clock was set back, or was ahead before; taking a base");
+      LOG.atWarn().log("the clock was set back, or was running ahead; taking a base");
     }
     return before.needsBase() || (base.isAsked() && stopCondition == StopCondition.FOLLOW);
   }

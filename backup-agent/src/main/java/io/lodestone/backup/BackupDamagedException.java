@@ -14,6 +14,7 @@ public final class BackupDamagedException extends LodestoneException {
   BackupDamagedException(Lineage lineage, String what) {
     super(
         "lineage " + lineage + " is damaged: " + what,
-        "the agent takes a new base by itself. Find out what has damaged the backup, for example a lifecycle rule of the bucket");
+        "the agent takes a new base automatically. Find out what damaged the backup, for"
+            + " example a bucket lifecycle rule");
   }
 }

@@ -1,5 +1,6 @@
 package io.lodestone.backup;
 
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.BackupAudit;
@@ -129,7 +130,9 @@ final class BackupMonitor implements AutoCloseable {
       failing = false;
     } catch (IOException | RuntimeException e) {
       if (!failing && !Thread.currentThread().isInterrupted()) {
-        LOG.atWarn().addKeyValue("reason", e.getMessage()).log("cannot check the backup now");
+        LOG.atWarn()
+            .addKeyValue("reason", FailureText.reason(e))
+            .log("cannot check the backup now");
       }
       failing = true;
     }
@@ -156,7 +159,7 @@ final class BackupMonitor implements AutoCloseable {
       fenced = isSourceFenced.getAsBoolean();
     } catch (LodestoneException e) {
       // The agent itself reports a cluster that does not answer.
-      LOG.atDebug().setCause(e).log("cannot ask the cluster for its alarms");
+      LOG.atDebug().setCause(e).log("cannot read the cluster's alarms");
     }
   }
 
@@ -168,7 +171,7 @@ final class BackupMonitor implements AutoCloseable {
     if (verdict.has(BackupVerdict.Kind.NEWEST_DAMAGED)) {
       leave(lineage, verdict.problem().orElseThrow().text());
     } else if (repository.hasNextTimeline(lineage.lineage)) {
-      leave(lineage, "another agent has begun the next timeline");
+      leave(lineage, "another agent has started the next timeline");
     }
   }
 

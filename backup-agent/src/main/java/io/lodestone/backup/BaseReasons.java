@@ -1,6 +1,7 @@
 package io.lodestone.backup;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.DivergenceProbe;
@@ -66,7 +67,7 @@ record BaseReasons(EtcdConnection connection, Repository repository, Optional<By
       }
       // A cluster without a majority answers no read, but still gives a snapshot.
       LOG.atWarn()
-          .addKeyValue("reason", e.getMessage())
+          .addKeyValue("reason", FailureText.reason(e))
           .log("cannot compare the log's last change with the cluster");
       return Reason.REQUESTED;
     }
@@ -86,7 +87,7 @@ record BaseReasons(EtcdConnection connection, Repository repository, Optional<By
     } catch (IOException | LodestoneException e) {
       // A damaged log must not keep the agent from taking the base that heals it.
       LOG.atWarn()
-          .addKeyValue("reason", e.getMessage())
+          .addKeyValue("reason", FailureText.reason(e))
           .log("cannot compare the log's last change with the cluster");
       return false;
     }

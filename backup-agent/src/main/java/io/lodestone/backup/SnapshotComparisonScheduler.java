@@ -1,5 +1,6 @@
 package io.lodestone.backup;
 
+import io.lodestone.api.FailureText;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
@@ -67,7 +68,7 @@ final class SnapshotComparisonScheduler implements AutoCloseable {
     } catch (IOException | RuntimeException e) {
       if (!Thread.currentThread().isInterrupted()) {
         LOG.atWarn()
-            .addKeyValue("reason", e.getMessage())
+            .addKeyValue("reason", FailureText.reason(e))
             .log("cannot compare the backup with the new snapshot");
       }
       if (attempt < ATTEMPTS) {

@@ -65,7 +65,7 @@ public final class SourceHashRecorder {
         if (e.code() == ErrorCode.COMPACTED) {
           LOG.atInfo()
               .addKeyValue("revision", revision)
-              .log("the source has compacted past a revision before it was asked for its hash");
+              .log("the source compacted a revision before its hash could be read");
           return Optional.empty();
         }
         if (e.code() != ErrorCode.FUTURE_REVISION) {

@@ -1,6 +1,7 @@
 package io.lodestone.backup;
 
 import io.grpc.Status;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
 import io.lodestone.concurrent.Threads;
@@ -85,8 +86,8 @@ final class SourceHashScheduler implements AutoCloseable {
     } catch (TooLargeToHashException e) {
       pause = interval.orElseThrow();
       LOG.atInfo()
-          .addKeyValue("reason", e.getMessage())
-          .log("the source is not asked for its hash");
+          .addKeyValue("reason", FailureText.reason(e))
+          .log("not asking the source for its hash");
     } catch (IOException | LodestoneException e) {
       forbidden = isForbidden(e);
       if (!closed) {
@@ -94,7 +95,7 @@ final class SourceHashScheduler implements AutoCloseable {
             .setCause(e)
             .addKeyValue("revision", revision)
             .addKeyValue("tryAgain", !forbidden)
-            .log("the source cannot be asked for its hash; going on without");
+            .log("cannot get the source's hash; continuing without it");
       }
     } finally {
       nextNanos = System.nanoTime() + pause.toNanos();

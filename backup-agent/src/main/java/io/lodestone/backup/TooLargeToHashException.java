@@ -15,9 +15,9 @@ public final class TooLargeToHashException extends LodestoneException {
         member
             + " has "
             + (bytes >> 20)
-            + " MiB in use, and more than "
+            + " MiB in use, above the limit of "
             + (maxBytes >> 20)
-            + " MiB are not hashed: it would answer no writes meanwhile",
-        "raise hash-max-size where it may halt for that long");
+            + " MiB for hashing, which blocks its writes",
+        "raise hash-max-size if a pause that long is acceptable");
   }
 }

@@ -94,7 +94,7 @@ record WriterOpener(
         .addKeyValue("damagedLineage", damaged.lineage())
         .addKeyValue("reason", damaged.problem().orElseThrow().text())
         .addKeyValue("lineage", writer.lineage())
-        .log("the backup is damaged; beginning a new lineage with a new base");
+        .log("the backup is damaged; starting a new lineage with a new base");
     return writer;
   }
 }

@@ -16,15 +16,15 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Prints a completion script for bash, zsh or fish.",
-      "The archive of scripts/package has the same files under share, for all users."
+      "The release archive includes the same files under share/, for a system-wide install."
     },
-    footerHeading = "%nExamples, for yourself, and again after an update:%n",
+    footerHeading = "%nExamples (install for your own user; repeat after an update):%n",
     footer = {
       "  lodestone completion bash > ~/.lodestone.bash",
       "  lodestone completion zsh > ~/.lodestone.zsh",
       "  lodestone completion fish > ~/.config/fish/conf.d/lodestone.fish",
       "",
-      "The first two need a line once, at the end of ~/.bashrc or ~/.zshrc:",
+      "For bash and zsh, also add this line to the end of ~/.bashrc or ~/.zshrc:",
       "  source ~/.lodestone.bash",
       "  source ~/.lodestone.zsh"
     })

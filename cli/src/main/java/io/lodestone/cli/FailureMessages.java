@@ -1,5 +1,6 @@
 package io.lodestone.cli;
 
+import io.lodestone.api.FailureText;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.RedactedAddresses;
@@ -8,11 +9,8 @@ import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.cli.process.StandardOutput;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.nio.channels.ClosedByInterruptException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystemException;
-import java.nio.file.NoSuchFileException;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
@@ -32,8 +30,8 @@ final class FailureMessages implements IExecutionExceptionHandler {
       err.println("error: interrupted");
       return ExitCodes.FAILED;
     }
-    if (failure instanceof IOException ofFile) {
-      err.println("error: " + spoken(ofFile));
+    if (failure instanceof IOException || failure instanceof UncheckedIOException) {
+      err.println("error: " + withCauses(failure));
       err.println("hint:  check the path, its permissions and the free space, then try again");
       return ExitCodes.FAILED;
     }
@@ -50,31 +48,8 @@ final class FailureMessages implements IExecutionExceptionHandler {
     return ExitCodes.of(failure);
   }
 
-  /** Says what is wrong with a file, since the JDK's message is often only its path. */
-  private static String spoken(IOException failure) {
-    if (failure instanceof NoSuchFileException) {
-      return "there is no file " + failure.getMessage();
-    }
-    if (failure instanceof AccessDeniedException) {
-      return "permission denied: " + failure.getMessage();
-    }
-    if (failure instanceof FileAlreadyExistsException) {
-      return "there is something else at " + failure.getMessage();
-    }
-    return failure instanceof FileSystemException
-        ? failure.getClass().getSimpleName() + ": " + withCauses(failure)
-        : withCauses(failure);
-  }
-
   private static String withCauses(Throwable failure) {
-    StringBuilder text = new StringBuilder(String.valueOf(failure.getMessage()));
-    for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
-      String message = String.valueOf(cause.getMessage());
-      if (text.indexOf(message) < 0) {
-        text.append(": ").append(message);
-      }
-    }
-    return RedactedAddresses.text(text.toString())
+    return RedactedAddresses.text(FailureText.of(failure))
         .lines()
         .map(KeyText::visible)
         .collect(Collectors.joining("\n"));

@@ -52,9 +52,9 @@ import picocli.CommandLine.RunLast;
       "  lodestone ctl --endpoints 10.0.0.1:2379 get --prefix /config/",
       "",
       "Exit codes:",
-      "  0  done                            3  damage found, or a proof failed",
+      "  0  success                         3  damage found, or verification failed",
       "  1  failed; see the hint            4  another writer holds the repository",
-      "  2  wrong usage",
+      "  2  usage error",
     })
 public final class Lodestone implements Program {
   /** The character by which Java replaces each byte that the system's encoding does not have. */
@@ -116,8 +116,9 @@ public final class Lodestone implements Program {
   }
 
   private static int refuse(PrintWriter err) {
-    err.println("error: an argument has characters that the system's encoding does not have");
-    err.println("hint:  set a language with UTF-8, such as LC_ALL=C.UTF-8");
+    err.println(
+        "error: an argument contains characters that the system's encoding cannot represent");
+    err.println("hint:  use a UTF-8 locale, such as LC_ALL=C.UTF-8");
     return CommandLine.ExitCode.USAGE;
   }
 
@@ -158,8 +159,10 @@ public final class Lodestone implements Program {
       String... arguments) {
     if (Arrays.stream(arguments).anyMatch(Lodestone::isPasted)) {
       err.println(
-          "error: an argument begins with a quote or a dash that a word processor has made");
-      err.println("hint:  type plain ones: \" and --; in a key, write such a letter as \\u201c");
+          "error: an argument begins with a typographic quote or dash, as word processors"
+              + " insert them");
+      err.println(
+          "hint:  retype it with a plain \" or --; in a key, write such a character as \\u201c");
       return CommandLine.ExitCode.USAGE;
     }
     if (arguments.length > 0 && arguments[0].equals("grpc-proxy")) {

@@ -54,7 +54,7 @@ final class UsageErrorMessages implements IParameterExceptionHandler {
         return Hints.of(known);
       }
     }
-    return "'" + name + " --help' shows the options, and examples";
+    return "run '" + name + " --help' for options and examples";
   }
 
   private static String unknownCommand(

@@ -64,7 +64,7 @@ final class AgentSettingsCheckTest {
                 "clusters: {a: {source: {endpoints: a}, repository: /tmp}}"));
     assertThat(outcome.exitCode()).isEqualTo(2);
     assertThat(outcome.err())
-        .contains("spool-directory", file + " is not a directory", "hint:  make it");
+        .contains("spool-directory", file + " is not a directory", "hint:  create it");
   }
 
   @Test

@@ -33,7 +33,7 @@ final class AgentTakeoverTest {
   private static final int KILLS = Integer.getInteger("lodestone.test.kills", 3);
   private static final Duration LIMIT = Duration.ofSeconds(10);
   private static final String WRITES = "appending to the log";
-  private static final String STANDS_BY = "another agent backs this cluster up; waiting";
+  private static final String STANDS_BY = "another agent is backing up this cluster; waiting";
 
   @TempDir Path folder;
 
@@ -116,14 +116,14 @@ final class AgentTakeoverTest {
       signal(agent, "HUP");
       await()
           .atMost(Duration.ofSeconds(30))
-          .until(() -> agent.output().contains("the settings are refused"));
+          .until(() -> agent.output().contains("the new settings are invalid"));
       assertThat(agent.output()).contains("no repository is given").contains("agent.yaml:");
 
       Files.writeString(settings, whole);
       signal(agent, "HUP");
       await()
           .atMost(Duration.ofSeconds(30))
-          .until(() -> agent.output().contains("the settings were read again"));
+          .until(() -> agent.output().contains("reloaded the settings"));
       assertThat(agent.isAlive()).isTrue();
 
       agent.close();

@@ -212,7 +212,7 @@ final class ConsoleCommandTest {
     assertThat(Cli.run("console", "--config", settings.toString()))
         .matches(run -> run.exitCode() == 2 && run.err().contains("to-runing"));
     assertThat(Cli.run("console", "--config", empty.toString(), "--endpoints", "a"))
-        .matches(run -> run.exitCode() == 2 && run.err().contains("without --config"));
+        .matches(run -> run.exitCode() == 2 && run.err().contains("cannot be used with --config"));
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       assertThat(
               Cli.run(

@@ -51,7 +51,7 @@ final class DemoTest {
     try (ChildProcess demo = Cli.start(log, noEtcd, "demo", "--output", "json")) {
       assertThat(demo.waitFor(300)).as(demo.output()).isZero();
       String output = demo.output();
-      assertThat(output).contains("no stock etcd on this machine");
+      assertThat(output).contains("Stock etcd is not installed");
       JsonNode report = new ObjectMapper().readTree(output.substring(output.indexOf("\n{")));
       assertThat(report.path("equal").asBoolean()).isTrue();
       assertThat(report.path("accident").findValuesAsText("into"))

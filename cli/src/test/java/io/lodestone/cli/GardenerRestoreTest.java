@@ -178,7 +178,7 @@ final class GardenerRestoreTest {
   void aTimeIsTheLastRevisionThatHadBeenReceivedByThen() throws Exception {
     assertRestored(middle, "--to-time", received(middle.revision()).toString());
     assertThat(refused("--to-time", received(1_000).toString()))
-        .contains("the chain tells no times between 2023-11-14T22:15:20Z")
+        .contains("the chain has no timestamps between 2023-11-14T22:15:20Z")
         .contains("revision " + leased, "--to-revision");
   }
 
@@ -222,7 +222,7 @@ final class GardenerRestoreTest {
     assertThat(refused()).contains("Incr-00000009-00000020", "its hash does not match");
 
     Files.delete(incr);
-    assertThat(refused()).contains("the chain has revision 18 where 13 is awaited");
+    assertThat(refused()).contains("the chain has revision 18 where 13 was expected");
     Files.write(incr, good);
 
     Path full = chain.resolve("Full-00000000-00000008-1700000000.gz");
@@ -232,7 +232,7 @@ final class GardenerRestoreTest {
     Files.move(full, chain.resolve("Full-00000000-00000008-1700000000.Z"));
     assertThat(refused()).contains("1700000000.Z", "cannot be decompressed");
     Files.delete(chain.resolve("Full-00000000-00000008-1700000000.Z"));
-    assertThat(refused()).contains("there is no snapshot of etcd-backup-restore at");
+    assertThat(refused()).contains("there is no etcd-backup-restore snapshot at");
     try (var left = Files.list(folder.resolve("unpacked"))) {
       assertThat(left).isEmpty();
     }

@@ -73,7 +73,7 @@ final class InspectCommandTest {
             Cli.start(told, "inspect", "--endpoints", cluster.endpoints().get(0))) {
       assertThat(program.waitFor(60)).isZero();
     }
-    assertThat(told).content().contains("leads").doesNotContain("answers slowly");
+    assertThat(told).content().contains("leads").doesNotContain("responds slowly");
   }
 
   @Test
@@ -116,11 +116,10 @@ final class InspectCommandTest {
           .anyMatch(line -> line.startsWith("WARNING") && line.contains("never proved"));
 
       assertThat(seen(all.json(), "keys"))
-          .contains(
-              "FINE prefix hot/: 1 keys, " + ("hot/key".length() + "value3".length()) + " bytes")
+          .contains("FINE prefix hot/: 1 key, " + ("hot/key".length() + "value3".length()) + " B")
           .anyMatch(line -> line.startsWith("FINE cluster: 4 keys, "))
-          .anyMatch(line -> line.startsWith("FINE objects example.org/v1 Thing in shop: 1 keys, "))
-          .anyMatch(line -> line.startsWith("FINE objects apps/v1 Deployment in web: 1 keys, "));
+          .anyMatch(line -> line.startsWith("FINE objects example.org/v1 Thing in shop: 1 key, "))
+          .anyMatch(line -> line.startsWith("FINE objects apps/v1 Deployment in web: 1 key, "));
 
       Cli.Outcome stale =
           inspect(cluster, "backup", "--repository", repository, "--max-backup-age", "1ms");
@@ -178,14 +177,14 @@ final class InspectCommandTest {
   void whatCannotBeLookedAtIsWrongUsage() {
     Cli.Outcome unknown = Cli.run("inspect", "bakcup", "--endpoints", "127.0.0.1:1");
     assertThat(unknown.exitCode()).isEqualTo(2);
-    assertThat(unknown.err()).contains("there is no inspection 'bakcup'", "backup, requests");
+    assertThat(unknown.err()).contains("unknown inspection 'bakcup'", "backup, requests");
     Cli.Outcome nowhere = Cli.run("inspect", "health", "backup", "--endpoints", "127.0.0.1:1");
     assertThat(nowhere.exitCode()).isEqualTo(2);
-    assertThat(nowhere.err()).contains("'backup' looks at backups: name their --repository");
+    assertThat(nowhere.err()).contains("the 'backup' inspection needs --repository");
     Cli.Outcome unused =
         Cli.run("inspect", "health", "--prefix", "a", "--endpoints", "127.0.0.1:1");
     assertThat(unused.exitCode()).isEqualTo(2);
-    assertThat(unused.err()).contains("--prefix is for a running cluster");
+    assertThat(unused.err()).contains("--prefix applies to a running cluster");
   }
 
   @Test
@@ -200,14 +199,14 @@ final class InspectCommandTest {
 
       assertThat(seen(live, "keys"))
           .containsExactly(
-              "FINE cluster: 2 keys, 21 bytes at revision 3",
-              "FINE prefix a/: 1 keys, 17 bytes",
-              "FINE prefix b/: 1 keys, 4 bytes",
-              "FINE key a/large: 17 bytes",
-              "FINE key b/\\x1b: 4 bytes");
+              "FINE cluster: 2 keys, 21 B at revision 3",
+              "FINE prefix a/: 1 key, 17 B",
+              "FINE prefix b/: 1 key, 4 B",
+              "FINE key a/large: 17 B",
+              "FINE key b/\\x1b: 4 B");
       assertThat(seen(live, "requests")).containsExactly("FINE cluster: 0 writes in 0.2 s");
       assertThat(seen(inspect(cluster, "keys", "--prefix", "b/").json(), "keys"))
-          .startsWith("FINE cluster: 1 keys, 4 bytes at revision 3");
+          .startsWith("FINE cluster: 1 key, 4 B at revision 3");
       JsonNode unnamed = inspect(cluster).json();
       assertThat(seen(unnamed, "keys")).isEmpty();
       assertThat(seen(unnamed, "requests")).isEmpty();
@@ -263,7 +262,7 @@ final class InspectCommandTest {
       assertThat(root.exitCode()).as(root.out() + root.err()).isZero();
       assertThat(seen(root.json(), "consistency"))
           .hasSize(2)
-          .allMatch(line -> line.startsWith("FINE") && line.contains("hold the same"));
+          .allMatch(line -> line.startsWith("FINE") && line.contains("have the same data"));
 
       Cli.Outcome reader =
           inspect(
@@ -275,7 +274,7 @@ final class InspectCommandTest {
 
       Cli.Outcome nobody = inspect(cluster, "--endpoints", all);
       assertThat(nobody.exitCode()).isEqualTo(ExitCodes.FAILED);
-      assertThat(nobody.err()).contains("give a user and its password");
+      assertThat(nobody.err()).contains("provide a user and password");
     }
   }
 

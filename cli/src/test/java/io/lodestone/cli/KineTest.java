@@ -209,7 +209,7 @@ final class KineTest {
     assertThat(outcome.exitCode()).isNotZero();
     assertThat(outcome.out())
         .contains(
-            "only be moved by a late seed",
+            "only be migrated with a late seed",
             "kine cannot refuse writes",
             "--fence-command",
             "cannot be replayed on kine");

@@ -157,7 +157,7 @@ final class MigrateCommandTest {
           assertThat(done.path("phases").findValuesAsText("phase"))
               .containsSubsequence("PREFLIGHT", "SEED", "STEADY", "FENCE", "CUTOVER", "DONE");
           assertThat(run.waitFor(30)).isZero();
-          assertThat(run.output()).contains("clients may move");
+          assertThat(run.output()).contains("clients can switch");
           JsonNode status = Cli.report("migrate", "status", "--config", config);
           assertThat(status.path("clientsMayMove").asBoolean()).isTrue();
           assertThat(status.path("reminder").asText()).contains("backup agent");
@@ -257,7 +257,7 @@ final class MigrateCommandTest {
             .anyMatch(hint -> hint.contains("--to-data-dir"));
         Cli.Outcome late = Cli.run("migrate", "run", "--config", config, "--late-seed");
         assertThat(late.exitCode()).isEqualTo(2);
-        assertThat(late.err()).contains("--late-seed needs data to write");
+        assertThat(late.err()).contains("--late-seed needs --to-data-dir or --to-store-dir");
         Cli.Outcome run = Cli.run("migrate", "run", "--config", config, "--cutover-when-steady");
         assertThat(run.exitCode()).as(run.err()).isZero();
         assertThat(destination.etcdctl("get", "greeting", "-w", "fields"))
@@ -380,6 +380,6 @@ final class MigrateCommandTest {
   void withoutAMigrationThereIsNoStatus() {
     Cli.Outcome outcome = status();
     assertThat(outcome.exitCode()).isEqualTo(ExitCodes.FAILED);
-    assertThat(outcome.err()).contains("no migration was begun", "--dir");
+    assertThat(outcome.err()).contains("no migration found", "--dir");
   }
 }

@@ -93,7 +93,7 @@ class MigrateVerifyCommandTest {
     assertThat(ahead.exitCode()).isEqualTo(ExitCodes.DAMAGE);
     assertThat(ahead.json().path("differingKeys").findValuesAsText("key")).containsExactly("last");
     assertThat(ahead.json().path("differencesBeside").toString())
-        .contains("what both have can be compared at revision " + (KEYS + 2));
+        .contains("they can be compared at revision " + (KEYS + 2));
     assertThat(verify("--revision", "" + (KEYS + 2)).exitCode()).isEqualTo(ExitCodes.DONE);
   }
 
@@ -121,6 +121,6 @@ class MigrateVerifyCommandTest {
   void aSampleOfNothingIsNone() {
     Cli.Outcome refused = verify("--sample", "0");
     assertThat(refused.exitCode()).isEqualTo(CommandLine.ExitCode.USAGE);
-    assertThat(refused.err()).contains("--sample", "no number between 1 and", "hint:");
+    assertThat(refused.err()).contains("--sample", "not a number between 1 and", "hint:");
   }
 }

@@ -77,7 +77,7 @@ final class NamedClusterCommandsTest {
     Path program = Files.writeString(folder.resolve("tell"), "#!/bin/sh\ncat >>" + told + "\n");
     Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
     assertThat(init("--notify-command", program.toString()).succeeded().err())
-        .contains("made a key", "its hash equals the cluster's", "off this machine");
+        .contains("created a key", "its hash equals the cluster's", "off this machine");
     assertThat(told).content().contains("\"event\":\"test\"");
 
     try (AgentDaemon agent = AgentDaemon.start(new AgentConfigFile(settings(), Map.of()));
@@ -155,7 +155,7 @@ final class NamedClusterCommandsTest {
   @Test
   void aSetupThatFailsLeavesNoSettingsAndNoneReplacesSettingsOrAKey() throws Exception {
     Cli.Outcome untold = init("--slack", "http://127.0.0.1:" + FreePorts.take() + "/s3cret");
-    assertThat(untold.err()).contains("by slack has failed").doesNotContain("s3cret");
+    assertThat(untold.err()).contains("via slack failed").doesNotContain("s3cret");
     assertThat(settings()).doesNotExist();
     Path keyset = folder.resolve("etc/prod.keyset.json");
     String key = Files.readString(keyset);
@@ -165,7 +165,7 @@ final class NamedClusterCommandsTest {
     assertThat(keyset).hasContent(key);
     assertThat(Files.getPosixFilePermissions(keyset))
         .isEqualTo(PosixFilePermissions.fromString("rw-------"));
-    assertThat(init().err()).contains("there are settings in");
+    assertThat(init().err()).contains("already contains settings");
     assertThat(init("--config", folder.resolve("other/agent.yaml").toString()).err())
         .contains("a new key could not read");
     assertThat(run("backup agent --check -o json").succeeded().json().get("schedules")).hasSize(6);

@@ -203,13 +203,13 @@ final class ObjectCommandsTest {
         "get secrets -n empty | 1 | no such object",
         "get secret/shop/db -A | 2 | the namespace goes after -n",
         "get secret/db cm -n shop | 2 | is not TYPE/NAME",
-        "get secrets -l app:web | 2 | is no label selector",
-        "get secret/db -l app=web | 2 | leave out the names",
+        "get secrets -l app:web | 2 | is not a label selector",
+        "get secret/db -l app=web | 2 | omit the names",
         "get --all | 2 | ns/shop --all",
-        "get /registry/secrets/shop/db --for-apply | 2 | are for objects",
+        "get /registry/secrets/shop/db --for-apply | 2 | apply to objects",
         "diff --kubernetes --prefix /registry/ --from 2 | 2 | --prefix selects keys",
         "diff secret/db --from 2 | 1 | no secrets/db in namespace default",
-        "history secrets -n shop | 2 | of one object"
+        "history secrets -n shop | 2 | exactly one object"
       })
   void aMistakeIsNamed(String line, int exitCode, String message) {
     Cli.Outcome outcome = run(line);

@@ -248,7 +248,7 @@ final class OddKeysTest {
   void aTimeThatIsNotPlainIsExplained() {
     Cli.Outcome outcome = run("backup", "get", "/often", "--at", "now");
     assertThat(outcome.exitCode()).isZero();
-    assertThat(outcome.err()).startsWith("note:  'now' is taken for 20");
+    assertThat(outcome.err()).startsWith("note:  interpreting 'now' as 20");
   }
 
   @Test
@@ -258,7 +258,7 @@ final class OddKeysTest {
 
     Cli.Outcome mixedUp = run(with(restore, "/env=prod/", "--rename", "/env=prod/=/env=old/"));
     assertThat(mixedUp.exitCode()).isEqualTo(2);
-    assertThat(mixedUp.err()).contains("where does TO begin?", "\\x3d");
+    assertThat(mixedUp.err()).contains("it is unclear where TO begins", "\\x3d");
     Cli.Outcome typo = run(with(restore, "/env=prodd/"));
     assertThat(typo.exitCode()).isEqualTo(ExitCodes.FAILED);
     assertThat(typo.err())

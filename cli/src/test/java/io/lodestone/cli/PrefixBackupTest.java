@@ -196,7 +196,7 @@ final class PrefixBackupTest {
     assertThat(exported.out()).contains("at the kill", "meanwhile").doesNotContain("/two/");
     Cli.Outcome theirs = inside(lineage, "get", "/two/x");
     assertThat(theirs.exitCode()).isEqualTo(ExitCodes.FAILED);
-    assertThat(theirs.err()).contains("begin with '/one/' only");
+    assertThat(theirs.err()).contains("only the keys that begin with '/one/'");
   }
 
   private Cli.Outcome inside(String lineage, String question, String... more) {
@@ -225,17 +225,18 @@ final class PrefixBackupTest {
       assertThat(fresh.etcdctl("get", "", "--prefix"))
           .isEqualTo("/one/a\nsecond\n/one/c\nat the kill\n/one/d\nmeanwhile\n");
       fresh.etcdctl("put", "/three", "is not ours");
-      assertRefused("nothing can be said of '/'", with(keys, "/", "--delete-extra"));
+      assertRefused("does not cover '/'", with(keys, "/", "--delete-extra"));
       assertThat(fresh.etcdctl("get", "/three")).contains("is not ours");
     }
     String[] whole = {"restore", "--repository", repository(), "--lineage", lineage};
     assertRefused(
-        "no state of a cluster",
+        "a whole cluster cannot be restored",
         with(whole, "--output-file", folder.resolve("whole.db").toString()));
     assertRefused(
-        "no state of a cluster", with(whole, "--store-dir", folder.resolve("store").toString()));
+        "a whole cluster cannot be restored",
+        with(whole, "--store-dir", folder.resolve("store").toString()));
     assertRefused(
-        "no state of a cluster",
+        "a whole cluster cannot be restored",
         "restore",
         "drill",
         "--repository",

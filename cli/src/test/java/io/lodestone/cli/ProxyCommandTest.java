@@ -145,11 +145,11 @@ final class ProxyCommandTest {
       delimiter = '|',
       value = {
         "stop | there is no 'proxy stop'",
-        "--resolver-prefix p | need each other",
-        "--resolver-ttl 5 | need each other",
+        "--resolver-prefix p | must be used together",
+        "--resolver-ttl 5 | must be used together",
         "--tls-min-version TLS1.3 --tls-max-version TLS1.2 | greater than max version",
         "--trusted-ca-file ca.pem | --cert-file",
-        "--max-requests-per-second alice=5 | names no client",
+        "--max-requests-per-second alice=5 | does not identify a client",
         "--metrics-addr 127.0.0.1:1 | metrics-addr",
         "--endpoints localhost:1 --listen-addr 127.0.0.1:1 | the proxy's own address",
         "hold | --admin-token-file"

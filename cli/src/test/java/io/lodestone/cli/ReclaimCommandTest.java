@@ -64,7 +64,7 @@ final class ReclaimCommandTest {
     assertThat(plan.json().path("members"))
         .hasSize(3)
         .allMatch(member -> member.path("quota").asLong() == QUOTA_BYTES);
-    assertThat(reclaim(endpoint, "--above 50").err()).contains("nobody has confirmed");
+    assertThat(reclaim(endpoint, "--above 50").err()).contains("the plan was not confirmed");
     assertThatThrownBy(() -> put(endpoint, "key")).hasMessageContaining("space exceeded");
 
     Cli.Outcome done = reclaim(endpoint, "--yes").succeeded();
@@ -72,7 +72,7 @@ final class ReclaimCommandTest {
     assertThat(done.err())
         .containsSubsequence(
             "compacting",
-            "moving the leadership from " + leader,
+            "transferring leadership from " + leader,
             "defragmenting " + leader,
             "disarming");
     assertThat(done.json().path("members"))

@@ -195,7 +195,7 @@ final class RecoverCommandTest {
   private String killAtRandom(String[] command, Path log, Random random) throws Exception {
     List<String> steps =
         List.of(
-            "restoring", "stopping", "exchanging", "starting", "waiting", "proving", "finishing");
+            "restoring", "stopping", "swapping", "starting", "waiting", "verifying", "finishing");
     String step = "host" + random.nextInt(3) + ": " + steps.get(random.nextInt(steps.size()));
     try (ChildProcess killed = Cli.start(log, command)) {
       await()
@@ -240,7 +240,7 @@ final class RecoverCommandTest {
   void machinesThatAreRecoveredOneByOneGetThePointThatAPersonChoseOnTheFirst() throws Exception {
     String recover = "lodestone recover --replace-running " + repository();
     assertThatThrownBy(() -> machines.get(0).run(recover))
-        .hasMessageContaining("nobody has confirmed");
+        .hasMessageContaining("the plan was not confirmed");
     String asked = "printf '2\\nyes\\n' | JAVA_OPTS=-Dlodestone.terminal=true " + recover;
     try (ChildProcess first =
         ChildProcess.start(machines.get(0).within(asked), Map.of(), folder.resolve("first.log"))) {
@@ -251,7 +251,7 @@ final class RecoverCommandTest {
       assertThat(first.output())
           .contains("before " + KEYS + " keys that begin with /app/ were deleted");
       for (SystemdMachine other : machines.subList(1, 3)) {
-        assertThat(other.run(recover + " --yes")).contains("which another machine has begun");
+        assertThat(other.run(recover + " --yes")).contains("started by another machine");
       }
       assertThat(first.waitFor(SystemdMachine.TIMEOUT.toSeconds())).isZero();
     }

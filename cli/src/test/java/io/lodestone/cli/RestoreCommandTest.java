@@ -261,13 +261,13 @@ final class RestoreCommandTest {
   private void assertWhatIsLostIsSaidBeforehand(String repository) {
     Cli.Outcome latest = restored(repository, "latest.db", "--latest");
     assertThat(latest.exitCode()).isEqualTo(ExitCodes.DONE);
-    assertThat(latest.err())
-        .contains("restoring revision 10, the newest that was captured, complete until 20");
+    assertThat(latest.err()).contains("restoring revision 10, the newest in the backup, as of 20");
     Cli.Outcome earlier = restored(repository, "earlier.db", "--to-revision", "4");
-    assertThat(earlier.err()).contains("restoring revision 4; 6 later ones, up to 10 and 20");
+    assertThat(earlier.err())
+        .contains("restoring revision 4; leaving out 6 later revisions, up to 10 at 20");
     Cli.Outcome both = restored(repository, "both.db", "--latest", "--to-revision", "4");
     assertThat(both.exitCode()).isEqualTo(CommandLine.ExitCode.USAGE);
-    assertThat(both.err()).contains("exclude each other");
+    assertThat(both.err()).contains("cannot be used together");
   }
 
   private Cli.Outcome restored(String repository, String file, String... point) {

@@ -110,7 +110,7 @@ final class RestoreKeysCommandTest {
       assertThat(outcome.exitCode()).isEqualTo(ExitCodes.FAILED);
       assertThat(outcome.err())
           .contains(
-              "broke off after " + restored + " keys; what is restored stays",
+              "stopped after " + restored + " keys; those already restored remain",
               "mvcc: database space exceeded",
               "disarm its NOSPACE alarm");
     }
@@ -133,6 +133,6 @@ final class RestoreKeysCommandTest {
         Cli.run("restore", "keys", "--from-snapshot-file", folder.resolve("x.db").toString());
 
     assertThat(outcome.exitCode()).isEqualTo(2);
-    assertThat(outcome.err()).contains("nothing is selected");
+    assertThat(outcome.err()).contains("no keys are selected");
   }
 }

@@ -174,24 +174,25 @@ final class RestoreObjectsTest {
         .doesNotContain("name: undo", "name: move", "name: nightly", "name: scratch");
     assertThat(piped.err())
         .contains(
-            "etcdrestores.lodestone.io/undo in namespace once is left out: it acts once",
+            "etcdrestores.lodestone.io/undo in namespace once is skipped: it is a one-off object",
             "of-ticket in namespace once: it loses its owner Ticket first");
     for (String dryRun : List.of("--dry-run=server", "--dry-run=none")) {
       assertThat(results(restore("ns/once --all " + dryRun + " --at " + then)))
           .contains(
-              "skipped undo: it acts once, and could act again: it comes only if you name it",
-              "skipped move: it acts once, and could act again: it comes only if you name it",
-              "skipped nightly: it acts once, and could act again: it comes only if you name it",
-              "skipped undo-restore: it belongs to EtcdRestore undo, which acts once",
+              "skipped undo: it is a one-off object that could run again, so it is restored only if you name it",
+              "skipped move: it is a one-off object that could run again, so it is restored only if you name it",
+              "skipped nightly: it is a one-off object that could run again, so it is restored only if you name it",
+              "skipped undo-restore: it belongs to EtcdRestore undo, a one-off object",
               "skipped scratch: it is managed by Pod web",
-              "created of-job: it loses its owner Job done, which the cluster lacks",
+              "created of-job: it loses its owner Job done, which is not in the cluster",
               "created of-ticket: ");
     }
     assertThat(results(restore("etcdrestores -n once --at " + then)))
         .allMatch(result -> result.startsWith("skipped"));
     assertThat(cluster.kubectl("get lodestone,backups.velero.io,pvc -n once -o name")).isEmpty();
     assertThat(results(restore("etcdrestore/undo -n once --at " + then)))
-        .containsExactly("created undo: it acts once, and will act again if it is created");
+        .containsExactly(
+            "created undo: it is a one-off object, and will run again if it is created");
 
     String allocated = "get ticket/first -n once -o jsonpath={.status.allocated}";
     assertThat(cluster.kubectl(allocated)).isEqualTo("id-17");
@@ -324,7 +325,7 @@ final class RestoreObjectsTest {
         .containsExactly("failed", "created", "created", "created");
     assertThat(outcome.out())
         .containsSubsequence(
-            "immutable", "its volume lost is gone", "another cluster IP", "other node ports");
+            "immutable", "its volume lost is gone", "a new cluster IP", "new node ports");
     assertThat(outcome.err()).contains("there is no configmaps/never in namespace default");
   }
 
@@ -347,7 +348,7 @@ final class RestoreObjectsTest {
           .containsPattern("same +namespaces/default");
     }
     assertThat(withKubeconfig("token: admins", "token: hunter2").err())
-        .contains("refuses the credentials")
+        .contains("rejected the credentials")
         .doesNotContain("hunter2");
   }
 
@@ -356,7 +357,7 @@ final class RestoreObjectsTest {
     assertThat(
             withKubeconfig("certificate-authority: [^}]*", "certificate-authority: clients.crt")
                 .err())
-        .contains("cannot reach the API server", "PKIX");
+        .contains("cannot reach the API server", "not signed by a trusted CA");
     assertThat(withKubeconfig("server:", "tls-server-name: other.test, server:").err())
         .contains("cannot reach the API server", "other.test");
     withKubeconfig("server:", "tls-server-name: api.test, server:").succeeded();

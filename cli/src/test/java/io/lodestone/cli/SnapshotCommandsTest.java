@@ -183,7 +183,7 @@ final class SnapshotCommandsTest {
     assertThat(
             run("restore --bump-revision auto --repository", repository, "--output-file", out)
                 .err())
-        .contains("imported snapshots only");
+        .contains("only imported snapshots");
   }
 
   @Test
@@ -375,6 +375,24 @@ final class SnapshotCommandsTest {
   private static List<String> names(Path directory) throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
       return files.map(file -> file.getFileName().toString()).sorted().toList();
+    }
+  }
+
+  @Test
+  void aTruncatedSnapshotInAnArchiveIsReportedByTheArchivesName() throws Exception {
+    Path archive = folder.resolve("cut.db.gz");
+    try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(archive))) {
+      out.write(Files.readAllBytes(shared.resolve("bare.db")), 0, 3 * 4096);
+    }
+    for (String line :
+        List.of(
+            "restore --output-file " + folder.resolve("out.db") + " --from-snapshot-file",
+            "backup list --repository")) {
+      Cli.Outcome outcome = Cli.run(Cli.words(line, archive.toString()));
+      assertThat(outcome.exitCode()).isEqualTo(3);
+      assertThat(outcome.err())
+          .startsWith("error: " + archive + " is truncated")
+          .doesNotContain("snapshot.db");
     }
   }
 }

@@ -70,7 +70,7 @@ final class VolumeRestoreTest {
     }
     Cli.Outcome again = restore("--store-dir", volume.toString());
     assertThat(again.exitCode()).isEqualTo(ExitCodes.FAILED);
-    assertThat(again.err()).contains(volume + " exists already and is not empty");
+    assertThat(again.err()).contains(volume + " already exists and is not empty");
   }
 
   @Test
@@ -113,7 +113,7 @@ final class VolumeRestoreTest {
     Path database = data().resolve("member/snap/db");
     assertThat(forgotten.exitCode()).isEqualTo(ExitCodes.FAILED);
     assertThat(forgotten.err())
-        .contains("the member's log is missing", "--from-wal-dir DIR")
+        .contains("the member's WAL is missing", "--from-wal-dir DIR")
         .contains("--skip-hash-check --from-snapshot-file " + database);
     Cli.Outcome saved =
         Cli.run(

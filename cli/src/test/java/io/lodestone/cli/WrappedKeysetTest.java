@@ -126,7 +126,7 @@ final class WrappedKeysetTest {
     String cut = wrapped.replaceFirst("(\"encryptedKeyset\" : \"[^\"]{300})[^\"]{4}", "$1");
     assertThatThrownBy(
             () -> Keysets.open("env:KEYS", name -> name.equals("KEYS") ? cut : login.get(name)))
-        .hasMessageContaining("is not a keyset");
+        .hasMessageContaining("does not contain an encryption keyset");
   }
 
   private static void putAndAwait(
@@ -187,7 +187,7 @@ final class WrappedKeysetTest {
                       + wrapped
                       + " --wrap "
                       + key.replaceFirst("key/.*", "alias/none")));
-      assertThat(refused.err()).contains("AWS refuses kms:Encrypt");
+      assertThat(refused.err()).contains("AWS refused kms:Encrypt");
       assertThat(wrapped).hasContent(before);
     } finally {
       settings.keySet().forEach(System::clearProperty);

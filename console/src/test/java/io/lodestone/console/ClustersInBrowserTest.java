@@ -131,7 +131,7 @@ final class ClustersInBrowserTest {
                 () ->
                     visitor.follow("Inspections").page().locator(".run[open] .dot.problem").count()
                         > 0);
-        visitor.sees("none of the members").inspect("inspections").follow("Clusters");
+        visitor.sees("none of the given members").inspect("inspections").follow("Clusters");
 
         etcd.member(0).start();
         visitor.seesNo("no member is responding").follow("prod").follow("Keys").sees("precious");
@@ -209,7 +209,7 @@ final class ClustersInBrowserTest {
             .follow("Inspect now…")
             .confirm("Inspect prod")
             .sees("Found 0 problems");
-        visitor.follow("Continue").sees("consistency", "answers linearizable reads");
+        visitor.follow("Continue").sees("consistency", "serves linearizable reads");
       }
     }
   }

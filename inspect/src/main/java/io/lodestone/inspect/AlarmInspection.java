@@ -1,6 +1,7 @@
 package io.lodestone.inspect;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Quantities;
 import io.lodestone.api.etcdserverpb.AlarmMember;
 import io.lodestone.api.etcdserverpb.AlarmRequest;
 import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
@@ -96,7 +97,8 @@ public final class AlarmInspection implements Inspection {
           InspectionFinding.problem(
                   who,
                   "CORRUPT: writes are refused",
-                  "compare the members (inspect consistency); a migration also fences by this alarm")
+                  "compare the members (inspect consistency); a migration also raises this alarm"
+                      + " to fence its source")
               .as(Kind.CORRUPT);
       default ->
           InspectionFinding.problem(who, raised.getAlarm().toString(), "see the member's log");
@@ -120,11 +122,11 @@ public final class AlarmInspection implements Inspection {
     String seen =
         String.format(
             Locale.ROOT,
-            "%.1f MiB, %.0f %% of the %s of %.0f MiB; %.0f %% of it are free pages",
-            status.getDbSize() / 1048576.0,
+            "%s, %.0f %% of the %s of %s; %.0f %% of the file is free pages",
+            Quantities.bytes(status.getDbSize()),
             100 * full,
             reported.isPresent() ? "quota" : "assumed quota",
-            quota / 1048576.0,
+            Quantities.bytes(quota),
             100.0
                 * (status.getDbSize() - status.getDbSizeInUse())
                 / Math.max(1, status.getDbSize()));

@@ -1,5 +1,6 @@
 package io.lodestone.inspect;
 
+import io.lodestone.api.Quantities;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
@@ -58,14 +59,17 @@ public final class BackupInspection implements Inspection {
       seen.add(
           InspectionFinding.warning(
               lineage.toString(),
-              described.gaps().size()
-                  + " gaps: revisions that were compacted before they were captured",
-              "keep an agent running, and the source's auto-compaction at some minutes or more"));
+              Quantities.count(described.gaps().size(), "gap")
+                  + ": revisions were compacted before they were backed up",
+              "keep an agent running, and have the source's auto-compaction keep at least a"
+                  + " few minutes"));
     }
     seen.add(
         InspectionFinding.fine(
             lineage.toString(),
-            described.bases().size() + " bases, " + described.objects() + " objects"));
+            Quantities.count(described.bases().size(), "base")
+                + ", "
+                + Quantities.count(described.objects(), "object")));
     verdict
         .matchedSnapshot()
         .ifPresent(
@@ -76,7 +80,7 @@ public final class BackupInspection implements Inspection {
                         "equal to a snapshot of the cluster at revision "
                             + match.revision()
                             + ", "
-                            + match.at())));
+                            + Quantities.time(match.at()))));
     seen.add(proof(verdict.proved()));
     repository
         .protection()
@@ -93,25 +97,28 @@ public final class BackupInspection implements Inspection {
   }
 
   private InspectionFinding freshness(BackupVerdict.Point last) {
-    String seen = "complete up to revision " + last.revision() + ", as of " + last.at();
+    String seen =
+        "complete up to revision " + last.revision() + ", as of " + Quantities.time(last.at());
     return age(last.at()).compareTo(oldest) <= 0
         ? InspectionFinding.fine(lineage.toString(), seen)
         : InspectionFinding.problem(
             lineage.toString(),
-            seen + ": older than " + oldest.toSeconds() + " s",
-            "is an agent running? see its log and its /metrics");
+            seen + ": older than " + Quantities.duration(oldest),
+            "is an agent running? Check its log and its /metrics");
   }
 
   private InspectionFinding proof(Optional<BackupVerdict.Proof> proof) {
     if (proof.isEmpty()) {
       return InspectionFinding.warning(
-              lineage.toString(), "was never proved", "prove it by a drill")
+              lineage.toString(), "never proved by a drill", "run a restore drill")
           .remediedBy(List.of(RepositoryRemedy.RUN_DRILL));
     }
-    String seen = "proved at revision " + proof.get().revision() + ", " + proof.get().at();
+    String seen =
+        "proved at revision " + proof.get().revision() + ", " + Quantities.time(proof.get().at());
     return age(proof.get().stateAt().orElse(proof.get().at())).compareTo(longestUnproved) <= 0
         ? InspectionFinding.fine(lineage.toString(), seen)
-        : InspectionFinding.warning(lineage.toString(), seen + ": long ago", "prove it by a drill")
+        : InspectionFinding.warning(
+                lineage.toString(), seen + ": too long ago", "run a restore drill")
             .remediedBy(List.of(RepositoryRemedy.RUN_DRILL));
   }
 

@@ -63,7 +63,7 @@ public final class ConsistencyInspection implements Inspection {
     if (cluster.endpoints().size() < 2) {
       return List.of(
           InspectionFinding.fine(
-              "cluster", "one member was named: there is nothing to compare it with"));
+              "cluster", "only one member was given, so there is nothing to compare"));
     }
     List<EtcdConnection> opened = new ArrayList<>();
     try {
@@ -87,8 +87,7 @@ public final class ConsistencyInspection implements Inspection {
         StatusResponse status = status(member);
         inUse = Math.max(inUse, status.getDbSizeInUse());
         if (status.getIsLearner()) {
-          seen.add(
-              InspectionFinding.fine(who, "is a learner, which answers no hashes: not compared"));
+          seen.add(InspectionFinding.fine(who, "not compared: learners do not serve hashes"));
         } else {
           comparable.add(member);
         }
@@ -122,9 +121,9 @@ public final class ConsistencyInspection implements Inspection {
   private static InspectionFinding tooLarge(long inUse) {
     return InspectionFinding.fine(
             "cluster",
-            "was not compared, since with "
+            "was not compared: with "
                 + (inUse >> 20)
-                + " MiB in use each member would answer no writes for a while")
+                + " MiB in use, hashing would block each member's writes for a while")
         .remediedBy(List.of(InspectionRemedy.COMPARE_ANYWAY));
   }
 
@@ -166,7 +165,8 @@ public final class ConsistencyInspection implements Inspection {
     String at = " at revision " + result.revision();
     return result.equal()
         ? InspectionFinding.fine(
-                pair(member, reference), "hold the same" + at + ", by " + result.proof())
+                pair(member, reference),
+                "have the same data" + at + ", verified by " + result.proof())
             .as(Kind.MEMBERS_EQUAL)
         : InspectionFinding.problem(
                 pair(member, reference),

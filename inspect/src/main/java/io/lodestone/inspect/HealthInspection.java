@@ -2,6 +2,7 @@ package io.lodestone.inspect;
 
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Quantities;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.Endpoint;
@@ -75,7 +76,7 @@ public final class HealthInspection implements Inspection {
           InspectionFinding.problem(
                   "cluster",
                   "the members do not agree on the leader",
-                  "look again in a moment; if it stays, check the network between the members")
+                  "check again in a moment; if it persists, check the network between the members")
               .as(Kind.NO_LEADER));
     }
     seen.add(
@@ -83,7 +84,7 @@ public final class HealthInspection implements Inspection {
             ? quorum()
             : InspectionFinding.problem(
                     "cluster",
-                    "none of the members that were named answers",
+                    "none of the given members responds",
                     "start them, or check their endpoints and the network")
                 .remediedBy(List.of(InspectionRemedy.NAME_ENDPOINTS))
                 .as(Kind.NO_QUORUM));
@@ -92,7 +93,8 @@ public final class HealthInspection implements Inspection {
 
   private InspectionFinding withoutStatus(Endpoint endpoint, LodestoneException failure) {
     return readable.isPresent() && Kind.of(failure) == Kind.PERMISSION_DENIED
-        ? InspectionFinding.fine(endpoint.toString(), "answers, but denies its status to this user")
+        ? InspectionFinding.fine(
+            endpoint.toString(), "responds, but this user may not read its status")
         : InspectionFinding.failed(endpoint.toString(), failure);
   }
 
@@ -113,14 +115,14 @@ public final class HealthInspection implements Inspection {
     String what =
         String.format(
             Locale.ROOT,
-            "etcd %s%s%s, revision %d, raft index %d, %.1f MiB of %.1f MiB in use, %d ms",
+            "etcd %s%s%s, revision %d, raft index %d, %s of %s in use, %d ms",
             status.getVersion(),
             status.getLeader() == status.getHeader().getMemberId() ? ", leads" : "",
             status.getIsLearner() ? ", learner" : "",
             status.getHeader().getRevision(),
             status.getRaftIndex(),
-            status.getDbSizeInUse() / 1048576.0,
-            status.getDbSize() / 1048576.0,
+            Quantities.bytes(status.getDbSizeInUse()),
+            Quantities.bytes(status.getDbSize()),
             answer.millis());
     if (status.getLeader() == 0) {
       return InspectionFinding.problem(who, "has no leader: " + what, "check the other members")
@@ -128,7 +130,7 @@ public final class HealthInspection implements Inspection {
     }
     if (!status.getErrorsList().isEmpty()) {
       return InspectionFinding.problem(
-              who, errors(status.getErrorsList()) + ": " + what, "see its log")
+              who, errors(status.getErrorsList()) + ": " + what, "check its log")
           .as(Kind.MEMBER_ERRORS);
     }
     if (head - status.getRaftIndex() > FAR_BEHIND) {
@@ -140,7 +142,7 @@ public final class HealthInspection implements Inspection {
     }
     if (answer.millis() > SLOW_MILLIS) {
       return InspectionFinding.warning(
-              who, "answers slowly: " + what, "check its disk and its network")
+              who, "responds slowly: " + what, "check its disk and its network")
           .as(Kind.MEMBER_SLOW);
     }
     return InspectionFinding.fine(who, what);
@@ -161,7 +163,7 @@ public final class HealthInspection implements Inspection {
     try {
       if (readable.isPresent()) {
         cluster.revision(readable.get());
-        return InspectionFinding.fine("cluster", "answers linearizable reads");
+        return InspectionFinding.fine("cluster", "serves linearizable reads");
       }
       List<Member> members = cluster.memberList();
       cluster.revision();
@@ -190,20 +192,22 @@ public final class HealthInspection implements Inspection {
               "cluster",
               "has "
                   + members.size()
-                  + " members, "
+                  + " members, but only "
                   + cluster.endpoints().size()
-                  + " were looked at",
-              "give the endpoints of all of them")
+                  + " could be inspected",
+              "list the endpoints of all members")
           .remediedBy(List.of(InspectionRemedy.NAME_ENDPOINTS))
           .as(Kind.MEMBERSHIP);
     }
     return members.size() % 2 == 0
         ? InspectionFinding.warning(
                 "cluster",
-                "has " + members.size() + " members: one more would not cost a quorum more",
+                "has "
+                    + members.size()
+                    + " members, which tolerate no more failures than one member fewer",
                 "use an odd number of members")
             .as(Kind.MEMBERSHIP)
         : InspectionFinding.fine(
-            "cluster", "answers linearizable reads; " + members.size() + " members");
+            "cluster", "serves linearizable reads; " + Quantities.count(members.size(), "member"));
   }
 }

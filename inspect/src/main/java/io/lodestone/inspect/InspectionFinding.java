@@ -86,8 +86,8 @@ public record InspectionFinding(
     String hint =
         failure instanceof LodestoneException told
             ? told.hint()
-            : "remove the cause, and look again";
-    return problem(subject, "could not be looked at: " + failure.getMessage(), hint)
+            : "fix the cause, and inspect again";
+    return problem(subject, "could not be inspected: " + failure.getMessage(), hint)
         .as(Kind.of(failure))
         .remediedBy(failure instanceof LodestoneException told ? told.remedies() : List.of());
   }

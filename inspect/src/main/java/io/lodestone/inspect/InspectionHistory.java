@@ -2,6 +2,7 @@ package io.lodestone.inspect;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.CorruptDataException;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.TruncatedDataException;
 import io.lodestone.api.UnsupportedFormatException;
@@ -49,7 +50,7 @@ public final class InspectionHistory {
         limit,
         failure ->
             LOG.atWarn()
-                .addKeyValue("reason", failure.getMessage())
+                .addKeyValue("reason", FailureText.reason(failure))
                 .log("skipping an inspection record that cannot be read"));
   }
 

@@ -2,6 +2,7 @@ package io.lodestone.inspect;
 
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.KeyText;
+import io.lodestone.api.Quantities;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.inspect.SizeCounter.Line;
 import io.lodestone.kubernetes.codec.EncryptionConfiguration;
@@ -86,8 +87,9 @@ public final class KeyspaceInspection implements Inspection {
     return much
         ? InspectionFinding.warning(
             subject,
-            size + ": more than half of all",
-            "what is kept there, and who deletes it? etcd is for a few gigabytes at most")
+            size + ": more than half of the total",
+            "check what is stored there, and whether anything deletes it; etcd is meant for"
+                + " a few gigabytes at most")
         : InspectionFinding.fine(subject, size);
   }
 
@@ -96,6 +98,6 @@ public final class KeyspaceInspection implements Inspection {
   }
 
   static String format(long keys, long bytes) {
-    return keys + " keys, " + bytes + " bytes";
+    return Quantities.count(keys, "key") + ", " + Quantities.bytes(bytes);
   }
 }

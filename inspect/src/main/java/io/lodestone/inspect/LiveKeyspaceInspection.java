@@ -2,6 +2,7 @@ package io.lodestone.inspect;
 
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.KeyText;
+import io.lodestone.api.Quantities;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.inspect.KeyspaceUsage.Share;
 import java.time.Duration;
@@ -46,7 +47,8 @@ public final class LiveKeyspaceInspection implements Inspection {
               : InspectionFinding.fine(subject, size));
     }
     for (Share key : usage.largest().stream().limit(KeyspaceInspection.SHOWN).toList()) {
-      seen.add(InspectionFinding.fine("key " + KeyText.of(key.name()), key.bytes() + " bytes"));
+      seen.add(
+          InspectionFinding.fine("key " + KeyText.of(key.name()), Quantities.bytes(key.bytes())));
     }
     return seen;
   }
@@ -59,7 +61,7 @@ public final class LiveKeyspaceInspection implements Inspection {
         : InspectionFinding.warning(
                 "cluster",
                 "the scan did not finish, and counted only the first " + size,
-                "time ran out, or the revision was compacted: scan longer, or fewer keys")
+                "the time ran out, or the revision was compacted: allow more time, or scan fewer keys")
             .remediedBy(List.of(InspectionRemedy.SCAN_LONGER));
   }
 }

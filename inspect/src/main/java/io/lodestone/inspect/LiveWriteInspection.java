@@ -2,6 +2,7 @@ package io.lodestone.inspect;
 
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.KeyText;
+import io.lodestone.api.Quantities;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.inspect.WriteSample.Count;
 import java.math.BigDecimal;
@@ -37,16 +38,19 @@ public final class LiveWriteInspection implements Inspection {
     WriteSample sample = WriteSampler.run(cluster, range, length);
 
     List<InspectionFinding> seen = new ArrayList<>();
-    seen.add(InspectionFinding.fine("cluster", sample.writes() + " writes in " + seconds(length)));
+    seen.add(
+        InspectionFinding.fine(
+            "cluster", Quantities.count(sample.writes(), "write") + " in " + seconds(length)));
     for (Count key : sample.keys().stream().limit(WriteInspection.SHOWN).toList()) {
       String subject = "key " + KeyText.of(key.name());
       seen.add(
-          WriteInspection.key(subject, key.writes() + " writes", key.writes(), sample.writes()));
+          WriteInspection.key(
+              subject, Quantities.count(key.writes(), "write"), key.writes(), sample.writes()));
     }
     for (Count prefix : sample.prefixes().stream().limit(WriteInspection.SHOWN).toList()) {
       seen.add(
           InspectionFinding.fine(
-              KeyNames.describePrefix(prefix.name()), prefix.writes() + " writes"));
+              KeyNames.describePrefix(prefix.name()), Quantities.count(prefix.writes(), "write")));
     }
     return seen;
   }

@@ -2,6 +2,7 @@ package io.lodestone.inspect;
 
 import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Quantities;
 import io.lodestone.api.proxypb.TrafficResponse;
 import io.lodestone.api.proxypb.TrafficRow;
 import io.lodestone.client.ClientOptions;
@@ -79,7 +80,8 @@ public final class ProxyTrafficInspection implements Inspection {
         read(proxies)
             .orElseThrow(
                 () ->
-                    new LodestoneException("the proxies no longer answer", "check that they run"));
+                    new LodestoneException(
+                        "the proxies stopped responding", "check that they are running"));
     List<InspectionFinding> findings = new ArrayList<>();
     TrafficRow total =
         changes(after, TrafficResponse::getMethodsList).stream()
@@ -150,18 +152,18 @@ public final class ProxyTrafficInspection implements Inspection {
   }
 
   private static String describe(TrafficRow row) {
-    return row.getRequests()
-        + " requests, "
-        + row.getReceivedBytes()
-        + " bytes in, "
-        + row.getSentBytes()
+    return Quantities.count(row.getRequests(), "request")
+        + ", "
+        + Quantities.bytes(row.getReceivedBytes())
+        + " in, "
+        + Quantities.bytes(row.getSentBytes())
         + " out"
-        + unlessZero(row.getRefused(), "refused")
-        + unlessZero(row.getWatchers(), "watchers")
-        + unlessZero(row.getLeases(), "leases");
+        + unlessZero(row.getRefused(), "refused", "refused")
+        + unlessZero(row.getWatchers(), "watcher", "watchers")
+        + unlessZero(row.getLeases(), "lease", "leases");
   }
 
-  private static String unlessZero(long count, String what) {
-    return count == 0 ? "" : ", " + count + " " + what;
+  private static String unlessZero(long count, String singular, String plural) {
+    return count == 0 ? "" : ", " + Quantities.count(count, singular, plural);
   }
 }

@@ -1,6 +1,7 @@
 package io.lodestone.inspect;
 
 import io.lodestone.api.KeyText;
+import io.lodestone.api.Quantities;
 import io.lodestone.inspect.SizeCounter.Line;
 import io.lodestone.repository.RepositorySource;
 import io.lodestone.revisions.RevisionRecord;
@@ -62,7 +63,10 @@ public final class WriteInspection implements Inspection {
     List<InspectionFinding> seen = new ArrayList<>();
     seen.add(
         InspectionFinding.fine(
-            "cluster", writes + " writes in the last " + revisions + " revisions"));
+            "cluster",
+            Quantities.count(writes, "write")
+                + " in the last "
+                + Quantities.count(revisions, "revision")));
     seen.addAll(top("key", keys, writes));
     seen.addAll(top("prefix", prefixes, writes));
     return seen;
@@ -76,7 +80,7 @@ public final class WriteInspection implements Inspection {
 
   private static InspectionFinding toFinding(String kind, Line line, long writes) {
     String subject = kind + " " + (line.name().isEmpty() ? "without a slash" : line.name());
-    String seen = line.count() + " writes, " + line.bytes() + " bytes";
+    String seen = Quantities.count(line.count(), "write") + ", " + Quantities.bytes(line.bytes());
     return kind.equals("key")
         ? key(subject, seen, line.count(), writes)
         : InspectionFinding.fine(subject, seen);
@@ -88,8 +92,9 @@ public final class WriteInspection implements Inspection {
     return hot
         ? InspectionFinding.warning(
             subject,
-            seen + ": more than half of all",
-            "who writes it so often? each write is a revision that all members keep until compaction")
+            seen + ": more than half of the total",
+            "find out who writes it so often; each write is a revision that all members keep"
+                + " until compaction")
         : InspectionFinding.fine(subject, seen);
   }
 }

@@ -124,7 +124,8 @@ final class InspectionsTest {
   void aMemberThatWasNotNamedIsMissed() {
     try (EtcdConnection two = EtcdConnection.open(options(cluster.endpoints().subList(0, 2)))) {
       assertThat(new HealthInspection(two).inspect())
-          .anySatisfy(line -> assertThat(line.seen()).contains("3 members, 2 were looked at"));
+          .anySatisfy(
+              line -> assertThat(line.seen()).contains("3 members, but only 2 could be inspected"));
     }
   }
 

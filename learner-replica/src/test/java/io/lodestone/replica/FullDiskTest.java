@@ -120,7 +120,7 @@ final class FullDiskTest {
     disk.leave(3 << 20);
     try (RunningReplica replica = start(mode, dataDir)) {
       Throwable failure = replica.failure();
-      assertHint(failure, "cannot be kept in " + dataDir, "space");
+      assertHint(failure, "cannot be stored in " + dataDir, "space");
     }
     disk.makeRoom();
     try (RunningReplica replica = start(mode, dataDir)) {

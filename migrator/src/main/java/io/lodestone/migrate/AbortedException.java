@@ -9,8 +9,8 @@ public final class AbortedException extends LodestoneException {
 
   AbortedException() {
     super(
-        "the migration was given up, as was asked for; the source takes writes",
-        "stop the destination and remove its data; another attempt needs another directory");
+        "the migration was aborted on request; the source accepts writes",
+        "stop the destination and remove its data; use a new directory for another attempt");
     remediedBy(MigrationRemedy.DIRECTORY);
   }
 }

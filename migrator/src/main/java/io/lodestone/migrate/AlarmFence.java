@@ -31,10 +31,10 @@ final class AlarmFence implements Fence {
     List<AlarmMember> left = corruptAlarms(cluster);
     if (!left.isEmpty()) {
       throw new LodestoneException(
-          "the cluster has a CORRUPT alarm of member "
+          "the cluster already had a CORRUPT alarm for member "
               + Long.toHexString(left.get(0).getMemberID())
-              + " already, before it was fenced",
-          "see whether its data are sound, then disarm it: etcdctl alarm disarm");
+              + " before it was fenced",
+          "check that its data is intact, then disarm it: etcdctl alarm disarm");
     }
   }
 
@@ -49,10 +49,10 @@ final class AlarmFence implements Fence {
     List<AlarmMember> left = corruptAlarms(cluster);
     if (!left.isEmpty()) {
       throw new LodestoneException(
-              "the cluster still has a CORRUPT alarm of member "
+              "the cluster still has a CORRUPT alarm for member "
                   + Long.toHexString(left.get(0).getMemberID())
                   + " and refuses writes",
-              "verify that its data are sound, then disarm it: etcdctl alarm disarm")
+              "verify that its data is intact, then disarm it: etcdctl alarm disarm")
           .remediedBy(MigrationRemedy.VERIFY);
     }
   }

@@ -58,8 +58,10 @@ final class AuthFence implements Fence {
     List<Role> left = roles.thatMayWrite();
     if (!left.isEmpty()) {
       throw new LodestoneException(
-          "role " + KeyText.of(left.get(0).getName()) + " was given permission to write meanwhile",
-          "leave users and roles alone while the source is fenced, then try again");
+          "role "
+              + KeyText.of(left.get(0).getName())
+              + " was granted write permission in the meantime",
+          "do not change users or roles while the source is fenced, then try again");
     }
   }
 
@@ -82,7 +84,8 @@ final class AuthFence implements Fence {
   List<Role> requirePossible() {
     if (!isAuthenticationOn()) {
       throw new LodestoneException(
-              "authentication is off on the source: everybody may write, and no role can be taken away",
+              "authentication is disabled on the source: anyone can write, so revoking"
+                  + " permissions has no effect",
               "choose another fence, such as an alarm")
           .remediedBy(MigrationRemedy.ALARM_FENCE);
     }
@@ -90,11 +93,10 @@ final class AuthFence implements Fence {
         roles.usersWithRoot().stream().filter(name -> !name.equals(user)).toList();
     if (!others.isEmpty()) {
       throw new LodestoneException(
-              "the writes of "
+              "writes by "
                   + String.join(", ", others)
-                  + " cannot be fenced: they have the role root",
-              "take that role from them (etcdctl user revoke-role), or fence the source with an"
-                  + " alarm")
+                  + " cannot be fenced, because of the root role",
+              "revoke that role (etcdctl user revoke-role), or fence the source with an alarm")
           .remediedBy(MigrationRemedy.ALARM_FENCE);
     }
     return roles.thatMayWrite();
@@ -115,7 +117,7 @@ final class AuthFence implements Fence {
         return true;
       }
       throw new LodestoneException(
-          "whether authentication is on could not be found out: " + e.getStatus(),
+          "cannot tell whether authentication is enabled: " + e.getStatus(),
           "check the source's members, then try again",
           e);
     }

@@ -163,7 +163,7 @@ final class CatchUpReplication {
                 + timeout.toSeconds()
                 + " s; it is at "
                 + receiver.revision(),
-            "check the members on both sides and the network between, then try again");
+            "check the members on both sides and the network between them, then try again");
       }
     }
   }

@@ -111,8 +111,7 @@ public final class ColdMigration {
   private void begin(Journal journal, String name) throws IOException {
     if (journal.state().outcome().isPresent()) {
       throw new LodestoneException(
-              "the migration in " + directory + " is over",
-              "begin another one in another directory")
+              "the migration in " + directory + " is over", "start a new one in another directory")
           .remediedBy(MigrationRemedy.DIRECTORY);
     }
     if (journal.state().source().isEmpty()) {
@@ -125,7 +124,7 @@ public final class ColdMigration {
                   + journal.state().source().get()
                   + ", not "
                   + name,
-              "name the source it was begun with, or another directory")
+              "use the source that it was started with, or another directory")
           .remediedBy(MigrationRemedy.DIRECTORY);
     }
   }
@@ -184,14 +183,14 @@ public final class ColdMigration {
           throw new LodestoneException(
                   "member "
                       + member
-                      + " hashes to "
+                      + " has the hash "
                       + Integer.toUnsignedLong(found.getHash())
                       + " at revision "
                       + revision
-                      + ", where the source's rows hash to "
+                      + ", but the source's data has "
                       + Integer.toUnsignedLong(newer),
-                  "somebody else has written to the destination: give it up, and begin with a new"
-                      + " one and another directory")
+                  "another client has written to the destination: discard it, and start over with"
+                      + " a new one and another directory")
               .remediedBy(MigrationRemedy.DIRECTORY);
         }
       }

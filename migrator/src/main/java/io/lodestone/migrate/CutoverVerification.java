@@ -98,8 +98,7 @@ final class CutoverVerification implements AutoCloseable {
     List<String> differences = migration.comparison().users();
     if (!differences.isEmpty()) {
       throw new VerificationException(
-              "users and roles are not those of the source any more: "
-                  + String.join(", ", differences),
+              "users and roles no longer match the source's: " + String.join(", ", differences),
               hint)
           .remediedBy(remedies);
     }
@@ -134,7 +133,7 @@ final class CutoverVerification implements AutoCloseable {
       return;
     }
     if (running.isPresent()) {
-      LOG.atWarn().log("the running digests prove nothing; comparing HashKV while writers wait");
+      LOG.atWarn().log("the running digests are inconclusive; comparing HashKV while writers wait");
       close();
     }
     ComparisonResult result = migration.comparison().keysAtRest(last);
@@ -157,7 +156,7 @@ final class CutoverVerification implements AutoCloseable {
     if (!result.equal()) {
       throw new VerificationException(
           "source and destination differ at revision " + result.revision() + ": " + result.shown(),
-          "give this destination up and seed another one; the source takes writes");
+          "discard this destination and seed a new one; the source accepts writes");
     }
   }
 
@@ -170,18 +169,18 @@ final class CutoverVerification implements AutoCloseable {
     }
     if (head != last) {
       throw new VerificationException(
-              "the source went on to revision " + head + " behind its fence, which was at " + last,
-              "stop all writers, and leases that expire, or fence the source with an alarm")
+              "the source advanced to revision " + head + " after it was fenced at " + last,
+              "stop all writers and keep leases from expiring, or fence the source with an alarm")
           .remediedBy(MigrationRemedy.ALARM_FENCE);
     }
     if (reached != last) {
       throw new VerificationException(
           "the destination is at revision "
               + reached
-              + " where the source ended at "
+              + ", but the source ended at "
               + last
-              + ": somebody else wrote to it",
-          "the source takes writes again; give this destination up and seed another one");
+              + ": another client wrote to it",
+          "the source accepts writes again; discard this destination and seed a new one");
     }
   }
 

@@ -139,8 +139,8 @@ final class DestinationSeeding {
                   + " was not started within "
                   + timeout.toSeconds()
                   + " s",
-              "start every member of the destination, on the directory written for it if there is"
-                  + " one, then go on");
+              "start every member of the destination, on the directory written for it if there"
+                  + " is one, then resume");
         }
         TimeUnit.MILLISECONDS.sleep(POLL.toMillis());
       }

@@ -28,8 +28,8 @@ record EtcdVersion(int major, int minor) implements Comparable<EtcdVersion> {
     Matcher numbers = NUMBERS.matcher(version);
     if (!numbers.lookingAt()) {
       throw new LodestoneException(
-          "a member says that its version is '" + version + "', which etcd does not",
-          "name etcd's own members as endpoints: a migration needs more than a part of their API");
+          "a member reports the version '" + version + "', which is not an etcd version",
+          "use etcd members as endpoints: a migration needs the full etcd API");
     }
     return new EtcdVersion(Integer.parseInt(numbers.group(1)), Integer.parseInt(numbers.group(2)));
   }

@@ -81,7 +81,7 @@ final class FenceAndDrain {
       Throwables.throwIfInstanceOf(e.getCause(), IOException.class);
       Throwables.throwIfInstanceOf(e.getCause(), InterruptedException.class);
       Throwables.throwIfUnchecked(e.getCause());
-      throw new IllegalStateException("the fence could not be raised", e.getCause());
+      throw new IllegalStateException("could not fence the cluster", e.getCause());
     }
   }
 }

@@ -43,7 +43,7 @@ final class HistorySynthesisProgress implements HistorySynthesisListener {
         .addKeyValue("transactions", cost.transactions())
         .addKeyValue("inOrder", cost.ordered())
         .addKeyValue("estimatedSeconds", cost.estimate().toSeconds())
-        .log("the destination gets the source's state by synthesized revisions");
+        .log("rebuilding the source's state on the destination with synthesized revisions");
     if (wholeHistory) {
       tracker
           .journal()

@@ -39,14 +39,14 @@ final class HookFence implements Fence {
     long after = cluster.revision();
     if (after != before) {
       throw new LodestoneException(
-              "the source is still written to: from revision "
+              "the source is still being written to: it went from revision "
                   + before
                   + " to "
                   + after
                   + " within "
                   + STILL_MILLIS
                   + " ms",
-              "stop all writers, and leases that expire, or fence the source with an alarm")
+              "stop all writers and keep leases from expiring, or fence the source with an alarm")
           .remediedBy(MigrationRemedy.ALARM_FENCE);
     }
   }

@@ -45,19 +45,18 @@ final class HookRunner {
     process.getOutputStream().close();
     try {
       if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
-        throw failed(name, "was not done within " + timeout.toSeconds() + " s");
+        throw failed(name, "did not finish within " + timeout.toSeconds() + " s");
       }
     } finally {
       process.destroyForcibly();
     }
     if (process.exitValue() != 0) {
-      throw failed(name, "ended with exit code " + process.exitValue());
+      throw failed(name, "exited with code " + process.exitValue());
     }
   }
 
   private LodestoneException failed(String name, String how) {
     return new LodestoneException(
-        "the " + name + " command " + how,
-        "what it printed is in " + log + "; mend it and continue");
+        "the " + name + " command " + how, "its output is in " + log + "; fix it and resume");
   }
 }

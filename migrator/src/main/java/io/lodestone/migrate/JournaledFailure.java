@@ -41,7 +41,8 @@ final class JournaledFailure {
     return request == MigrationRequest.ROLLBACK
         ? new LodestoneException(message, Migration.MERGE_HINT).remediedBy(MigrationRemedy.MERGE)
         : new LodestoneException(
-            message, "the process that ran the migration says more; mend it and run again");
+            message,
+            "see the output of the process that ran the migration; fix the cause and run it again");
   }
 
   private static Remedy[] remedies(String names) {

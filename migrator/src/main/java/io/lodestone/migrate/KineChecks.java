@@ -20,15 +20,15 @@ final class KineChecks {
       checks.add(
           PreflightCheck.problem(
               "method",
-              "kine can only be moved by a late seed",
-              "name a directory for the destination's data, and no other method"));
+              "kine can only be migrated with a late seed",
+              "specify a directory for the destination's data, and no other method"));
     }
     if (options.fence() == FenceKind.ALARM || options.fence() == FenceKind.AUTH) {
       checks.add(
           PreflightCheck.problem(
                   "fence",
                   "kine cannot refuse writes",
-                  "give a fence command that stops the API servers, and leaves kine running")
+                  "provide a fence command that stops the API servers and leaves kine running")
               .remediedBy(MigrationRemedy.FENCE_COMMAND));
     }
     if (options.keepWayBack()) {
@@ -36,7 +36,8 @@ final class KineChecks {
           PreflightCheck.problem(
               "rollback",
               "writes cannot be replayed on kine",
-              "move it without a way back; its database stays as it was at the cutover"));
+              "migrate it without the option to roll back; its database stays as it was at the"
+                  + " cutover"));
     }
     return checks;
   }

@@ -75,8 +75,8 @@ final class LateComparison implements AutoCloseable {
     journal.record(Event.DIFFERED, Map.of("message", message));
     throw new VerificationException(
             message,
-            "verify both sides to find the member, and replace it; or roll back with a merge. Another"
-                + " run then completes the migration")
+            "verify both sides to find the member, and replace it; or roll back with a"
+                + " merge. Then run the migration again to complete it")
         .remediedBy(MigrationRemedy.VERIFY, MigrationRemedy.MERGE);
   }
 
@@ -93,8 +93,7 @@ final class LateComparison implements AutoCloseable {
     }
     LOG.atWarn()
         .addKeyValue("reason", reason)
-        .log(
-            "HashKV of the cutover's revision was not compared; the running digests remain the proof");
+        .log("HashKV was not compared at the cutover revision; only the running digests verify it");
     return Optional.empty();
   }
 

@@ -25,8 +25,8 @@ final class LogShipping {
   LogShipping(MigrationContext migration) {
     if (!(migration.options().seed().orElse(null) instanceof NewEtcdDirectories directories)) {
       throw new LodestoneException(
-              "this migration ships a log to members of etcd, which are not named now",
-              "continue it with the settings that it was begun with")
+              "this migration ships a log to etcd members, but none are specified now",
+              "resume it with the settings that it was started with")
           .remediedBy(MigrationRemedy.BY_LOG);
     }
     this.migration = migration;

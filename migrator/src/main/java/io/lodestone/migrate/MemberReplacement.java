@@ -67,7 +67,9 @@ final class MemberReplacement {
       tracker.enter(Phase.STEADY);
       LOG.atInfo()
           .addKeyValue("endpoints", options.destination().endpoints())
-          .log("the new members serve clients; the old ones do until after the cutover");
+          .log(
+              "the new members are serving clients; the old ones keep serving until after the"
+                  + " cutover");
       while (!migration.cutoverAtOnce() && !tracker.isAsked(MigrationRequest.CUTOVER)) {
         pause(tracker::checkRequests);
       }
@@ -127,7 +129,7 @@ final class MemberReplacement {
     if (status.getHeader().getMemberId() != id) {
       throw new LodestoneException(
           endpoint + " is not the new member " + spec.name(),
-          "name the new endpoints in the order of the new members");
+          "list the new endpoints in the same order as the new members");
     }
     tracker.enter(Phase.CONSISTENCY_CHECK);
     if (!EtcdVersion.of(status).snapshotsLearners()) {
@@ -168,9 +170,7 @@ final class MemberReplacement {
                 "existing",
                 "ETCD_INITIAL_ADVERTISE_PEER_URLS",
                 String.join(",", spec.peerUrls())));
-    LOG.atInfo()
-        .addKeyValue("settings", settings)
-        .log("a new member is to be started with these settings");
+    LOG.atInfo().addKeyValue("settings", settings).log("start a new member with these settings");
     migration.hooks().with(settings).run("start", options.hooks().start());
   }
 
@@ -198,7 +198,7 @@ final class MemberReplacement {
     }
     throw new LodestoneException(
             "compactions have prevented every comparison of " + spec.name() + " with the leader",
-            "compact less often, then continue the migration")
+            "compact less often, then resume the migration")
         .remediedBy(MigrationRemedy.RUN);
   }
 
@@ -239,7 +239,7 @@ final class MemberReplacement {
     MigrationState state = journal.state();
     if (state.phase().filter(phase -> phase.compareTo(Phase.REMOVE_MEMBERS) >= 0).isPresent()) {
       throw new LodestoneException(
-              "old members are removed already, and cannot come back",
+              "old members have already been removed, and cannot rejoin",
               "complete this migration; another one can then move the cluster back")
           .remediedBy(MigrationRemedy.RUN);
     }

@@ -39,7 +39,7 @@ final class MemberReplacementChecks {
     checks.add(
         PreflightCheck.fine(
             "wait",
-            "writers do not wait; clients need the new endpoints by the end of the cutover"));
+            "writers do not wait; clients must have the new endpoints by the end of the cutover"));
     return List.copyOf(checks);
   }
 
@@ -54,8 +54,8 @@ final class MemberReplacementChecks {
               ? PreflightCheck.fine("source", what)
               : PreflightCheck.problem(
                       "source",
-                      what + ", which has no learners",
-                      "move it to a new cluster instead")
+                      what + ", which does not support learners",
+                      "migrate to a new cluster instead")
                   .remediedBy(MigrationRemedy.WRITE_DATA));
     }
     for (Member member : members) {
@@ -69,8 +69,8 @@ final class MemberReplacementChecks {
         checks.add(
             PreflightCheck.problem(
                 "source",
-                "no endpoint is that of member " + member.getName(),
-                "name every member; remove one that is gone for good"));
+                "none of the endpoints belongs to member " + member.getName(),
+                "list every member; remove any that is permanently gone"));
       }
     }
     AlarmFence.alarms(source)
@@ -80,14 +80,14 @@ final class MemberReplacementChecks {
                     PreflightCheck.problem(
                         "alarm",
                         "the cluster has a " + alarm.getAlarm() + " alarm",
-                        "remove its cause, then: etcdctl alarm disarm")));
+                        "fix its cause, then run: etcdctl alarm disarm")));
     source.authRevision(); // needs the root role, as changes of members do
     if (members.size() < WITH_A_SPARE_VOTE) {
       checks.add(
           PreflightCheck.warning(
               "source",
               "with two voters, the cluster stops if either fails",
-              "take a backup first, and keep the time until the old member is removed short"));
+              "take a backup first, and remove the old member as soon as possible"));
     }
   }
 
@@ -102,7 +102,7 @@ final class MemberReplacementChecks {
             PreflightCheck.problem(
                 "destination",
                 "an old member has the name or a peer URL of " + spec.name(),
-                "give the new members names and URLs of their own"));
+                "give the new members their own names and URLs"));
       }
     }
     for (Endpoint endpoint : destination.endpoints()) {
@@ -110,16 +110,16 @@ final class MemberReplacementChecks {
           DestinationSeeding.isRunning(destination, endpoint)
               ? PreflightCheck.problem(
                   "destination",
-                  endpoint + " is running already",
-                  "stop it and move its data away: a new member starts empty")
+                  endpoint + " is already running",
+                  "stop it and move its data away: a new member must start empty")
               : PreflightCheck.fine("destination", endpoint + " is not running yet"));
     }
     if (options.hooks().start().isEmpty()) {
       checks.add(
           PreflightCheck.warning(
                   "destination",
-                  "each new member has to be started by hand, with the settings that are logged",
-                  "give a command that starts it")
+                  "each new member must be started by hand, with the settings shown in the log",
+                  "provide a command that starts it")
               .remediedBy(MigrationRemedy.START_COMMAND));
     }
   }

@@ -1,5 +1,6 @@
 package io.lodestone.migrate;
 
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.authpb.Role;
 import io.lodestone.client.ClientOptions;
@@ -62,11 +63,12 @@ public final class Migration {
 
   /** What is left to do after a cutover, which no migration does by itself. */
   public static final String BACKUP_REMINDER =
-      "point the backup agent at the destination: one that follows the source backs up no new write";
+      "point the backup agent at the destination: an agent on the source will not see"
+          + " new writes";
 
   static final String MERGE_HINT =
-      "stay with the destination; or roll back with a merge, which brings its changes to"
-          + " the source key by key, and keeps what both have changed in a file";
+      "stay on the destination; or roll back with a merge, which copies its changes to"
+          + " the source key by key and saves conflicts in a file";
 
   private final MigrationOptions options;
   private final MigrationListener listener;
@@ -207,7 +209,7 @@ public final class Migration {
   /** Like {@link #cutOver}, but fails if no other process runs the migration. */
   public void requestCutover() throws IOException, InterruptedException {
     if (!askAndWait(MigrationRequest.CUTOVER)) {
-      throw new LodestoneException("no process runs the migration", "start the migration")
+      throw new LodestoneException("no process is running the migration", "start the migration")
           .remediedBy(MigrationRemedy.RUN);
     }
   }
@@ -299,8 +301,8 @@ public final class Migration {
   private static void requireNotOpened(MigrationState state) {
     if (state.opened()) {
       throw new LodestoneException(
-              "the cutover has begun: clients may write to the destination already",
-              "continue the migration, or roll it back")
+              "the cutover has started: clients may already be writing to the destination",
+              "resume the migration, or roll it back")
           .remediedBy(MigrationRemedy.RUN, MigrationRemedy.ROLLBACK);
     }
   }
@@ -362,7 +364,7 @@ public final class Migration {
       }
     } catch (LodestoneException e) {
       log.atWarn()
-          .addKeyValue("reason", e.getMessage())
+          .addKeyValue("reason", FailureText.reason(e))
           .log("the source cannot replay the destination's writes; merging");
     }
     return rollbackAlone(true);
@@ -399,7 +401,7 @@ public final class Migration {
 
   private static void requireCutover(MigrationState state) {
     if (!state.opened() || state.outcome().equals(Optional.of(MigrationOutcome.ROLLED_BACK))) {
-      throw new LodestoneException("there is no cutover to undo", "look at the migration's status")
+      throw new LodestoneException("there is no cutover to undo", "check the migration's status")
           .remediedBy(MigrationRemedy.STATUS);
     }
   }
@@ -414,7 +416,7 @@ public final class Migration {
   public void finish() throws IOException, InterruptedException {
     if (!askAndWait(MigrationRequest.FINISH)) {
       throw new LodestoneException(
-              "no process keeps a way back open", "look at the migration's status")
+              "no process is recording writes for a rollback", "check the migration's status")
           .remediedBy(MigrationRemedy.STATUS);
     }
   }
@@ -512,7 +514,7 @@ public final class Migration {
               "the migration in "
                   + directory
                   + (replacing ? " replaces members" : " fills a new cluster"),
-              "continue it with the settings that it was begun with, or name another directory")
+              "resume it with the settings that it was started with, or use another directory")
           .remediedBy(MigrationRemedy.DIRECTORY);
     }
   }
@@ -523,8 +525,7 @@ public final class Migration {
         .ifPresent(
             outcome -> {
               throw new LodestoneException(
-                      "this migration is over: " + outcome,
-                      "begin another one in another directory")
+                      "this migration is over: " + outcome, "start a new one in another directory")
                   .remediedBy(MigrationRemedy.DIRECTORY);
             });
   }
@@ -580,8 +581,8 @@ public final class Migration {
         throw new SourceFencedException(e);
       }
       log.atWarn()
-          .addKeyValue("reason", e.getMessage())
-          .log("the source, which is fenced, cannot be reached to be opened; trying again");
+          .addKeyValue("reason", FailureText.reason(e))
+          .log("cannot reach the fenced source to lift its fence; retrying");
       return false;
     }
   }
@@ -598,9 +599,9 @@ public final class Migration {
                   + directory
                   + " moves cluster "
                   + begunWith.get()
-                  + ", the endpoints are of cluster "
+                  + ", but the endpoints belong to cluster "
                   + source,
-              "name the endpoints it was begun with, or another directory")
+              "use the endpoints that it was started with, or another directory")
           .remediedBy(MigrationRemedy.DIRECTORY);
     }
   }
@@ -628,9 +629,9 @@ public final class Migration {
               .collect(Collectors.joining(", "));
       return PreflightCheck.warning(
           "fence",
-          "at the cutover these roles lose their permissions to write: " + roles,
-          "keep root from writing then, and long-lived leases from expiring: neither can be fenced"
-              + " by roles; an abort or a rollback gives the permissions back");
+          "at the cutover these roles lose their write permissions: " + roles,
+          "make sure that root does not write and no lease expires then, since roles"
+              + " cannot fence either; an abort or a rollback restores the permissions");
     } catch (LodestoneException e) {
       return PreflightCheck.problem("fence", e);
     }

@@ -86,7 +86,7 @@ public final class MigrationDirectory {
         .orElseThrow(
             () ->
                 new LodestoneException(
-                        "another process runs the migration in " + path,
+                        "another process is running the migration in " + path,
                         "ask that process for its status, the cutover or an abort")
                     .remediedBy(
                         MigrationRemedy.STATUS, MigrationRemedy.CUTOVER, MigrationRemedy.ABORT));
@@ -115,7 +115,7 @@ public final class MigrationDirectory {
     List<JournalEntry> entries = entriesIfBegun();
     if (entries.isEmpty()) {
       throw new LodestoneException(
-              "no migration was begun in " + path, "name the directory that it was begun in")
+              "no migration found in " + path, "use the directory that it was started in")
           .remediedBy(MigrationRemedy.DIRECTORY);
     }
     return entries;

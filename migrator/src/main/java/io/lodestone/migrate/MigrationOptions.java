@@ -47,7 +47,8 @@ public record MigrationOptions(
   public MigrationOptions {
     if (lateSeed && (seed.isEmpty() || fence == FenceKind.AUTH)) {
       throw new IllegalArgumentException(
-          "seeding late needs data to write, and a fence that leaves users and roles alone");
+          "a late seed needs a data directory to write, and a fence that does not change"
+              + " users and roles");
     }
   }
 

@@ -1,6 +1,7 @@
 package io.lodestone.migrate;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Quantities;
 import io.lodestone.client.EtcdClusterSource;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.FollowOptions;
@@ -70,9 +71,9 @@ final class MigrationRollback {
     long reached = destination.revision();
     if (reached != last) {
       throw new LodestoneException(
-              "the destination has made "
-                  + (reached - last)
-                  + " revisions since the cutover, which the source does not have: "
+              "the destination has written "
+                  + Quantities.count(reached - last, "revision")
+                  + " since the cutover that the source does not have: "
                   + WritesAfterRevision.of(history(destination), last, reached, row -> true),
               Migration.MERGE_HINT)
           .remediedBy(MigrationRemedy.MERGE);

@@ -98,7 +98,7 @@ final class MigrationRun {
       log.atWarn()
           .addKeyValue("writtenPerSecond", e.writtenPerSecond())
           .addKeyValue("replayedPerSecond", e.replayedPerSecond())
-          .log("the source is too fast for the destination, which is seeded anew, and late");
+          .log("the source is too fast for the destination; switching to a late seed");
       Map<String, String> rates =
           Map.of(
               "writtenPerSecond",
@@ -136,7 +136,7 @@ final class MigrationRun {
         replay.enterFence(FenceAndDrain.TIMEOUT);
         if (!source.isKine()) {
           verification.requireSameUsers(
-              "leave them alone while writers wait, then ask for the cutover again");
+              "do not change them while writers wait, then request the cutover again");
         }
         verification.prove(last);
         cutOver(replay);
@@ -208,8 +208,8 @@ final class MigrationRun {
     DestinationSeeding.awaitStart(destination, options.timeout(), tracker);
     if (destination.clusterId() == source.clusterId()) {
       throw new LodestoneException(
-          "the destination's endpoints are the source's own cluster",
-          "name the endpoints of the cluster that was started on the new data");
+          "the destination's endpoints belong to the source cluster",
+          "use the endpoints of the cluster that was started on the new data");
     }
   }
 
@@ -217,7 +217,8 @@ final class MigrationRun {
     if (found != seeded) {
       throw new LodestoneException(
           "the destination was seeded at revision " + seeded + " but is at " + found,
-          "start it on the directories that were written, and let nobody else write to it");
+          "start it on the directories that were written, and keep other clients from"
+              + " writing to it");
     }
   }
 
@@ -252,15 +253,15 @@ final class MigrationRun {
     }
     sink.compact(compacted);
     if (migration.hashesInFence() && !migration.comparison().keysAt(reached).equal()) {
-      throw wentAnotherWay("the destination has another revision " + reached + " than the source");
+      throw wentAnotherWay("the destination's revision " + reached + " differs from the source's");
     }
   }
 
   private static LodestoneException wentAnotherWay(String what) {
     return new LodestoneException(
-            what + ": while no run kept its leases, one expired, or somebody else wrote to it",
-            "abort, and begin again with another migration directory and fresh data"
-                + " directories")
+            what
+                + ": a lease expired while the migration was not running, or another client wrote to it",
+            "abort, and start over with a new migration directory and fresh data directories")
         .remediedBy(MigrationRemedy.ABORT, MigrationRemedy.DIRECTORY);
   }
 

@@ -45,7 +45,7 @@ final class MigrationStateTracker {
     } else {
       journal.note(Event.ENTERED, facts);
     }
-    log.atInfo().addKeyValue("phase", next).log("a phase begins");
+    log.atInfo().addKeyValue("phase", next).log("starting a phase");
     listener.entered(next);
   }
 

@@ -79,7 +79,7 @@ final class OfflineDestinationWriter implements RevisionReceiver, AutoCloseable 
     if (largestRow > USUAL_REQUEST_BYTES) {
       log.atWarn()
           .addKeyValue("bytes", largestRow)
-          .log("the source has a large value: the destination needs its --max-request-bytes");
+          .log("the source has a large value: the destination needs the same --max-request-bytes");
     }
     Map<String, String> facts = new HashMap<>();
     facts.put("revision", Long.toString(last));

@@ -66,9 +66,9 @@ final class OfflineSeeding {
         throw new LodestoneException(
                 "the destination's member at "
                     + endpoint
-                    + " still runs on data that have to be written anew",
+                    + " is still running on data that must be rewritten",
                 "stop every member of the destination, then run again; with a stop command, the"
-                    + " migration does that itself")
+                    + " migration does this for you")
             .remediedBy(MigrationRemedy.STOP_COMMAND);
       }
     }
@@ -100,8 +100,8 @@ final class OfflineSeeding {
     long last = new FenceAndDrain(source, fence, replication, tracker).run();
     if (!hasTheUsers(writer)) {
       throw new LodestoneException(
-          "users or roles of the source were changed in the moment of its fence",
-          "leave them alone for as long as the cutover takes, and ask for it again");
+          "the source's users or roles changed just as it was fenced",
+          "do not change them during the cutover, and request it again");
     }
     return last;
   }

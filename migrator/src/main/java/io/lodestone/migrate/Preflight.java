@@ -1,5 +1,6 @@
 package io.lodestone.migrate;
 
+import io.lodestone.api.Quantities;
 import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
@@ -63,7 +64,7 @@ final class Preflight {
               "wait",
               "writers will wait for about "
                   + WaitEstimate.millis(source, options, bytes)
-                  + " ms, and for the cutover command"));
+                  + " ms, plus the time that the cutover command takes"));
     }
     checkFreeSpace(options.directory(), 2 * bytes);
     if (options.lateSeed() || source.isKine()) {
@@ -97,8 +98,8 @@ final class Preflight {
             endpoint ->
                 PreflightCheck.problem(
                     side,
-                    endpoint + " is a learner, which can be neither written to nor compared",
-                    "name only the voting members as endpoints, or promote it first"))
+                    endpoint + " is a learner, which cannot be written to or compared",
+                    "list only voting members as endpoints, or promote it first"))
         .toList();
   }
 
@@ -114,15 +115,17 @@ final class Preflight {
           EtcdVersion.of(status).canBeMoved()
               ? PreflightCheck.fine("source", what + ", " + (status.getDbSize() >> 20) + " MiB")
               : PreflightCheck.problem(
-                  "source", what, "upgrade it to 3.3 or later before it is moved"));
+                  "source", what, "upgrade it to 3.3 or later before migrating it"));
     }
     long members = source.memberList().stream().filter(member -> !member.getIsLearner()).count();
     if (members != source.endpoints().size()) {
       checks.add(
           PreflightCheck.warning(
               "source",
-              members + " voting members, but " + source.endpoints().size() + " endpoints",
-              "name every voting member, so that each is compared"));
+              Quantities.count(members, "voting member")
+                  + ", but "
+                  + Quantities.count(source.endpoints().size(), "endpoint"),
+              "list every voting member, so that each is compared"));
     }
     return bytes;
   }
@@ -137,8 +140,8 @@ final class Preflight {
                           PreflightCheck.problem(
                               "alarm",
                               "the source has a CORRUPT alarm and refuses writes",
-                              "find out whether it is damaged, or was fenced by another migration;"
-                                  + " then: etcdctl alarm disarm");
+                              "find out whether it is damaged or was fenced by another migration; then run:"
+                                  + " etcdctl alarm disarm");
                       case NOSPACE, NONE, UNRECOGNIZED ->
                           PreflightCheck.warning(
                               "alarm",
@@ -161,8 +164,7 @@ final class Preflight {
                 + " at revision "
                 + source.revision()
                 + " with "
-                + source.leases().size()
-                + " leases"));
+                + Quantities.count(source.leases().size(), "lease")));
   }
 
   private void rate() throws InterruptedException {
@@ -171,7 +173,8 @@ final class Preflight {
     TimeUnit.SECONDS.sleep(1);
     double seconds = (System.nanoTime() - beganAt) / 1e9;
     double rate = (source.revision() - before) / seconds;
-    String what = "the source makes " + Math.round(rate) + " revisions a second";
+    String what =
+        "the source writes " + Quantities.count(Math.round(rate), "revision") + " per second";
     checks.add(
         rate > FAST_SOURCE
                 && !options.lateSeed()
@@ -179,8 +182,8 @@ final class Preflight {
             ? PreflightCheck.warning(
                     "rate",
                     what,
-                    "a destination repeats some 1000 a second through its API: ship the log to new members of etcd, or else migrate at a"
-                        + " quieter time or with a late seed")
+                    "a destination replays about 1000 per second through its API: ship the log to"
+                        + " new etcd members, or migrate at a quieter time or with a late seed")
                 .remediedBy(MigrationRemedy.BY_LOG, MigrationRemedy.LATE_SEED)
             : PreflightCheck.fine("rate", what));
     recommendMethod();
@@ -193,9 +196,10 @@ final class Preflight {
           new PreflightCheck(
               "method",
               PreflightCheck.Verdict.FINE,
-              "revisions are repeated through the API",
-              "better: replace the members if old and new ones can reach each other and are at most one release apart;"
-                  + " else ship the log if this machine can reach the new peer URLs",
+              "revisions are replayed through the API",
+              "better: replace the members, if old and new ones can reach each other and are"
+                  + " at most one release apart; otherwise ship the log, if this machine can reach"
+                  + " the new peer URLs",
               List.of(MigrationRemedy.BY_MEMBERS, MigrationRemedy.BY_LOG)));
     }
   }
@@ -207,8 +211,8 @@ final class Preflight {
             ? PreflightCheck.fine("seed", what)
             : PreflightCheck.warning(
                     "seed",
-                    what + ", and has to be started by hand",
-                    "give a command that starts it")
+                    what + ", and must be started by hand",
+                    "provide a command that starts it")
                 .remediedBy(MigrationRemedy.START_COMMAND));
   }
 
@@ -218,8 +222,8 @@ final class Preflight {
         checks.add(
             PreflightCheck.problem(
                 "destination",
-                target + " exists already and is not empty",
-                "name a directory that is new or empty"));
+                target + " already exists and is not empty",
+                "use a new or empty directory"));
       }
       checkFreeSpace(target, bytes);
     }
@@ -228,15 +232,17 @@ final class Preflight {
           PreflightCheck.problem(
                   "destination",
                   "its peer URLs and token make it the same cluster as the source",
-                  "give the destination another cluster token")
+                  "give the destination a different cluster token")
               .remediedBy(MigrationRemedy.CLUSTER_TOKEN));
     }
     if (seed.members() != destination.endpoints().size()) {
       checks.add(
           PreflightCheck.warning(
               "destination",
-              seed.members() + " members, but " + destination.endpoints().size() + " endpoints",
-              "name every member, so that each is compared"));
+              Quantities.count(seed.members(), "member")
+                  + ", but "
+                  + Quantities.count(destination.endpoints().size(), "endpoint"),
+              "list every member, so that each is compared"));
     }
     destination.endpoints().forEach(this::silent);
   }
@@ -249,12 +255,12 @@ final class Preflight {
               ? PreflightCheck.problem(
                   "destination",
                   endpoint + " belongs to the source itself",
-                  "name the endpoints that the new cluster will have")
+                  "use the endpoints that the new cluster will have")
               : PreflightCheck.problem(
                   "destination",
-                  endpoint + " is running already, as cluster " + Long.toHexString(cluster),
-                  "stop it and move its data away: the destination is started on the data that"
-                      + " the migration writes"));
+                  endpoint + " is already running, as cluster " + Long.toHexString(cluster),
+                  "stop it and move its data away: the destination must start on the data that the"
+                      + " migration writes"));
     } catch (UnavailableException e) {
       checks.add(PreflightCheck.fine("destination", endpoint + " is not running yet"));
     }
@@ -276,7 +282,7 @@ final class Preflight {
     String what = path + ": " + (free >> 20) + " MiB free, " + (bytes >> 20) + " MiB needed";
     checks.add(
         free < bytes
-            ? PreflightCheck.problem("room", what, "free space, or choose another disk")
+            ? PreflightCheck.problem("room", what, "free up space, or choose another disk")
             : PreflightCheck.fine("room", what));
   }
 }

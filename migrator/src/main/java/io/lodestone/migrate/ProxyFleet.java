@@ -1,5 +1,6 @@
 package io.lodestone.migrate;
 
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.proxypb.ProxyStatusResponse;
 import io.lodestone.client.ClientOptions;
@@ -72,7 +73,7 @@ public record ProxyFleet(ClientOptions proxies, String adminToken) {
             proxy.releaseWrites();
           } catch (LodestoneException e) {
             LOG.atWarn()
-                .addKeyValue("reason", e.getMessage())
+                .addKeyValue("reason", FailureText.reason(e))
                 .log("cannot release a proxy's writes; its hold expires within 30 s");
           }
         });

@@ -124,7 +124,7 @@ final class ReverseReplication implements AutoCloseable {
             ? WritesAfterRevision.of(sourceHistory, repeated, head, this::isForeign)
             : "a lease expired there";
     return new LodestoneException(
-            "somebody else wrote to the source, which therefore cannot repeat the destination's"
+            "another client wrote to the source, so it cannot replay the destination's"
                 + " revisions: "
                 + written,
             Migration.MERGE_HINT,
@@ -159,7 +159,7 @@ final class ReverseReplication implements AutoCloseable {
   private void requireEqual(ComparisonResult result) {
     if (!result.equal() || source.revision() != result.revision()) {
       throw new LodestoneException(
-              "the source, with the destination's writes repeated, is not its equal at revision "
+              "after replaying the destination's writes, the source differs from it at revision "
                   + result.revision(),
               Migration.MERGE_HINT)
           .remediedBy(MigrationRemedy.MERGE);

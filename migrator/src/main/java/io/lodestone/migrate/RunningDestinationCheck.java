@@ -2,6 +2,7 @@ package io.lodestone.migrate;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
+import io.lodestone.api.Quantities;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.api.etcdserverpb.RangeResponse;
@@ -55,7 +56,7 @@ final class RunningDestinationCheck {
           PreflightCheck.problem(
               "destination",
               "its endpoints belong to the source itself",
-              "name the endpoints of the new cluster"));
+              "use the endpoints of the new cluster"));
     }
     AlarmFence.alarms(destination)
         .forEach(
@@ -64,7 +65,7 @@ final class RunningDestinationCheck {
                     PreflightCheck.problem(
                         "destination",
                         "it has a " + alarm.getAlarm() + " alarm and refuses writes",
-                        "find out why, then: etcdctl alarm disarm")));
+                        "find out why, then run: etcdctl alarm disarm")));
     boolean begun = synthesis.equals(Optional.of(Long.toHexString(destination.clusterId())));
     RangeResponse there = count(destination);
     if (!begun) {
@@ -89,12 +90,12 @@ final class RunningDestinationCheck {
             EtcdVersion.of(status).canBeMovedTo()
                 ? PreflightCheck.fine("destination", what)
                 : PreflightCheck.problem(
-                    "destination", what, "begin with a cluster of 3.4 or later"));
+                    "destination", what, "use a cluster that runs 3.4 or later"));
       } catch (UnavailableException e) {
         all = false;
         checks.add(
             PreflightCheck.problem(
-                "destination", endpoint + " does not answer", "start it, empty, then continue"));
+                "destination", endpoint + " does not answer", "start it empty, then resume"));
       }
     }
     return all;
@@ -120,9 +121,11 @@ final class RunningDestinationCheck {
             ? PreflightCheck.fine("destination", "it is empty")
             : PreflightCheck.problem(
                     "destination",
-                    "it has " + there.getCount() + " keys and " + leases + " leases",
-                    "begin with a new cluster; to put the keys of several clusters together, copy them"
-                        + " instead")
+                    "it has "
+                        + Quantities.count(there.getCount(), "key")
+                        + " and "
+                        + Quantities.count(leases, "lease"),
+                    "use a new cluster; to combine the keys of several clusters, copy them instead")
                 .remediedBy(MigrationRemedy.COPY));
   }
 
@@ -141,7 +144,7 @@ final class RunningDestinationCheck {
                         + reached
                         + " revisions, and the source "
                         + horizon(compacted),
-                    "begin with a new cluster, or compact the source at a higher revision"));
+                    "use a new cluster, or compact the source at a higher revision"));
   }
 
   private static String horizon(long compacted) {
@@ -162,19 +165,18 @@ final class RunningDestinationCheck {
         PreflightCheck.fine(
             "cost",
             "about "
-                + cost.transactions()
-                + " transactions, "
+                + Quantities.count(cost.transactions(), "transaction")
+                + ", "
                 + cost.ordered()
-                + " of them one after the other: "
+                + " of them sequential: "
                 + cost.estimate().toSeconds()
-                + " s on usual disks, and what the source writes meanwhile"));
+                + " s on typical disks, plus whatever the source writes meanwhile"));
     checks.add(
         PreflightCheck.warning(
                 "cost",
-                "users, roles and passwords are not taken over, nor how much of its TTL a lease has"
-                    + " used up",
-                "set users up on the destination before the cutover, or let the migration write"
-                    + " its data")
+                "users, roles, passwords and the remaining TTL of leases are not migrated",
+                "set up users on the destination before the cutover, or let the migration write"
+                    + " its data directories")
             .remediedBy(MigrationRemedy.WRITE_DATA));
   }
 }

@@ -14,7 +14,7 @@ public final class SourceFencedException extends LodestoneException {
 
   SourceFencedException(LodestoneException cause) {
     super(
-        "the source is still fenced and takes no writes, since it cannot be reached: "
+        "the source is still fenced and refuses writes, because it cannot be reached: "
             + cause.getMessage(),
         "abort the migration as soon as the source can be reached",
         cause);

@@ -96,8 +96,8 @@ final class SourceFollowing implements AutoCloseable {
 
   private static LodestoneException usersKeepChanging() {
     return new LodestoneException(
-            "users or roles of the source were changed during the cutover",
-            "leave them alone for as long as that takes, and ask for it again")
+            "the source's users or roles changed during the cutover",
+            "do not change them during the cutover, and request it again")
         .remediedBy(MigrationRemedy.CUTOVER);
   }
 

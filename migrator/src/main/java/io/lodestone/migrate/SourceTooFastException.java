@@ -16,11 +16,12 @@ final class SourceTooFastException extends LodestoneException {
 
   SourceTooFastException(long writtenPerSecond, long replayedPerSecond) {
     super(
-        "the source makes "
+        "the source writes "
             + writtenPerSecond
-            + " revisions a second, the destination repeats "
+            + " revisions per second, but the destination replays only "
             + replayedPerSecond,
-        "begin again and ship the log; or seed the destination late, or give a stop command, with which the migration does that itself");
+        "start over and ship the log; or seed the destination late, or provide a stop"
+            + " command so that the migration can do that itself");
     remediedBy(MigrationRemedy.BY_LOG, MigrationRemedy.LATE_SEED, MigrationRemedy.STOP_COMMAND);
     this.writtenPerSecond = writtenPerSecond;
     this.replayedPerSecond = replayedPerSecond;

@@ -1,5 +1,6 @@
 package io.lodestone.migrate;
 
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.migrate.journal.Phase;
@@ -44,7 +45,7 @@ final class StatusAfterCutover {
       tracker.store(
           new MigrationStatus(Instant.now(), phase, sourceRevision, reached, 0, 0, leases, false));
     } catch (LodestoneException e) {
-      log.atDebug().addKeyValue("reason", e.getMessage()).log("cannot renew the status");
+      log.atDebug().addKeyValue("reason", FailureText.reason(e)).log("cannot refresh the status");
     }
     dueNanos = System.nanoTime() + INTERVAL.toNanos();
   }

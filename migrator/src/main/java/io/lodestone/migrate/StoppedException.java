@@ -8,7 +8,7 @@ public final class StoppedException extends LodestoneException {
   private static final long serialVersionUID = 1L;
 
   StoppedException() {
-    super("the migration was stopped", "run it again to continue");
+    super("the migration was stopped", "run it again to resume");
     remediedBy(MigrationRemedy.RUN);
   }
 }

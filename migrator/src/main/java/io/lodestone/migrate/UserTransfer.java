@@ -64,12 +64,13 @@ final class UserTransfer {
   private static void requireChangedByHand(List<String> differences) {
     if (!differences.isEmpty()) {
       throw new VerificationException(
-              "users and roles are not those of the source: " + String.join(", ", differences),
-              "etcd 3.4 takes no password hashes: make the same change on the destination, then"
-                  + " continue the migration")
+              "users and roles do not match the source's: " + String.join(", ", differences),
+              "etcd 3.4 does not accept password hashes: make the same change on the"
+                  + " destination, then resume the migration")
           .remediedBy(MigrationRemedy.RUN);
     }
-    LOG.atWarn().log("the source's passwords may have changed, and etcd 3.4 cannot be given them");
+    LOG.atWarn()
+        .log("the source's passwords may have changed, and they cannot be copied to etcd 3.4");
   }
 
   private OptionalLong copiedAuthRevision() {

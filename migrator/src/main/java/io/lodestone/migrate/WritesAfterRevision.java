@@ -2,6 +2,7 @@ package io.lodestone.migrate;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyText;
+import io.lodestone.api.Quantities;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.RevisionStream;
@@ -52,12 +53,16 @@ final class WritesAfterRevision {
             keys.add(row.key());
           }
         } else if (item.get() instanceof Complete mark && mark.revision() >= head) {
-          return writes + " writes up to revision " + head + ", to " + named(keys);
+          return Quantities.count(writes, "write")
+              + " up to revision "
+              + head
+              + ", to "
+              + named(keys);
         }
       }
     }
-    String known = keys.isEmpty() ? "" : ", among them to " + named(keys);
-    return (head - revision) + " revisions up to " + head + known;
+    String known = keys.isEmpty() ? "" : ", including to " + named(keys);
+    return Quantities.count(head - revision, "revision") + " up to " + head + known;
   }
 
   private static String named(Set<ByteString> keys) {

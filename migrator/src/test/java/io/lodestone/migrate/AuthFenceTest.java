@@ -132,7 +132,7 @@ final class AuthFenceTest {
           .anyMatch(
               check ->
                   check.verdict() == PreflightCheck.Verdict.PROBLEM
-                      && check.detail().contains("the writes of ann cannot be fenced"));
+                      && check.detail().contains("writes by ann cannot be fenced"));
       assertThat(permissions(source)).isEqualTo(before);
     }
   }
@@ -145,7 +145,7 @@ final class AuthFenceTest {
           .anyMatch(
               check ->
                   check.verdict() == PreflightCheck.Verdict.PROBLEM
-                      && check.detail().contains("authentication is off"));
+                      && check.detail().contains("authentication is disabled"));
     }
   }
 }

@@ -146,7 +146,7 @@ final class ColdMigrationTest {
               () ->
                   migration(destination, MigrationListener.SILENT)
                       .run("none", () -> new SnapshotFileSource(folder).openAtBase(Reason.INITIAL)))
-          .hasMessageContaining("it has 1 keys");
+          .hasMessageContaining("it has 1 key");
       assertThat(Move.get(fresh, "mine")).isEqualTo("1");
     }
   }

@@ -278,7 +278,7 @@ final class CopyTest {
         assertThatThrownBy(() -> first.end.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
             .isInstanceOf(ExecutionException.class)
             .hasCauseInstanceOf(LodestoneException.class)
-            .hasMessageContaining("another copy writes to the same place");
+            .hasMessageContaining("another copy is writing to the same place");
         Move.put(source, "a/3", "three");
         awaitEqual("a/", "b/");
         assertThat(second.end().revision()).isEqualTo(source.revision());

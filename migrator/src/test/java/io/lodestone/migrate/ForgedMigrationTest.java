@@ -163,7 +163,7 @@ final class ForgedMigrationTest {
       Move.put(move.old, "a", "1");
       Move.put(move.fresh(), "b", "2");
       CompletableFuture<Void> run = move.start(move.migration(true));
-      assertThat(Move.failure(run)).hasMessageContaining("it has 1 keys and 0 leases");
+      assertThat(Move.failure(run)).hasMessageContaining("it has 1 key and 0 leases");
       assertThat(Move.get(move.fresh(), "b")).isEqualTo("2");
       move.assertSourceTakesWrites();
     }

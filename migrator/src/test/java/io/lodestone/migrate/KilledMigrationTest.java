@@ -90,7 +90,7 @@ final class KilledMigrationTest {
                 Optional.of(move.seed()),
                 true);
         assertThatThrownBy(() -> Migration.builder(elsewhere).build().abort())
-            .hasMessageContaining("the endpoints are of cluster");
+            .hasMessageContaining("the endpoints belong to cluster");
       }
       move.migration(false).abort();
       move.assertSourceTakesWrites();
@@ -107,7 +107,7 @@ final class KilledMigrationTest {
         assertThat(running.waitFor(TIMEOUT_SECONDS)).isEqualTo(HaltingMigration.HALTED);
       }
       assertThatThrownBy(() -> move.migration(false).abort())
-          .hasMessageContaining("the cutover has begun");
+          .hasMessageContaining("the cutover has started");
       move.migration(false).run();
       assertThat(move.report().state().outcome()).isEqualTo(Optional.of(MigrationOutcome.DONE));
       move.migration(false).rollback();

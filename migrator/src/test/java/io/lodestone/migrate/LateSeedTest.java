@@ -151,7 +151,7 @@ final class LateSeedTest {
       move.assertSourceTakesWrites();
       move.onPhase(phase -> {});
       assertThatThrownBy(() -> move.migration(true).run())
-          .hasMessageContaining("still runs on data that have to be written anew");
+          .hasMessageContaining("is still running on data that must be rewritten");
       move.assertSourceTakesWrites();
       move.destination().close();
       startAnew(move).join();

@@ -261,11 +261,11 @@ final class MigrationTest {
       Move.put(move.fresh(), "foreign", "write");
       Move.put(move.old, "b", "2");
       assertThat(Move.failure(run))
-          .hasMessageContaining("somebody else wrote to it")
+          .hasMessageContaining("another client wrote to it")
           .hasMessageContaining("revision 3");
       move.assertSourceTakesWrites();
       assertThatThrownBy(() -> move.migration(false).run())
-          .hasMessageContaining("somebody else wrote");
+          .hasMessageContaining("another client wrote");
       move.assertSourceTakesWrites();
     }
   }
@@ -285,7 +285,7 @@ final class MigrationTest {
               LodestoneException.class,
               failure -> assertThat(failure.remedies()).contains(MigrationRemedy.DIRECTORY))
           .hasMessageContaining("is at revision 4, the source at 2")
-          .hasMessageContaining("somebody else wrote");
+          .hasMessageContaining("another client wrote");
       move.assertSourceTakesWrites();
     }
   }
@@ -301,7 +301,7 @@ final class MigrationTest {
       assertThatThrownBy(() -> move.migration(false).run()).hasMessageContaining("is over: DONE");
       long written = Move.put(move.fresh(), "b", "2");
       assertThatThrownBy(() -> move.migration(false).rollback())
-          .hasMessageContaining("has made 1 revisions since the cutover");
+          .hasMessageContaining("has written 1 revision since the cutover");
       assertThat(Move.put(move.fresh(), "b", "3")).isEqualTo(written + 1);
     }
   }

@@ -61,17 +61,17 @@ final class PreflightTest {
       Files.createDirectories(move.plan().dataDir("m1").getParent());
       try (EtcdCluster running = move.plan().start()) {
         assertThat(problems(move.migration(false).plan()))
-            .anyMatch(found -> found.contains("m1 exists already"))
-            .anyMatch(found -> found.contains("is running already"));
+            .anyMatch(found -> found.contains("m1 already exists"))
+            .anyMatch(found -> found.contains("is already running"));
         assertThatThrownBy(() -> move.migration(true).run())
             .isInstanceOf(LodestoneException.class)
-            .hasMessageContaining("exists already");
+            .hasMessageContaining("already exists");
         assertThat(running.member(0).isAlive()).isTrue();
       }
       assertThat(move.plan().dataDir("m1")).exists();
       assertThatThrownBy(() -> move.migration(true).run())
           .as("what is not the migration's own is never removed")
-          .hasMessageContaining("exists already");
+          .hasMessageContaining("already exists");
     }
   }
 
@@ -152,7 +152,7 @@ final class PreflightTest {
       }
       assertThat(move.migration(false).plan())
           .as("a learner is not missed among the endpoints")
-          .noneMatch(check -> check.detail().contains("members, but"));
+          .noneMatch(check -> check.detail().matches(".* members?, but .*"));
       assertThat(move.fresh().revision()).as("untouched").isEqualTo(1);
     }
   }
@@ -191,7 +191,7 @@ final class PreflightTest {
         Acknowledged writer = Acknowledged.start(move.old)) {
       CompletableFuture<Void> run = move.start(move.migration(true));
       move.startDestination();
-      assertThat(Move.failure(run)).hasMessageContaining("is still written to");
+      assertThat(Move.failure(run)).hasMessageContaining("is still being written to");
       writer.stop();
       move.migration(true).run();
       writer.assertAllAt(move.fresh());
@@ -234,7 +234,7 @@ final class PreflightTest {
     try (Move move = move().fencedBy(FenceKind.HOOK).with(hooks)) {
       CompletableFuture<Void> run = move.start(move.migration(true));
       move.startDestination();
-      assertThat(Move.failure(run)).hasMessageContaining("fence command ended with exit code 7");
+      assertThat(Move.failure(run)).hasMessageContaining("fence command exited with code 7");
       assertThat(Files.readString(move.directory.resolve("hooks.log"))).contains("no");
       assertThat(move.report().state().fenced()).isFalse();
       move.assertSourceTakesWrites();
@@ -253,7 +253,7 @@ final class PreflightTest {
       move.awaitPhase(run, Phase.STEADY);
       Move.put(move.old, "large", "x".repeat(3 << 20));
       LodestoneException failure = Move.failure(run);
-      assertThat(failure).hasMessageContaining("larger than the destination takes");
+      assertThat(failure).hasMessageContaining("larger than the destination accepts");
       assertThat(failure.hint()).contains("--max-request-bytes");
       move.assertSourceTakesWrites();
       move.restartDestination("--max-request-bytes=8388608");

@@ -112,10 +112,10 @@ final class ReverseReplicationTest {
       Move.put(move.old, "stray", "write");
       Move.put(move.fresh(), "a", "2");
       assertThatThrownBy(() -> move.migration(false).rollback())
-          .hasMessageContaining("somebody else wrote")
-          .hasMessageContaining(": 1 writes up to revision ")
+          .hasMessageContaining("another client wrote")
+          .hasMessageContaining(": 1 write up to revision ")
           .hasMessageEndingWith(", to stray");
-      assertThat(Move.failure(run)).hasMessageContaining("somebody else wrote");
+      assertThat(Move.failure(run)).hasMessageContaining("another client wrote");
       Move.put(move.fresh(), "a", "3");
       assertThatThrownBy(() -> Move.put(move.old, "a", "4")).isInstanceOf(StoreException.class);
     }
@@ -224,7 +224,7 @@ final class ReverseReplicationTest {
       assertThatThrownBy(() -> Move.put(move.old, "a", "4")).isInstanceOf(StoreException.class);
       assertThat(move.report().state().outcome()).isEqualTo(Optional.of(MigrationOutcome.DONE));
       assertThatThrownBy(() -> move.migration(false).finish())
-          .hasMessageContaining("no process keeps a way back");
+          .hasMessageContaining("no process is recording writes for a rollback");
     }
   }
 }

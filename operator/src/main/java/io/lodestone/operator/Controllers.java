@@ -8,6 +8,7 @@ import io.javaoperatorsdk.operator.Operator;
 import io.javaoperatorsdk.operator.OperatorException;
 import io.javaoperatorsdk.operator.api.reconciler.Constants;
 import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
+import io.lodestone.api.FailureText;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -65,11 +66,11 @@ final class Controllers implements AutoCloseable {
       serve(added);
       added.forEach(
           namespace ->
-              LOG.atInfo().addKeyValue("namespace", namespace).log("a namespace is served again"));
+              LOG.atInfo().addKeyValue("namespace", namespace).log("managing a namespace again"));
     } catch (KubernetesClientException | OperatorException e) {
       LOG.atWarn()
-          .addKeyValue("reason", e.getMessage())
-          .log("cannot check the namespaces; what runs goes on");
+          .addKeyValue("reason", FailureText.reason(e))
+          .log("cannot check the namespaces; running work continues");
     }
   }
 

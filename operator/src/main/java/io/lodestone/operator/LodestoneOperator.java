@@ -57,7 +57,8 @@ public final class LodestoneOperator {
     Config config = Config.autoConfigure(null);
     if (config.getCurrentContext() == null && System.getenv("KUBERNETES_SERVICE_HOST") == null) {
       throw new InvalidConfigException(
-          "this is no pod, and there is no kubeconfig", "install the chart, or set KUBECONFIG");
+          "not running in a pod, and there is no kubeconfig",
+          "install the chart, or set KUBECONFIG");
     }
     config.setRequestRetryBackoffLimit(1); // callers try again by themselves
     config.setWatchReconnectInterval(RECONNECT_MILLIS);
@@ -113,7 +114,7 @@ public final class LodestoneOperator {
       port = options.listen().map(address -> StatusPages.serve(address, metrics));
       LOG.atInfo()
           .addKeyValue("namespaces", options.namespaces().isEmpty() ? "all" : options.namespaces())
-          .log("the operator runs");
+          .log("the operator is running");
       while (!ended.await(NAMESPACE_CHECK_SECONDS, TimeUnit.SECONDS)) {
         controllers.refresh();
       }
@@ -135,8 +136,8 @@ public final class LodestoneOperator {
   private static LodestoneException cannotWatch(Throwable cause) {
     return new LodestoneException(
         "cannot watch the resources: " + Throwables.getRootCause(cause),
-        "check the API server, that the chart's definitions are installed, and that this account"
-            + " may list them",
+        "check the API server, that the chart's CRDs are installed, and that this"
+            + " service account can list them",
         cause);
   }
 }

@@ -43,8 +43,8 @@ final class NamespaceAccess {
             .addKeyValue("namespace", namespace)
             .addKeyValue(
                 "hint",
-                "create the namespace and run helm upgrade, or take it out of operator.namespaces")
-            .log("a namespace is not served, since it or the operator's Role in it is missing");
+                "create the namespace and run helm upgrade, or remove it from operator.namespaces")
+            .log("skipping a namespace, because it or the operator's Role in it is missing");
       }
     }
     return permitted;

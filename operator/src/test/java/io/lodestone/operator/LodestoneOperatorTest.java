@@ -84,7 +84,7 @@ final class LodestoneOperatorTest {
 
   @Test
   void aDeletedNamespaceIsWarnedOfAndServedOnceItIsBack() throws Exception {
-    assertThat(operator.output()).contains("a namespace is not served");
+    assertThat(operator.output()).contains("skipping a namespace");
     assertThat(cluster.helmUpgrade(VALUES)).contains("the namespace team does not exist");
     assertThat(cluster.kubectl("get roles -n shop")).contains("lodestone-operator");
 

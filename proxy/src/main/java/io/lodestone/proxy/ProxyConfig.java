@@ -74,7 +74,7 @@ public record ProxyConfig(
       if (sameHost && endpoint.port() == own.getPort()) {
         throw new InvalidConfigException(
             endpoint + " is the proxy's own address",
-            "name the cluster's members, also in ETCDCTL_ENDPOINTS if that is set");
+            "use the cluster's members instead, including in ETCDCTL_ENDPOINTS if it is set");
       }
     }
   }

@@ -1,6 +1,7 @@
 package io.lodestone.proxy;
 
 import io.grpc.BindableService;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.etcdserverpb.AuthGrpc;
 import io.lodestone.api.etcdserverpb.ClusterGrpc;
 import io.lodestone.api.etcdserverpb.KVGrpc;
@@ -294,8 +295,8 @@ public final class ProxyServer implements AutoCloseable {
             thread.begin(registration::stop).get(DEREGISTRATION_SECONDS, TimeUnit.SECONDS);
           } catch (ExecutionException | TimeoutException e) {
             LOG.atWarn()
-                .addKeyValue("reason", e.toString())
-                .log("cannot remove the registration; it expires by itself");
+                .addKeyValue("reason", FailureText.of(e))
+                .log("cannot remove the registration; it will expire");
           }
         });
   }

@@ -73,7 +73,7 @@ final class MaintenanceModeTest extends SharedEtcdTestBase {
           () -> none.switchCluster(List.of(Endpoint.parse(closed.endpoint()))),
           "the admin token is wrong");
       assertFails(closed.admin::status, "without --admin-token-file");
-      assertFails(ofEtcd::status, "is no lodestone proxy");
+      assertFails(ofEtcd::status, "is not a lodestone proxy");
       assertFails(() -> guarded.admin.holdWrites(Duration.ofHours(1)), "1 ms to 1 m");
       assertThat(none.traffic()).isPresent();
     }

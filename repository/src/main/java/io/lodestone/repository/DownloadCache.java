@@ -63,7 +63,8 @@ public final class DownloadCache extends ForwardingStore {
       FileLock lock = channel.tryLock();
       if (lock == null) {
         throw new LodestoneException(
-            "another restore works in " + directory, "let it end, or choose another target");
+            "another restore is running in " + directory,
+            "wait for it to finish, or choose another target");
       }
       DownloadCache kept = new DownloadCache(store, directory, channel);
       kept.dropWhatIsNotOurs();
@@ -162,7 +163,7 @@ public final class DownloadCache extends ForwardingStore {
       LOG.atWarn()
           .setCause(e)
           .addKeyValue("directory", directory)
-          .log("cannot keep what is read; going on without");
+          .log("cannot cache downloads; continuing without the cache");
       return false;
     }
   }

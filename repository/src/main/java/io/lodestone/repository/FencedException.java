@@ -23,7 +23,7 @@ public final class FencedException extends LodestoneException {
             + holder.map(WriterIdentity::toString).orElse("another agent")
             + " with entry "
             + seq,
-        "stop this agent, or that one; two agents must not back up one cluster into one"
+        "stop one of the two agents; two agents must not back up one cluster into one"
             + " repository");
   }
 }

@@ -98,7 +98,7 @@ public final class FencedLogWriter {
       }
     }
     throw new IOException(
-        "cannot take lineage " + lineage + " over: its holder keeps writing; try again");
+        "cannot take over lineage " + lineage + ": its holder is still writing; try again");
   }
 
   /** Fails with a RepositoryHeldException if another writer has sent a heartbeat just now. */
@@ -131,9 +131,8 @@ public final class FencedLogWriter {
       throw new LodestoneException(
           "lineage "
               + last.lineage()
-              + " has ended; "
-              + last.successor().orElseThrow()
-              + " carries on",
+              + " has ended; it continues as "
+              + last.successor().orElseThrow(),
           "open that one");
     }
   }

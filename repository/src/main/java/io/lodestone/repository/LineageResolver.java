@@ -148,7 +148,7 @@ public final class LineageResolver {
     if (found.isEmpty()) {
       throw new LodestoneException(
           "the backup has no " + incident,
-          "name a time or a revision; the history of a missing key tells when it was deleted");
+          "specify a time or a revision; the history of a missing key shows when it was deleted");
     }
     return Iterables.getLast(found);
   }
@@ -157,7 +157,7 @@ public final class LineageResolver {
     if (target.before().isPresent()) {
       RecoveryMoment moment = beforeLast(target.before().get());
       warnings.accept(
-          "taking revision "
+          "using revision "
               + moment.revision()
               + " of "
               + moment.at().truncatedTo(ChronoUnit.SECONDS)
@@ -254,11 +254,12 @@ public final class LineageResolver {
         && chosen.wasRestored()
         && ours.stream().filter(one -> one.has(target.revision().getAsLong())).count() > 1) {
       warnings.accept(
-          "the cluster was restored, and an earlier lineage has a revision of that number too; using the newer lineage "
+          "the cluster was restored, and an earlier lineage has the same revision number;"
+              + " using the newer lineage "
               + chosen.lineage());
     } else if (families.size() > 1) {
       warnings.accept(
-          "only one cluster of the repository has that point; using lineage " + chosen.describe());
+          "only one cluster in the repository has that point; using lineage " + chosen.describe());
     }
     return chosen.lineage();
   }
@@ -303,20 +304,20 @@ public final class LineageResolver {
     if (fitting.isEmpty()) {
       throw new LodestoneException(
           "the repository has no backup of this cluster",
-          "start an agent for it, or name a lineage");
+          "start an agent for it, or specify a lineage");
     }
     boolean oneCluster =
         fitting.stream().map(one -> one.lineage().clusterId()).distinct().count() == 1;
     throw choice(
         oneCluster
-            ? "several histories of the cluster have that point"
-            : "the repository has the histories of several clusters",
+            ? "several lineages of the cluster have that point"
+            : "the repository has backups of several clusters",
         members(families));
   }
 
   private static LineageChoiceException choice(String why, List<LineageOutline> choices)
       throws IOException {
-    return new LineageChoiceException(why, "name one of these lineages: " + describe(choices));
+    return new LineageChoiceException(why, "choose one of these lineages: " + describe(choices));
   }
 
   private List<LineageOutline> outlines(List<Lineage> lineages) throws IOException {

@@ -67,7 +67,8 @@ public record RecoveryTarget(
     Optional<Long> revision = Numbers.parse(text);
     if (revision.filter(number -> number < 0).isPresent()) {
       throw new InvalidConfigException(
-          "'" + text + "' is no revision", "revisions count from 1; a time is '10 minutes ago'");
+          "'" + text + "' is not a revision",
+          "revisions start at 1; write a time like '10 minutes ago'");
     }
     return revision.isPresent() ? of(revision.get()) : of(times.apply(text));
   }
@@ -97,7 +98,8 @@ public record RecoveryTarget(
               + " is in the future: it is "
               + now.truncatedTo(ChronoUnit.SECONDS)
               + " now",
-          "check the time zone, and write it with the time, as in 2026-11-01T14:00:00+02:00. For the newest state, give no time");
+          "check the time zone, and include it, as in 2026-11-01T14:00:00+02:00. For the"
+              + " newest state, omit the time");
     }
   }
 }

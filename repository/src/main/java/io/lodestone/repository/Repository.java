@@ -112,7 +112,7 @@ public final class Repository implements AutoCloseable {
             found ->
                 LOG.atWarn()
                     .addKeyValue("reason", found.message())
-                    .log("reading the backups without repository.json; an agent writes it again"));
+                    .log("reading the backups without repository.json; an agent will rewrite it"));
     return repository.inRecordedMode();
   }
 
@@ -523,8 +523,8 @@ public final class Repository implements AutoCloseable {
     }
     if (!newest(lineage.clusterId()).equals(Optional.of(lineage))) {
       throw new LodestoneException(
-          "lineage " + lineage + " has ended: a later timeline of its cluster carries on",
-          "make a base of that one; this one can be restored as it is");
+          "lineage " + lineage + " has ended: its cluster continues in a later timeline",
+          "build a base in that one instead; this one can still be restored");
     }
     try (RepositoryWriter writer =
         openWriter(lineage.clusterId(), holder, TakeoverTimeout.WHEN_SILENT, settings)) {
@@ -544,7 +544,7 @@ public final class Repository implements AutoCloseable {
       throws IOException, InterruptedException {
     if (store.location().equals(copy.store.location())) {
       throw new LodestoneException(
-          store.location() + " cannot be copied into itself", "give another address");
+          store.location() + " cannot be copied into itself", "use a different address");
     }
     copy.root.requireConditions();
     copy.root.announce(root.version());
@@ -737,7 +737,7 @@ public final class Repository implements AutoCloseable {
     if (cipher.newest().isEmpty() && root.isEncrypted()) {
       throw new LodestoneException(
               "the repository at " + store.location() + " is encrypted, and no keyset was given",
-              "give the one that it was written with")
+              "provide the keyset that it was written with")
           .remediedBy(RepositoryRemedy.NAME_KEYSET);
     }
   }

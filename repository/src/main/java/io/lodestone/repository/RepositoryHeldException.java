@@ -20,12 +20,12 @@ public final class RepositoryHeldException extends LodestoneException {
             + lineage
             + " is held by "
             + holder
-            + ", last heard of "
+            + ", last seen "
             + age.toSeconds()
             + " s ago",
         "stop that agent, or wait "
             + silence.toSeconds()
-            + " s after its last sign of life; force the takeover only if it is surely dead");
+            + " s after its last heartbeat; force the takeover only if you are sure that it is dead");
     this.holder = holder;
   }
 

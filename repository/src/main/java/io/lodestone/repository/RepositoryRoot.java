@@ -144,10 +144,9 @@ final class RepositoryRoot {
     } else if (IdempotentCreate.replaces(store, NAME, read())) {
       throw new LodestoneException(
           store.location()
-              + " ignores conditions: it replaced an object that it was to create only if there was"
-              + " none",
-          "here two agents could write to the same log: add conditional-writes=false to the address"
-              + " to keep them apart by ballots, which take more requests; or use another store");
+              + " ignores conditional writes: it overwrote an object despite a create-only request",
+          "two agents could write to the same log here: add conditional-writes=false to"
+              + " the address to use ballots instead, which need more requests; or use another store");
     }
   }
 
@@ -172,11 +171,11 @@ final class RepositoryRoot {
               + root.format()
               + " of version "
               + root.version()
-              + "; this program knows "
+              + "; this release supports "
               + FORMAT
               + " up to version "
               + (NEWEST_VERSION + BALLOTS),
-          "use the program that wrote it, or a newer one");
+          "use the release that wrote it, or a newer one");
     }
     boolean ballots = root.version() > NEWEST_VERSION;
     ballotsRecorded = ballots;

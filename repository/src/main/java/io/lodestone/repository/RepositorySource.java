@@ -108,7 +108,7 @@ public final class RepositorySource implements RevisionSource {
               + end.at().truncatedTo(ChronoUnit.SECONDS)
               + ", before "
               + time
-              + "; taking its newest revision, "
+              + "; using its newest revision, "
               + revision);
     }
     return at(revision);

@@ -209,7 +209,7 @@ public final class RepositoryWriter implements RevisionSink {
       throw new LodestoneException(
           String.format(
               Locale.ROOT, "the base comes from cluster %x, but is for %s", cluster, lineage),
-          "open a writer for that cluster: each cluster has lineages of its own");
+          "open a writer for that cluster: each cluster has its own lineages");
     }
     discardUnfinished();
     discardBase();
@@ -508,7 +508,7 @@ public final class RepositoryWriter implements RevisionSink {
         FencedLogWriter.claim(log, next, holder, TakeoverTimeout.WHEN_SILENT, settings.clock());
     if (created.last().seq() != 1) {
       throw new LodestoneException(
-          "lineage " + next + " exists already: another agent has begun it",
+          "lineage " + next + " already exists: another agent has started it",
           "open the writer again; it continues that lineage if nobody holds it");
     }
     logWriter = created;
@@ -523,7 +523,7 @@ public final class RepositoryWriter implements RevisionSink {
     }
     if (broken || fenced) {
       throw new LodestoneException(
-          "this writer of lineage " + lineage + " has failed before and cannot go on",
+          "this writer of lineage " + lineage + " failed earlier and cannot continue",
           "close it and open another one; it continues after the last commit");
     }
   }

@@ -134,9 +134,9 @@ public record RetentionPolicy(Duration anyPoint, List<Rule> rules, int bases) {
 
   private static InvalidConfigException unreadable(String clause) {
     return new InvalidConfigException(
-        "'" + clause.strip() + "' does not say what to keep",
-        "write for example: any point for 48 h, hourly for 7 d, daily for 30 d, weekly for a year,"
-            + " 7 bases");
+        "'" + clause.strip() + "' is not a retention rule",
+        "for example: any point for 48 h, hourly for 7 d, daily for 30 d, weekly for a"
+            + " year, 7 bases");
   }
 
   /**

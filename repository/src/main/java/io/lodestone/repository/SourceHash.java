@@ -48,11 +48,11 @@ public record SourceHash(
         + compactRevision
         + ", the source had HashKV "
         + hashKv
-        + " (asked of "
+        + " (reported by "
         + member
         + " at "
         + at
-        + "), what is stored has "
+        + "), but the backup has "
         + Integer.toUnsignedLong(ours.hash());
   }
 }

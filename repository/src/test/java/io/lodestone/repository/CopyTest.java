@@ -309,9 +309,9 @@ final class CopyTest {
     }
     assertThatThrownBy(() -> copy(from, to, 2))
         .isInstanceOf(LodestoneException.class)
-        .hasMessageContaining("is no copy of");
+        .hasMessageContaining("is not a copy of");
     Histories.write(from, ITEMS.subList(split, ITEMS.size()), 1);
-    assertThatThrownBy(() -> copy(from, to, 2)).hasMessageContaining("is no copy of");
+    assertThatThrownBy(() -> copy(from, to, 2)).hasMessageContaining("is not a copy of");
     checkIs(to, ITEMS);
   }
 

@@ -341,7 +341,8 @@ final class DamageSweepTest {
           found++;
         } catch (LodestoneException e) {
           assertThat(e.hint())
-              .containsAnyOf("can be restored is", "before the damage", "what it has");
+              .containsAnyOf(
+                  "can be restored is", "before the damage", "available revisions and times");
         }
       }
       assertThat(found).as(name).isGreaterThanOrEqualTo(5);

@@ -223,8 +223,8 @@ final class EncryptionTest {
     assertThat(Keysets.open("env:KEYS", name -> KEYS.toJson()).keyIds()).isEqualTo(KEYS.keyIds());
     hinted(() -> Keysets.open("env:KEYS", name -> null), "KEYS is not set");
     hinted(() -> Keysets.open(folder.resolve("none").toString(), name -> null), "no keyset file");
-    hinted(() -> Keysets.open("kms:it", name -> null), "no kind of keyset");
-    hinted(() -> Keyset.parse("{}", "a file"), "is not a keyset");
+    hinted(() -> Keysets.open("kms:it", name -> null), "is not a keyset address");
+    hinted(() -> Keyset.parse("{}", "a file"), "does not contain an encryption keyset");
     hinted(() -> Keyset.parse(" ", "a file"), "a file is empty");
     String edited = KEYS.toJson().replaceFirst(",", ",\n,");
     hinted(() -> Keyset.parse(edited, "a file"), "a file is not JSON (line 2)");
@@ -235,7 +235,7 @@ final class EncryptionTest {
     Keyset keys = Keysets.open("installed:backups/prod", name -> null);
     assertThat(keys.keyIds()).isEqualTo(InstalledKeys.KEYS.keyIds());
     hinted(() -> Keysets.open("installed:other", name -> null), "there is no key other");
-    hinted(() -> Keysets.open("kms:it", name -> null), "no kind of keyset");
+    hinted(() -> Keysets.open("kms:it", name -> null), "is not a keyset address");
   }
 
   private static void hinted(ThrowingCallable call, String message) {

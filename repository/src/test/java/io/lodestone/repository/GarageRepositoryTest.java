@@ -75,7 +75,7 @@ final class GarageRepositoryTest {
       } catch (FencedException e) {
         fenced.incrementAndGet();
       } catch (IOException e) {
-        assertThat(e).hasMessageContaining("its holder keeps writing");
+        assertThat(e).hasMessageContaining("its holder is still writing");
         fenced.incrementAndGet();
       }
     }

@@ -135,7 +135,7 @@ final class LineageResolverTest {
     backUp(empty, Reason.DIVERGED, 1, "old");
 
     assertThatThrownBy(() -> restored(RecoveryTarget.NEWEST))
-        .hasMessageContaining("came back with other data");
+        .hasMessageContaining("came back with different data");
   }
 
   @Test

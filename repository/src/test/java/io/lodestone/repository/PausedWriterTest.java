@@ -187,7 +187,7 @@ final class PausedWriterTest {
       } catch (LodestoneException e) {
         assertThat(e.hint()).isNotEmpty();
       } catch (IOException e) {
-        assertThat(e).hasMessageContaining("its holder keeps writing; try again");
+        assertThat(e).hasMessageContaining("its holder is still writing; try again");
       }
     }
 

@@ -103,7 +103,7 @@ final class RetentionPolicyTest {
   void otherWordsAreRefused(String words) {
     assertThatThrownBy(() -> RetentionPolicy.parse(words))
         .isInstanceOf(LodestoneException.class)
-        .hasMessageContaining("does not say what to keep");
+        .hasMessageContaining("is not a retention rule");
   }
 
   @Test

@@ -77,7 +77,7 @@ final class SnapshotComparisonTest {
     assertThat(repository.verify(VerifyReport.Progress.NONE).isIntact()).isTrue();
 
     assertThat(compare().flatMap(SnapshotComparison::difference))
-        .contains("a change of revision 4 is not the same in both");
+        .contains("a change at revision 4 differs between the two");
     assertThat(verdict().problem().orElseThrow().kind())
         .isEqualTo(BackupVerdict.Kind.SNAPSHOT_DIFFERS);
     assertThat(verdict().matchedSnapshot()).isEmpty();
@@ -96,7 +96,7 @@ final class SnapshotComparisonTest {
     write(logWith(delete(5, "other")), 6);
 
     assertThat(compare().flatMap(SnapshotComparison::difference))
-        .contains("at revision 6, only the log has a key with its value of revision 3");
+        .contains("at revision 6, only the log has a key with its value from revision 3");
   }
 
   @Test
@@ -106,7 +106,7 @@ final class SnapshotComparisonTest {
     write(log, 3);
 
     assertThat(compare().flatMap(SnapshotComparison::difference))
-        .contains("only the log has a change of revision 6");
+        .contains("only the log has a change at revision 6");
   }
 
   @Test

@@ -184,7 +184,7 @@ final class SynthesisTest {
     BaseSynthesis synthesis = new BaseSynthesis(log, log.header(last).state(), last, folder);
     assertThatThrownBy(() -> synthesis.prove(log.read(2)))
         .isInstanceOf(CorruptDataException.class)
-        .hasMessageContaining("the base that was made has the digest");
+        .hasMessageContaining("the new base has the digest");
   }
 
   private boolean synthesize(ObjectStore store) throws Exception {

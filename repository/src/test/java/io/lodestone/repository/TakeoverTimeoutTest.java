@@ -46,7 +46,7 @@ final class TakeoverTimeoutTest {
       assertThatThrownBy(() -> open(SECOND, TakeoverTimeout.WHEN_SILENT, NOON.plusSeconds(14)))
           .isInstanceOfSatisfying(
               RepositoryHeldException.class, e -> assertThat(e.holder()).isEqualTo(FIRST))
-          .hasMessageContaining("agent agent-1 on host-1 (process 11), last heard of 14 s ago");
+          .hasMessageContaining("agent agent-1 on host-1 (process 11), last seen 14 s ago");
       Histories.feed(first, ITEMS, 10);
     }
     assertThat(Histories.read(store)).isEqualTo(ITEMS);
@@ -61,7 +61,7 @@ final class TakeoverTimeoutTest {
     try (RepositoryWriter second =
         open(SECOND, TakeoverTimeout.WHEN_SILENT, NOON.plusSeconds(16))) {
       feed(first, ITEMS.subList(half, ITEMS.size()), FencedException.class);
-      assertThatThrownBy(first::commit).hasMessageContaining("has failed before");
+      assertThatThrownBy(first::commit).hasMessageContaining("failed earlier");
       Histories.feed(second, Histories.behind(second.resumeFrom(), ITEMS), 10);
       first.close();
       assertThat(describe().writer().orElseThrow().holder()).isEqualTo(SECOND);
@@ -115,7 +115,7 @@ final class TakeoverTimeoutTest {
     store = new UnconditionalStore(store);
     assertThatThrownBy(() -> open(SECOND, TakeoverTimeout.FORCED, NOON))
         .isInstanceOf(LodestoneException.class)
-        .hasMessageStartingWith(store.location() + " ignores conditions");
+        .hasMessageStartingWith(store.location() + " ignores conditional writes");
     assertThat(Histories.lastSeq(store)).isEqualTo(last);
     assertThat(Histories.read(store)).isEqualTo(ITEMS);
   }

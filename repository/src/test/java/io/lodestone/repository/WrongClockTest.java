@@ -156,7 +156,7 @@ final class WrongClockTest {
   private void assertUncertain(Instant time) {
     assertThatThrownBy(() -> revisionAt(time))
         .isInstanceOf(LodestoneException.class)
-        .hasMessageContaining("cannot be told for certain")
+        .hasMessageContaining("is ambiguous")
         .hasMessageContaining("from 3 to 4");
   }
 
@@ -164,8 +164,7 @@ final class WrongClockTest {
   void anHourThatTheClockShowedTwiceIsNotToldForCertain() throws Exception {
     base(NOON.plusSeconds(30));
     change(NOON.plusSeconds(90));
-    assertThatThrownBy(() -> revisionAt(NOON.plusSeconds(61)))
-        .hasMessageContaining("cannot be told for certain");
+    assertThatThrownBy(() -> revisionAt(NOON.plusSeconds(61))).hasMessageContaining("is ambiguous");
     assertThat(revisionAt(NOON)).isEqualTo(1);
   }
 }

@@ -34,7 +34,7 @@ final class DataAtRest extends RestoreSource {
       throws IOException, InterruptedException {
     if (point.time().isPresent() || point.before().isPresent()) {
       throw new InvalidConfigException(
-          name + " does not record when its revisions were made", "choose a revision, or no point");
+          name + " has no timestamps for its revisions", "choose a revision, or omit the point");
     }
     RevisionStream all = source.get().openAtBase(Reason.INITIAL);
     OptionalLong until = point.revision();

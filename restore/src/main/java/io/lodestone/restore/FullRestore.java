@@ -103,7 +103,7 @@ public final class FullRestore {
   private static InvalidConfigException laterRevisionsUnknown() {
     return new InvalidConfigException(
         "only a repository knows the revisions after the restored one",
-        "give the number of revisions to skip");
+        "specify the number of revisions to skip");
   }
 
   /** An agent records where each base comes from, and an import cannot. */
@@ -112,7 +112,9 @@ public final class FullRestore {
       restore
           .listener()
           .warning(
-              "this lineage has imported snapshots only, so the bump counts from the newest of them; if the cluster has made more than a million revisions since then, restore again with a number");
+              "this lineage has only imported snapshots, so the bump counts from the newest of"
+                  + " them; if the cluster has written more than a million revisions since then,"
+                  + " restore again with a number");
     }
   }
 
@@ -146,8 +148,8 @@ public final class FullRestore {
           .atWarn()
           .addKeyValue(
               "hint",
-              "start every member with --experimental-enable-lease-checkpoint, from 3.7 on"
-                  + " --feature-gates=LeaseCheckpoint=true")
+              "start every member with --experimental-enable-lease-checkpoint (from 3.7 on,"
+                  + " --feature-gates=LeaseCheckpoint=true)")
           .log(
               "without lease checkpointing, etcd never gives restored leases their granted TTL back");
     }

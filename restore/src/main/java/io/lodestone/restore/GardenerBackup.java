@@ -44,7 +44,7 @@ final class GardenerBackup extends RestoreSource {
   private static GardenerSource cut(GardenerSource chain, RecoveryTarget point) throws IOException {
     if (point.before().isPresent()) {
       throw new InvalidConfigException(
-          "only a repository finds the last " + point.before().get(),
+          "only a repository can find the last " + point.before().get(),
           "choose a revision or a time");
     }
     if (point.time().isPresent()) {

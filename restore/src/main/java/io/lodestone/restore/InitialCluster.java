@@ -41,12 +41,12 @@ public final class InitialCluster {
       throw unusable("the source records no members");
     }
     if (recorded.stream().map(MemberSpec::name).distinct().count() < recorded.size()) {
-      throw unusable("the source records several members with one name: " + format(recorded));
+      throw unusable("the source records several members with the same name: " + format(recorded));
     }
     try {
       return parse(token, List.of(format(recorded)));
     } catch (InvalidConfigException e) {
-      throw unusable("the members that the source records cannot be used: " + e.getMessage());
+      throw unusable("the members recorded in the source cannot be used: " + e.getMessage());
     }
   }
 
@@ -58,7 +58,7 @@ public final class InitialCluster {
   }
 
   private static LodestoneException unusable(String message) {
-    return new InvalidConfigException(message, "name the members of the new cluster")
+    return new InvalidConfigException(message, "list the members of the new cluster")
         .remediedBy(RestoreRemedy.NAME_MEMBERS);
   }
 

@@ -40,11 +40,11 @@ final class RecordedMembers {
   private static Optional<MemberSpec> toSpec(Member member, Consumer<String> warnings) {
     if (member.getName().isBlank() || member.getPeerURLsList().isEmpty()) {
       warnings.accept(
-          "leaving out member "
+          "skipping member "
               + Long.toHexString(member.getID())
               + " at "
               + member.getPeerURLsList()
-              + ", which was added and never started");
+              + ", which was added but never started");
       return Optional.empty();
     }
     return Optional.of(new MemberSpec(member.getName(), member.getPeerURLsList()));

@@ -6,6 +6,7 @@ import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.restore.archive.SnapshotArchive;
+import io.lodestone.restore.archive.UnpackedSnapshot;
 import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Complete;
@@ -49,6 +50,12 @@ public abstract class RestoreSource {
    */
   public static RestoreSource snapshot(SnapshotArchive archive) {
     return new SnapshotSource(archive, SnapshotFileSource::verified);
+  }
+
+  /** Like {@link #snapshot}, for one that the caller has unpacked, and closes afterwards. */
+  public static RestoreSource unpacked(UnpackedSnapshot snapshot) {
+    return new DataAtRest(
+        snapshot.name(), () -> SnapshotFileSource.verified(snapshot.file()).named(snapshot.name()));
   }
 
   /** Like {@link #snapshot}, for one whose hash is missing or wrong. */

@@ -30,7 +30,7 @@ public abstract class RestoreTarget {
     if (cluster.members().stream().noneMatch(one -> one.name().equals(member))) {
       throw new InvalidConfigException(
               "member " + member + " is not in --initial-cluster",
-              "name one of its members, or write all")
+              "choose one of its members, or write all of them")
           .remediedBy(RestoreRemedy.WRITE_ALL_MEMBERS);
     }
     return new DataDirectories(cluster, Optional.of(member), directory, Optional.empty());

@@ -1,9 +1,9 @@
 package io.lodestone.restore;
 
+import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.restore.archive.SnapshotArchive;
 import io.lodestone.restore.archive.UnpackedSnapshot;
-import io.lodestone.revisions.RevisionSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -14,9 +14,9 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class SnapshotSource extends RestoreSource {
   private final SnapshotArchive archive;
-  private final Function<Path, RevisionSource> reader;
+  private final Function<Path, SnapshotFileSource> reader;
 
-  SnapshotSource(SnapshotArchive archive, Function<Path, RevisionSource> reader) {
+  SnapshotSource(SnapshotArchive archive, Function<Path, SnapshotFileSource> reader) {
     this.archive = archive;
     this.reader = reader;
   }
@@ -45,6 +45,6 @@ final class SnapshotSource extends RestoreSource {
   }
 
   private RestoreSource of(UnpackedSnapshot snapshot) {
-    return new DataAtRest(name(), () -> reader.apply(snapshot.file()));
+    return new DataAtRest(name(), () -> reader.apply(snapshot.file()).named(name()));
   }
 }

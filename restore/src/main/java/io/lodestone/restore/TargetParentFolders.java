@@ -70,8 +70,9 @@ final class TargetParentFolders implements AutoCloseable {
   private static void requireWritable(Path folder, Path target) {
     if (folder != null && Files.notExists(target) && !Files.isWritable(folder)) {
       throw new LodestoneException(
-          "this user may not create " + target + ", since " + folder + " is not writable",
-          "have root make it for this user, empty: install -d -m 700 -o USER " + target,
+          "this user cannot create " + target + ", because " + folder + " is not writable",
+          "have root create it as an empty directory for this user: install -d -m 700 -o USER "
+              + target,
           new AccessDeniedException(target.toString()));
     }
   }
@@ -99,7 +100,7 @@ final class TargetParentFolders implements AutoCloseable {
               file ->
                   LOG.atWarn()
                       .addKeyValue("path", file)
-                      .log("an interrupted run has left this: delete it to free its space"));
+                      .log("left over from an interrupted run: delete it to free the space"));
     }
   }
 

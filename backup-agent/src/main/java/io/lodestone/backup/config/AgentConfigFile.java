@@ -64,7 +64,7 @@ public final class AgentConfigFile {
       root.mistake("the file is empty", "write settings as \"name: value\"");
     }
     if (root.group("clusters").names().isEmpty()) {
-      root.mistake("clusters", "there is no cluster", "name at least one below 'clusters'");
+      root.mistake("clusters", "no cluster is configured", "add at least one under 'clusters'");
     }
     List<ClusterSettings> clusters = new ArrayList<>();
     int ofClusters = addClusters(root, mistakes, clusters);
@@ -144,7 +144,7 @@ public final class AgentConfigFile {
   public static void requireName(String name) {
     if (!NAME.matcher(name).matches()) {
       throw new InvalidConfigException(
-          "'" + name + "' cannot be the name of a cluster",
+          "'" + name + "' is not a valid cluster name",
           "use up to 63 letters, digits, dots, underscores and dashes");
     }
   }

@@ -30,7 +30,7 @@ final class AlarmSettingsReader {
     if (after.filter(time -> time.compareTo(flush.interval().multipliedBy(2)) < 0).isPresent()) {
       notify.mistake(
           "after",
-          "a backup that works is behind by more than that",
+          "even a healthy backup lags by more than that",
           "make it at least twice as long as flush-interval");
     }
     return after.orElse(
@@ -70,8 +70,8 @@ final class AlarmSettingsReader {
       if (!cluster.text(DELETIONS).orElseThrow().strip().equalsIgnoreCase("never")) {
         cluster.mistake(
             DELETIONS,
-            DELETIONS + " is neither never nor a group",
-            "write for example {share: 25%, at-least: 20, keep: 7d}");
+            DELETIONS + " must be never or a group of settings",
+            "for example: {share: 25%, at-least: 20, keep: 7d}");
       }
       return Optional.empty();
     }

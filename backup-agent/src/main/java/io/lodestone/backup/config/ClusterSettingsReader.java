@@ -79,7 +79,7 @@ final class ClusterSettingsReader {
     if (!files.isEmpty() && repository.filter(it -> it.cipher().newest().isEmpty()).isPresent()) {
       group.mistake(
           "keep-files",
-          "files are kept only in an encrypted backup, since they have private keys",
+          "files can be kept only in an encrypted backup, because they contain private keys",
           "give the repository a keyset");
     }
     NotifySettings notifications = new AlarmSettingsReader(secrets).notifications(group, seal);
@@ -89,7 +89,7 @@ final class ClusterSettingsReader {
     if (movesTo.isPresent() && prefix.isPresent()) {
       group.mistake(
           "moves-to",
-          "the backup of a prefix cannot follow a move",
+          "a prefix backup cannot follow a migration",
           "change its source after the cutover");
     }
     checkRetention(group, schedules);
@@ -156,7 +156,7 @@ final class ClusterSettingsReader {
       group.mistake(
           "user",
           "user " + user.get() + " has no password",
-          "write password-file or password-env beside it");
+          "add password-file or password-env next to it");
     }
     if (user.isEmpty() && password.isPresent()) {
       group.mistake("user", "there is a password, but no user", "write user: NAME");
@@ -212,13 +212,13 @@ final class ClusterSettingsReader {
     if (access.isPresent() != secret.isPresent()) {
       group.mistake(
           "address",
-          "an access key and a secret key only work together",
-          "refer to both, or to neither and let them be found in the environment");
+          "an access key and a secret key must be set together",
+          "set both, or neither to use those in the environment");
     } else if (token.isPresent() && access.isEmpty()) {
       group.mistake(
           "address",
-          "a session token only works with its access key and secret key",
-          "write access-key-file and secret-key-file beside it");
+          "a session token needs its access key and secret key",
+          "add access-key-file and secret-key-file next to it");
     }
     return access.flatMap(id -> secret.map(key -> new ObjectStoreCredentials(id, key, token)));
   }
@@ -330,7 +330,7 @@ final class ClusterSettingsReader {
   private static ByteString prefix(String text) {
     if (text.isEmpty()) {
       throw new LodestoneException(
-          "an empty prefix means all keys", "leave it out to back up the whole cluster");
+          "an empty prefix means all keys", "omit it to back up the whole cluster");
     }
     return KeyText.parse(text);
   }
@@ -341,7 +341,7 @@ final class ClusterSettingsReader {
       if (group.has("prefix") && schedules.containsKey(task)) {
         group.mistake(
             "prefix",
-            task.label() + " is scheduled, which is for whole clusters only",
+            task.label() + " is scheduled, but works only for whole clusters",
             "write schedules: {" + task.label() + ": never}");
       }
     }
@@ -355,8 +355,7 @@ final class ClusterSettingsReader {
           "write copy-to: s3://other-bucket/prefix");
     }
     if (group.has("copy-to") && !schedules.containsKey(ScheduledTask.COPY)) {
-      group.mistake(
-          "copy-to", "nothing is copied without a schedule for it", "add schedules: copy");
+      group.mistake("copy-to", "nothing is copied without a copy schedule", "add schedules: copy");
     }
   }
 
@@ -364,14 +363,14 @@ final class ClusterSettingsReader {
     if (schedules.containsKey(ScheduledTask.EXPIRE) && !group.has("keep")) {
       group.mistake(
           "schedules",
-          "expire is scheduled, but nothing says what to keep",
+          "expire is scheduled, but no retention policy is set",
           "write keep: any point for 48 h, daily for 30 d");
     }
     if (group.has("keep") && !schedules.containsKey(ScheduledTask.EXPIRE)) {
       group.mistake(
           "keep",
-          "nothing expires without a schedule for it",
-          "give expire a schedule, or leave it out for the usual one");
+          "nothing expires without an expire schedule",
+          "give expire a schedule, or omit it to use the default");
     }
   }
 }

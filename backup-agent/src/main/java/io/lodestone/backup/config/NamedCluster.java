@@ -44,7 +44,7 @@ public final class NamedCluster {
     SettingsGroup root = SettingsGroup.of(new YamlFile(file), mistakes);
     List<String> names = root.group("clusters").names();
     if (names.isEmpty()) {
-      root.mistake("clusters", "there is no cluster", "name at least one below 'clusters'");
+      root.mistake("clusters", "no cluster is configured", "add at least one under 'clusters'");
     }
     mistakes.check();
     return names;
@@ -61,7 +61,7 @@ public final class NamedCluster {
     if (wanted.map(one -> !names.contains(one)).orElse(names.size() > 1)) {
       throw new InvalidConfigException(
           file + wanted.map(one -> " has no cluster " + one).orElse(" has several clusters"),
-          "name one of " + String.join(", ", names));
+          "choose one of " + String.join(", ", names));
     }
     String name = wanted.orElse(names.get(0));
     SettingsErrors mistakes = new SettingsErrors(file);

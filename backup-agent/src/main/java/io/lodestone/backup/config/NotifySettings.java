@@ -48,7 +48,7 @@ public record NotifySettings(
 
   private static InvalidConfigException notAUrl() {
     return new InvalidConfigException(
-        "that is no URL", "give all of it, beginning with https:// or http://");
+        "that is not a URL", "write the full URL, beginning with https:// or http://");
   }
 
   /** Whether nobody is told. */

@@ -72,7 +72,7 @@ final class ScheduleText {
     }
     List<String> fields = Splitter.on(' ').splitToList(plain);
     if (fields.size() < CRONTAB_FIELDS || !plain.matches("[0-9*].*")) {
-      throw refused("its words are not known");
+      throw refused("the format is not recognized");
     }
     return fields.size() == CRONTAB_FIELDS ? crontab(fields) : typed;
   }
@@ -95,7 +95,7 @@ final class ScheduleText {
     long seconds =
         Durations.parse(interval.matches("[a-z]+") ? "1 " + interval : interval)
             .filter(time -> time.toNanosPart() == 0 && time.toSeconds() > 0)
-            .orElseThrow(() -> refused("'" + interval + "' is no interval"))
+            .orElseThrow(() -> refused("'" + interval + "' is not an interval"))
             .toSeconds();
     if (seconds < 60 && 60 % seconds == 0) {
       return "0/" + seconds + " * * * * ?";
@@ -114,12 +114,12 @@ final class ScheduleText {
 
   private String crontab(List<String> fields) {
     if (fields.contains("?")) {
-      throw refused("a crontab has no ?, and Quartz needs a sixth field");
+      throw refused("crontab does not support ?, and Quartz needs a sixth field");
     }
     String dayOfMonth = fields.get(2);
     String dayOfWeek = fields.get(4);
     if (!dayOfMonth.equals("*") && !dayOfWeek.equals("*")) {
-      throw refused("it names days of the month and days of the week, and only one may be named");
+      throw refused("it sets both the day of the month and the day of the week; set only one");
     }
     String days =
         dayOfWeek.equals("*")
@@ -134,7 +134,7 @@ final class ScheduleText {
     for (String part : Splitter.on(',').split(field)) {
       Matcher range = DAY_RANGE.matcher(part);
       if (!range.matches()) {
-        throw refused("'" + part + "' is no day of the week");
+        throw refused("'" + part + "' is not a day of the week");
       }
       boolean open = range.group(1) == null || (range.group(2) == null && range.group(3) != null);
       int first = range.group(1) == null ? 0 : day(range.group(1));
@@ -154,7 +154,7 @@ final class ScheduleText {
     return IntStream.range(0, DAYS.size())
         .filter(day -> word.length() >= 3 && (DAYS.get(day) + "s").startsWith(word))
         .findFirst()
-        .orElseThrow(() -> refused("'" + word + "' is no day of the week"));
+        .orElseThrow(() -> refused("'" + word + "' is not a day of the week"));
   }
 
   private static String dayName(int day) {

@@ -5,6 +5,7 @@ import io.lodestone.repository.keys.Keyset;
 import io.lodestone.repository.keys.Keysets;
 import io.lodestone.settings.FilePaths;
 import io.lodestone.settings.SettingsGroup;
+import io.lodestone.settings.TextFile;
 import io.lodestone.tls.ReloadingSecret;
 import java.io.IOException;
 import java.util.Map;
@@ -36,13 +37,11 @@ final class SecretReader {
     String file = name + "-file";
     String variable = name + "-env";
     if (group.has(file) && group.has(variable)) {
-      group.mistake(variable, file + " and " + variable + " are both given", "keep one of them");
+      group.mistake(variable, file + " and " + variable + " are both set", "keep one of them");
     }
     if (group.has(name)) {
       group.mistake(
-          name,
-          "'" + name + "' does not belong into a settings file",
-          "write " + file + " instead");
+          name, "'" + name + "' does not belong in a settings file", "write " + file + " instead");
     }
     Optional<ReloadingSecret> inFile = group.value(file, SecretReader::firstLine);
     return inFile.or(() -> group.value(variable, this::variable).map(ReloadingSecret::fixed));
@@ -60,7 +59,7 @@ final class SecretReader {
       return Keysets.open(address, environment::get);
     } catch (IOException e) {
       throw new LodestoneException(
-          "cannot read " + address + " (" + e.getClass().getSimpleName() + ")",
+          "cannot read " + address + ": " + TextFile.reason(e),
           "check the path and its permissions",
           e);
     }
@@ -69,7 +68,7 @@ final class SecretReader {
   private static ReloadingSecret firstLine(String path) {
     // If somebody has written the secret itself instead of a path, the message must not show it.
     return ReloadingSecret.inFile(
-        FilePaths.parse(path), path.contains("/") ? path : "the file that is named here");
+        FilePaths.parse(path), path.contains("/") ? path : "the file named here");
   }
 
   private String variable(String name) {
@@ -79,8 +78,8 @@ final class SecretReader {
             () ->
                 new LodestoneException(
                     "the variable "
-                        + (VARIABLE.matcher(name).matches() ? name : "that is named here")
+                        + (VARIABLE.matcher(name).matches() ? name : "named here")
                         + " is not set",
-                    "set it, and write its name here, not the secret"));
+                    "set it, and put the variable's name here, not the secret"));
   }
 }

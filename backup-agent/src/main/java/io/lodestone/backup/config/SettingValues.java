@@ -39,7 +39,7 @@ final class SettingValues {
       case "skip" -> Missed.SKIP;
       default ->
           throw new LodestoneException(
-              "'" + text + "' does not say what to do when a time was missed", "write run or skip");
+              "'" + text + "' is not a valid action for a missed run", "write run or skip");
     };
   }
 
@@ -54,8 +54,8 @@ final class SettingValues {
     try {
       if (new CronExpression(cron).getNextValidTimeAfter(Date.from(Instant.now())) == null) {
         throw new LodestoneException(
-            "'" + text + "' is not a schedule: it is never due",
-            "name a day that exists, and no year");
+            "'" + text + "' is not a schedule: it would never run",
+            "use a day that exists, and no year");
       }
       return cron;
     } catch (ParseException e) {
@@ -65,8 +65,8 @@ final class SettingValues {
               + "' is not a schedule: "
               + e.getMessage().toLowerCase(Locale.ROOT).replaceFirst("[.]$", ""),
           cron.equals(text)
-              ? "six fields are Quartz's: seconds first, and ? for one of the two days, as in"
-                  + " '0 30 2 * * ?'. Or "
+              ? "six fields mean Quartz syntax: seconds first, and ? for one of the two day"
+                  + " fields, as in '0 30 2 * * ?'. Or "
                   + ScheduleText.HINT
               : ScheduleText.HINT,
           e);

@@ -55,9 +55,9 @@ public record SettingsLocation(Map<String, String> environment, Path systemDirec
                         + usualPlaces().stream()
                             .map(Path::toString)
                             .collect(Collectors.joining(" or ")),
-                    "'lodestone init REPOSITORY' writes them; "
+                    "'lodestone init REPOSITORY' creates them; "
                         + VARIABLE
-                        + " names another file"));
+                        + " selects another file"));
   }
 
   /** Where new settings belong: the named file, else the machine's if this user may write it. */

@@ -43,7 +43,7 @@ public final class WritableFolders {
               + (Files.isDirectory(existing)
                   ? " is not writable for user " + user
                   : " is not a directory"),
-          "make it for the user that the agent runs as: install -d -m 700 -o USER " + folder);
+          "create it for the agent's user: install -d -m 700 -o USER " + folder);
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.lodestone.backup.daemon;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.config.AgentConfig;
 import io.lodestone.backup.config.AgentConfigFile;
@@ -79,8 +80,7 @@ public final class AgentDaemon implements AutoCloseable {
     try {
       settings
           .refused()
-          .ifPresent(
-              e -> daemon.refuse(e, "clusters with a mistake in their settings are left out"));
+          .ifPresent(e -> daemon.refuse(e, "skipping clusters with invalid settings"));
       daemon.begin();
       started = true;
       return daemon;
@@ -134,17 +134,18 @@ public final class AgentDaemon implements AutoCloseable {
       LodestoneException refused =
           e instanceof LodestoneException known
               ? known
-              : new LodestoneException("the settings cannot be read: " + e, "report this fault", e);
-      refuse(refused, "the settings are refused; those from before hold");
+              : new LodestoneException(
+                  "the settings cannot be read: " + FailureText.reason(e),
+                  "please report this as a bug",
+                  e);
+      refuse(refused, "the new settings are invalid; keeping the previous ones");
       return;
     }
     synchronized (lock) {
       apply(next);
     }
     metrics.configured();
-    LOG.atInfo()
-        .addKeyValue("clusters", next.clusters().size())
-        .log("the settings were read again");
+    LOG.atInfo().addKeyValue("clusters", next.clusters().size()).log("reloaded the settings");
   }
 
   @GuardedBy("lock")
@@ -152,7 +153,7 @@ public final class AgentDaemon implements AutoCloseable {
     AgentConfig before = config;
     config = next;
     if (!next.listen().equals(before.listen())) {
-      LOG.atWarn().log("'listen' has changed, which needs a new start");
+      LOG.atWarn().log("'listen' has changed, which takes effect only after a restart");
     }
     boolean all =
         !next.agentId().equals(before.agentId())

@@ -3,6 +3,7 @@ package io.lodestone.backup.daemon;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.ErrorCode;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
@@ -146,7 +147,8 @@ final class AgentLease implements AutoCloseable {
       if (e.code() == ErrorCode.NO_SPACE || e.code() == ErrorCode.CORRUPT) {
         LOG.atWarn()
             .addKeyValue("reason", e.code())
-            .log("the cluster grants no lease; the repository alone decides who writes");
+            .log(
+                "the cluster did not grant a lease; the repository alone decides which agent writes");
         return Answer.REFUSED;
       }
       throw e;
@@ -283,7 +285,7 @@ final class AgentLease implements AutoCloseable {
     }
     LOG.atWarn()
         .addKeyValue("lease", id)
-        .addKeyValue("reason", reason.getMessage())
+        .addKeyValue("reason", FailureText.reason(reason))
         .log("cannot renew the lease; another agent may take over");
   }
 
@@ -311,7 +313,7 @@ final class AgentLease implements AutoCloseable {
           LeaseGrpc.getLeaseRevokeMethod(),
           LeaseRevokeRequest.newBuilder().setID(id.value()).build());
     } catch (LodestoneException e) {
-      LOG.atDebug().setCause(e).log("the lease was not given back, and will run out");
+      LOG.atDebug().setCause(e).log("could not revoke the lease; it will expire");
     }
   }
 }

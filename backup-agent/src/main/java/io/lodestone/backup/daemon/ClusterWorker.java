@@ -1,5 +1,6 @@
 package io.lodestone.backup.daemon;
 
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.AgentListener;
 import io.lodestone.backup.Backup;
@@ -183,7 +184,7 @@ final class ClusterWorker {
     } catch (FencedException e) {
       LOG.atWarn()
           .addKeyValue("cluster", plan.name())
-          .addKeyValue("reason", e.getMessage())
+          .addKeyValue("reason", FailureText.reason(e))
           .log("another agent has taken over");
       rest(ASK_EVERY);
     } catch (BackupDamagedException e) {
@@ -194,7 +195,7 @@ final class ClusterWorker {
   }
 
   private void failed(Exception failure, Duration pause) throws InterruptedException {
-    metrics.failed(String.valueOf(failure.getMessage()));
+    metrics.failed(FailureText.reason(failure));
     FailureLogging.log(LOG, failure)
         .addKeyValue("cluster", plan.name())
         .addKeyValue("nextTryInSeconds", Math.round(pause.toMillis() / 1000.0))
@@ -244,7 +245,7 @@ final class ClusterWorker {
       LOG.atWarn()
           .addKeyValue("cluster", plan.name())
           .addKeyValue("lineage", copied.get())
-          .log("the repository has no backup, though its copy has one; beginning the next lineage");
+          .log("the repository has no backup, but its copy does; starting the next lineage");
       repository.beginAfter(copied.get());
     }
   }
@@ -275,7 +276,7 @@ final class ClusterWorker {
             LOG.atInfo()
                 .addKeyValue("cluster", plan.name())
                 .addKeyValue("lease", lease.id())
-                .log("another agent backs this cluster up; waiting");
+                .log("another agent is backing up this cluster; waiting");
           }
           takeover = TakeoverTimeout.FORCED;
           metrics.standby("another agent has the lease");
@@ -434,7 +435,9 @@ final class ClusterWorker {
         LOG.atWarn()
             .setCause(e)
             .addKeyValue("cluster", plan.name())
-            .log("cannot see when the last base was taken; a missed one waits for its next time");
+            .log(
+                "cannot tell when the last base was taken; a missed one waits for the next"
+                    + " scheduled run");
         return now;
       }
     }

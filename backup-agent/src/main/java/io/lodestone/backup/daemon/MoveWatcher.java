@@ -61,7 +61,9 @@ final class MoveWatcher implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (LodestoneException e) {
-      FailureLogging.log(LOG, e).addKeyValue("cluster", plan.name()).log("cannot watch for a move");
+      FailureLogging.log(LOG, e)
+          .addKeyValue("cluster", plan.name())
+          .log("cannot watch for a migration");
     }
   }
 

@@ -52,8 +52,8 @@ public final class RequestedBase {
         silent.reset().start();
       } else if (silent.elapsed().compareTo(SILENCE) > 0) {
         throw new LodestoneException(
-            held.holder() + " was asked for a base, and has fallen silent",
-            "read that agent's log; if it has ended, repeat this command");
+            held.holder() + " was asked for a base, and has stopped responding",
+            "check that agent's log; if it has exited, run this command again");
       }
     }
     Lineage lineage = repository.newest(history).orElseThrow(() -> held);

@@ -120,9 +120,9 @@ final class ScheduledInspections implements AutoCloseable {
           .addKeyValue("kinds", String.join(",", kinds))
           .addKeyValue(
               "hint",
-              "read the findings in the repository's history of inspections, or inspect the"
-                  + " cluster again")
-          .log("an inspection has found problems");
+              "see the findings in the repository's inspection history, or inspect the cluster"
+                  + " again")
+          .log("an inspection found problems");
     }
   }
 

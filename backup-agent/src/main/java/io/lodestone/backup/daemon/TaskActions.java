@@ -1,6 +1,8 @@
 package io.lodestone.backup.daemon;
 
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Quantities;
 import io.lodestone.backup.Backup;
 import io.lodestone.backup.SourceHashPolicy;
 import io.lodestone.backup.SourceHashRecorder;
@@ -115,7 +117,7 @@ final class TaskActions {
     LOG.atInfo()
         .addKeyValue("cluster", plan.name())
         .addKeyValue("made", made(backup.requestSynthesis(workDirectory)))
-        .log("a base out of the log");
+        .log("synthesized a base from the log");
   }
 
   private static boolean made(Future<Boolean> base) throws InterruptedException {
@@ -123,7 +125,7 @@ final class TaskActions {
       return base.get();
     } catch (ExecutionException e) {
       throw new LodestoneException(
-          "no base was made: " + e.getCause().getMessage(),
+          "no base was created: " + e.getCause().getMessage(),
           "the agent's log says why it stopped writing",
           e.getCause());
     }
@@ -197,8 +199,8 @@ final class TaskActions {
         .orElseThrow(
             () ->
                 new LodestoneException(
-                    "the repository has no history of the cluster any more",
-                    "somebody has deleted it; the agent's next start begins a new one"));
+                    "the repository no longer has a backup of the cluster",
+                    "it was deleted; the agent starts a new one when it restarts"));
   }
 
   private void compact(long clusterId) throws IOException, InterruptedException {
@@ -225,14 +227,15 @@ final class TaskActions {
           .addKeyValue("cluster", plan.name())
           .addKeyValue("objects", done.objects())
           .addKeyValue("bytes", done.bytes())
-          .log("deleted what need not be kept");
+          .log("deleted expired objects");
       if (!done.refused().isEmpty()) {
         throw new LodestoneException(
-            "not everything that has expired was deleted, first "
+            "some expired objects were not deleted, the first being "
                 + done.refused().get(0).object()
                 + ": "
                 + done.refused().get(0).message(),
-            "the next expiry tries again; if the store has refused, the bucket may lock its objects");
+            "the next expiry will retry; if the store refused, the bucket may have object"
+                + " lock enabled");
       }
     }
   }
@@ -243,13 +246,12 @@ final class TaskActions {
           repository.verify(newest(repository, clusterId), VerifyReport.Progress.NONE);
       if (!found.isIntact()) {
         throw new LodestoneException(
-            found.problems().size()
-                + " objects are damaged, first "
+            Quantities.count(found.problems().size(), "object is", "objects are")
+                + " damaged, the first being "
                 + found.problems().get(0).object()
                 + ": "
                 + found.problems().get(0).message(),
-            "a verification of the backup names them all; a new base makes what follows"
-                + " restorable");
+            "verifying the backup lists them all; a new base makes later revisions restorable");
       }
       LOG.atInfo()
           .addKeyValue("cluster", plan.name())
@@ -300,28 +302,28 @@ final class TaskActions {
     } catch (TooLargeToHashException e) {
       LOG.atInfo()
           .addKeyValue("cluster", plan.name())
-          .addKeyValue("reason", e.getMessage())
+          .addKeyValue("reason", FailureText.reason(e))
           .log("drilling without the source's hash");
     } catch (LodestoneException e) {
       LOG.atWarn()
           .setCause(e)
           .addKeyValue("cluster", plan.name())
-          .log("the source cannot be asked for its hash; drilling without");
+          .log("cannot get the source's hash; drilling without it");
     }
   }
 
   private static LodestoneException unproved(DrillReport report) {
     String what =
-        "what was restored at revision "
+        "the data restored at revision "
             + report.transfer().revision()
-            + " is not what was backed up";
+            + " differs from what was backed up";
     return new LodestoneException(
         report
             .captured()
             .filter(captured -> !captured.agrees())
             .map(captured -> what + ": " + captured.hash().describeDifference(captured.ours()))
             .orElse(what),
-        "take a new base; a restore drill on this repository tells what else differs");
+        "take a new base; a restore drill on this repository shows what else differs");
   }
 
   private void predict(Repository repository, long clusterId) throws IOException {

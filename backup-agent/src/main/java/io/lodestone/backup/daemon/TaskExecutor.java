@@ -1,5 +1,6 @@
 package io.lodestone.backup.daemon;
 
+import io.lodestone.api.FailureText;
 import io.lodestone.backup.config.ScheduledTask;
 import io.lodestone.backup.metrics.ClusterMetrics;
 import io.lodestone.concurrent.Threads;
@@ -51,7 +52,7 @@ final class TaskExecutor implements AutoCloseable {
       LOG.atWarn()
           .addKeyValue("cluster", cluster)
           .addKeyValue("task", task.label())
-          .log("due again before it is done; left out");
+          .log("skipping a scheduled run: the previous one has not finished");
     }
   }
 
@@ -70,7 +71,7 @@ final class TaskExecutor implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (IOException | RuntimeException e) {
-      metrics.taskFailed(task, String.valueOf(e.getMessage()));
+      metrics.taskFailed(task, FailureText.reason(e));
       FailureLogging.log(LOG, e)
           .addKeyValue("cluster", cluster)
           .addKeyValue("task", task.label())

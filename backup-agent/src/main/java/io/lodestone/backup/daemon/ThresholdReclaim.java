@@ -70,7 +70,7 @@ final class ThresholdReclaim {
               reclaim.plan(), step -> LOG.atInfo().addKeyValue("cluster", plan.name()).log(step));
       if (result.isAbove(plan.reclaimPercent())) {
         throw new LodestoneException(
-            "a member still has " + plan.reclaimPercent() + " % of its quota: " + result.summary(),
+            "a member still uses " + plan.reclaimPercent() + " % of its quota: " + result.summary(),
             "delete keys, or raise the quota or the threshold");
       }
     }

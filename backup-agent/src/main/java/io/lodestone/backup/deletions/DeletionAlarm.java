@@ -1,5 +1,6 @@
 package io.lodestone.backup.deletions;
 
+import io.lodestone.api.FailureText;
 import io.lodestone.api.KeyRange;
 import io.lodestone.backup.AgentListener;
 import io.lodestone.backup.config.ClusterSettings;
@@ -118,7 +119,7 @@ public final class DeletionAlarm implements AgentListener, AutoCloseable {
       if (!thread.isShutdown()) {
         LOG.atWarn()
             .addKeyValue("cluster", name)
-            .addKeyValue("reason", e.getMessage())
+            .addKeyValue("reason", FailureText.reason(e))
             .log("cannot examine deletions now");
       }
     }
@@ -141,7 +142,7 @@ public final class DeletionAlarm implements AgentListener, AutoCloseable {
         .addKeyValue("cluster", name)
         .addKeyValue("deletion", text)
         .addKeyValue("undo", command)
-        .log("a mass deletion");
+        .log("detected a mass deletion");
     notifier.notice("mass_deletion", text, Optional.of(command));
   }
 
@@ -150,9 +151,12 @@ public final class DeletionAlarm implements AgentListener, AutoCloseable {
     Instant until = found.at().plus(policy.keep()).truncatedTo(ChronoUnit.SECONDS);
     try {
       repository.markUntil(found.lineage(), revision, until, clock);
-      return "revision " + revision + ", from before that, is kept until " + until;
+      return "revision " + revision + ", from before the deletion, is kept until " + until;
     } catch (IOException | RuntimeException e) {
-      return "revision " + revision + ", from before that, could not be marked: " + e.getMessage();
+      return "revision "
+          + revision
+          + ", from before the deletion, could not be marked: "
+          + e.getMessage();
     }
   }
 

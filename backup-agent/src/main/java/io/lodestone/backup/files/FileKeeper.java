@@ -2,6 +2,7 @@ package io.lodestone.backup.files;
 
 import com.google.common.collect.Comparators;
 import io.lodestone.api.CorruptDataException;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.TruncatedDataException;
 import io.lodestone.concurrent.Threads;
@@ -85,8 +86,8 @@ public final class FileKeeper {
       return sets.at(host, Instant.MAX);
     } catch (CorruptDataException | TruncatedDataException e) {
       LOG.atWarn()
-          .addKeyValue("reason", e.getMessage())
-          .log("the kept files are damaged; keeping them again");
+          .addKeyValue("reason", FailureText.reason(e))
+          .log("the backed-up files are damaged; backing them up again");
       return Optional.empty();
     }
   }
@@ -99,14 +100,14 @@ public final class FileKeeper {
     for (Path path : selection.paths()) {
       if (!files.containsKey(path.toString())) {
         throw new LodestoneException(
-            "there is no file to keep at " + path,
-            "check the path, and that this user may read it");
+            "there is no file to back up at " + path,
+            "check the path, and that this user can read it");
       }
     }
     if (files.isEmpty()) {
       throw new LodestoneException(
           "this machine has no files of a known distribution",
-          "run the backup on a member's machine, or name the files");
+          "run the backup on a member's machine, or list the files");
     }
   }
 
@@ -129,8 +130,8 @@ public final class FileKeeper {
       keep(sets);
     } catch (IOException | UncheckedIOException | LodestoneException e) {
       LOG.atError()
-          .addKeyValue("reason", e.toString())
-          .log("cannot keep the machine's files; trying again in a minute");
+          .addKeyValue("reason", FailureText.of(e))
+          .log("cannot back up the machine's files; retrying in a minute");
     }
   }
 }

@@ -33,7 +33,7 @@ public record FileSelection(boolean known, List<Path> paths) {
     if (!path.isAbsolute()) {
       throw new InvalidConfigException(
           "'" + entry + "' is neither auto nor an absolute path",
-          "write the path at which a recovery is to put it back");
+          "use the path to which a recovery should restore it");
     }
     return new FileSelection(false, List.of(path.normalize()));
   }

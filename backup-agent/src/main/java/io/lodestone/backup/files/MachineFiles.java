@@ -73,11 +73,7 @@ final class MachineFiles {
     bytes += Files.size(file);
     if (bytes > FileSets.MAX_BYTES) {
       throw new LodestoneException(
-          "with "
-              + file
-              + ", the files to keep have more than "
-              + (FileSets.MAX_BYTES >> 20)
-              + " MiB",
+          "with " + file + ", the files to back up exceed " + (FileSets.MAX_BYTES >> 20) + " MiB",
           "keep only certificates, keys and settings");
     }
     return Base64.getEncoder().encodeToString(Files.readAllBytes(file));

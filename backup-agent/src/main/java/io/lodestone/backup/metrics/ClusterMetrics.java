@@ -115,7 +115,7 @@ public final class ClusterMetrics implements AgentListener {
                     () ->
                         last.checkedAt()
                             .filter(at -> last.isStale(clock.instant()))
-                            .map(at -> "the backup was not checked since " + at)));
+                            .map(at -> "the backup has not been checked since " + at)));
   }
 
   long losses() {

@@ -81,7 +81,7 @@ final class Alerts {
     }
     return Optional.of(
         new Alert(
-            "nothing was backed up since "
+            "nothing has been backed up since "
                 + lastComplete.truncatedTo(ChronoUnit.SECONDS)
                 + (state.reason().isEmpty() ? "" : ": " + state.reason()),
             "the backup is up to date again"));
@@ -93,7 +93,7 @@ final class Alerts {
       if (finding.kind().isProblem()) {
         present.putIfAbsent(
             finding.kind().label(),
-            new Alert(finding.text() + "; " + finding.hint(), "no longer: " + finding.text()));
+            new Alert(finding.text() + "; " + finding.hint(), "resolved: " + finding.text()));
       }
     }
     state
@@ -103,8 +103,8 @@ final class Alerts {
                 present.put(
                     "task_" + task.label(),
                     new Alert(
-                        "the task " + task.label() + " has failed: " + reason,
-                        "the task " + task.label() + " succeeds again")));
+                        "the task " + task.label() + " failed: " + reason,
+                        "the task " + task.label() + " is succeeding again")));
     List<String> problems =
         state.inspection().stream()
             .flatMap(run -> run.entries().stream())
@@ -116,8 +116,8 @@ final class Alerts {
       present.put(
           "inspection",
           new Alert(
-              "an inspection has found: " + String.join("; ", problems),
-              "the last inspection has found no problem"));
+              "an inspection found: " + String.join("; ", problems),
+              "the last inspection found no problems"));
     }
   }
 }

@@ -28,10 +28,10 @@ record CommandReceiver(List<String> command) implements Receiver {
       feed(process, notification);
       if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
         throw new DeliveryException(
-            command.get(0) + " has not ended within " + Durations.text(TIMEOUT));
+            command.get(0) + " did not finish within " + Durations.text(TIMEOUT));
       }
       if (process.exitValue() != 0) {
-        throw new DeliveryException(command.get(0) + " has ended with " + process.exitValue());
+        throw new DeliveryException(command.get(0) + " exited with " + process.exitValue());
       }
     } finally {
       process.descendants().forEach(ProcessHandle::destroyForcibly);
@@ -50,7 +50,7 @@ record CommandReceiver(List<String> command) implements Receiver {
     try {
       return builder.start();
     } catch (IOException e) {
-      throw new DeliveryException(command.get(0) + " is not a program that the agent may run");
+      throw new DeliveryException(command.get(0) + " is not an executable that the agent can run");
     }
   }
 

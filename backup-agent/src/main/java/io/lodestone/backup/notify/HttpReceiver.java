@@ -66,14 +66,15 @@ final class HttpReceiver implements Receiver {
     try {
       uri = NotifySettings.parseUrl(url.value());
     } catch (InvalidConfigException e) {
-      throw new DeliveryException("its file has no URL");
+      throw new DeliveryException("its file contains no URL");
     }
     try {
       HttpResponse<InputStream> answer =
           CLIENT.get().send(request(uri, notification), HttpResponse.BodyHandlers.ofInputStream());
       answer.body().close();
       if (answer.statusCode() / 100 != 2) {
-        throw new DeliveryException(uri.getHost() + " answers with status " + answer.statusCode());
+        throw new DeliveryException(
+            uri.getHost() + " responded with status " + answer.statusCode());
       }
     } catch (IOException e) {
       throw new DeliveryException(uri.getHost() + " " + describe(e));
@@ -96,10 +97,10 @@ final class HttpReceiver implements Receiver {
 
   private static String describe(IOException failure) {
     if (failure instanceof HttpTimeoutException) {
-      return "does not answer within " + Durations.text(TIMEOUT);
+      return "did not respond within " + Durations.text(TIMEOUT);
     }
     return failure instanceof SSLException
-        ? "has no certificate that this machine trusts, or speaks no TLS"
+        ? "has no certificate that this machine trusts, or does not speak TLS"
         : "cannot be reached";
   }
 }

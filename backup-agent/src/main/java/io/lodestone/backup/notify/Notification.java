@@ -48,7 +48,7 @@ public record Notification(
         + cluster
         + ": "
         + text
-        + command.map(line -> "\nTo bring them back: " + line).orElse("");
+        + command.map(line -> "\nTo restore them: " + line).orElse("");
   }
 
   String toJson() {

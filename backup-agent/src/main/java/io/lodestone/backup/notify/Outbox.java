@@ -57,7 +57,7 @@ final class Outbox implements AutoCloseable {
           LOG.atError()
               .addKeyValue("receiver", receiver.name())
               .addKeyValue("text", notification.summary())
-              .log("a notification is given up");
+              .log("giving up on a notification");
           return;
         }
         TimeUnit.MILLISECONDS.sleep(backoff.next().toMillis());

@@ -30,7 +30,7 @@ public final class Receivers {
             cluster,
             agent,
             Instant.now(),
-            "this is a test; problems of the backup are reported here",
+            "this is a test; backup problems will be reported here",
             Optional.empty());
     Map<String, Optional<String>> failures = new LinkedHashMap<>();
     for (Receiver receiver : Iterables.concat(ofMessages(), ofPings().stream().toList())) {

@@ -23,14 +23,15 @@ public record AgentService(Machine machine, Path launcher, Path settings) {
   public void requireInstallable() throws IOException {
     if (!Files.isDirectory(machine.resolve("/run/systemd/system"))) {
       throw new InvalidConfigException(
-          "systemd does not run on this machine", "start the agent in the way this machine has");
+          "systemd is not running on this machine",
+          "start the agent with this machine's service manager");
     }
     if (!Files.isWritable(DurableFiles.parent(file()))) {
       throw new InvalidConfigException("only root can install a service", "run this as root");
     }
     if (Files.exists(file()) && !Files.readString(file()).equals(text())) {
       throw new InvalidConfigException(
-          "there is another " + file() + " already", "remove it, or start that one yourself");
+          "a different " + file() + " already exists", "remove it, or start that one yourself");
     }
   }
 

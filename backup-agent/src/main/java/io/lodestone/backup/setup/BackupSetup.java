@@ -217,8 +217,8 @@ public final class BackupSetup {
   public static void requireNoSettings(Path file) {
     if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
       throw new InvalidConfigException(
-          "there are settings in " + file + " already",
-          "add a further cluster to that file, or set it up with another one");
+          file + " already contains settings",
+          "add another cluster to that file, or use a different file");
     }
   }
 
@@ -262,7 +262,8 @@ public final class BackupSetup {
     try (ObjectStore store = ObjectStores.open(repository, credentials)) {
       boolean used = !Repository.openOrCreate(store).lineages().isEmpty();
       steps.accept(
-          store.location() + (used ? " has backups already, which go on" : " can be written"));
+          store.location()
+              + (used ? " already has backups, which will be continued" : " is writable"));
       return used;
     }
   }
@@ -275,11 +276,11 @@ public final class BackupSetup {
     if (Files.notExists(keys)) {
       if (usedRepository) {
         throw new InvalidConfigException(
-            "the repository has backups, which a new key could not read",
-            "name their keyset, or say that they are not encrypted, or take another repository");
+            "the repository has backups that a new key could not read",
+            "provide their keyset, specify that they are not encrypted, or use another repository");
       }
       DurableFiles.replace(keys, Keyset.generate().toJson() + "\n", OWNER_ONLY);
-      steps.accept("made a key: " + keys);
+      steps.accept("created a key: " + keys);
     }
     return Optional.of(keys.toString());
   }
@@ -305,8 +306,8 @@ public final class BackupSetup {
               .report();
       if (!drill.proved()) {
         throw new CorruptDataException(
-            "what a drill has restored is not what was backed up",
-            "a restore drill on this repository tells what differs");
+            "the data restored by the drill differs from what was backed up",
+            "a restore drill on this repository shows what differs");
       }
       steps.accept(
           "restored it in a drill"
@@ -323,10 +324,10 @@ public final class BackupSetup {
             (receiver, failure) -> {
               if (failure.isPresent()) {
                 throw new LodestoneException(
-                    "the test notification by " + receiver + " has failed: " + failure.get(),
-                    "correct that receiver, or leave it out");
+                    "the test notification via " + receiver + " failed: " + failure.get(),
+                    "fix that receiver, or omit it");
               }
-              steps.accept("sent a test notification by " + receiver);
+              steps.accept("sent a test notification via " + receiver);
             });
   }
 }

@@ -27,8 +27,8 @@ public record LocalCluster(Installation.Kind kind, ClientOptions member) {
     Installation.ClientAccess access = found.access();
     if (access.selfSigned()) {
       throw new InvalidConfigException(
-          "the member makes its own certificate, which nobody can verify",
-          "name its endpoint, and say that any certificate is to be accepted");
+          "the member uses a self-signed certificate, which cannot be verified",
+          "specify its endpoint, and turn off certificate verification");
     }
     ClientOptions plain = ClientOptions.of(access.endpoint());
     TlsOptions tls =

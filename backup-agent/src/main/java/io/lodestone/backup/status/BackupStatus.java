@@ -89,7 +89,7 @@ public record BackupStatus(
           .add(new Remark(finding.text(), finding.hint(), finding.remedies()));
     }
     if (verdict.restorable().filter(end -> end.at().plus(longestDelay).isBefore(now)).isPresent()) {
-      problems.add(remark("backups have stopped", "start the agent, or read its log"));
+      problems.add(remark("backups have stopped", "start the agent, or check its log"));
     }
     if (verdict.proved().filter(proof -> proof.at().plus(OLD_PROOF).isAfter(now)).isEmpty()) {
       warnings.add(remark("no drill has proved it in the last week", "schedule a drill"));
@@ -113,7 +113,7 @@ public record BackupStatus(
             + mark.revision()
             + " has them, and is kept until "
             + until
-            + "; unmark it if that was meant");
+            + "; unmark it if the deletion was intended");
   }
 
   private static Remark remark(String text, String hint) {

@@ -132,7 +132,7 @@ class AgentConfigFileTest {
                 "    {source: {endpoints: a}, repository: /r, flush-size: 1 MiB, seal-size: 2 MiB}"))
         .singleElement()
         .asString()
-        .contains("'seal-size' is another name of 'flush-size'");
+        .contains("'seal-size' is an alias of 'flush-size'");
   }
 
   @Test
@@ -202,7 +202,7 @@ class AgentConfigFileTest {
         .as("settings that name their own")
         .containsOnlyKeys(ScheduledTask.EXPIRE);
     assertThatThrownBy(() -> schedulesBesideKeep(Map.of("expire", "never")))
-        .hasMessageContaining("nothing expires without a schedule");
+        .hasMessageContaining("nothing expires without an expire schedule");
   }
 
   private static Map<ScheduledTask, Schedule> schedulesBesideKeep(Map<String, String> own) {
@@ -252,10 +252,13 @@ class AgentConfigFileTest {
             told -> assertThat(told).startsWith("7:7: a client certificate needs both"),
             told ->
                 assertThat(told)
-                    .startsWith("8:17: repository: no kind of repository has the address"),
-            told -> assertThat(told).startsWith("9:20: seal-interval: 'soon' is not a time"),
+                    .startsWith("8:17: repository: '")
+                    .contains("is not a repository address"),
             told ->
-                assertThat(told).startsWith("10:11: keep: 'everything' does not say what to keep"),
+                assertThat(told)
+                    .startsWith("9:20: seal-interval: 'soon' is not a positive duration"),
+            told ->
+                assertThat(told).startsWith("10:11: keep: 'everything' is not a retention rule"),
             told ->
                 assertThat(told)
                     .startsWith("12:13: base: '30 3 * * 8' is not a schedule")
@@ -263,7 +266,7 @@ class AgentConfigFileTest {
             told ->
                 assertThat(told)
                     .startsWith("13:7: unknown setting 'verifi'; did you mean 'verify'?"),
-            told -> assertThat(told).contains("'a b' cannot be the name of a cluster"),
+            told -> assertThat(told).contains("'a b' is not a valid cluster name"),
             told ->
                 assertThat(told).startsWith("17:5: idle-interval is shorter than flush-interval"));
   }
@@ -278,7 +281,7 @@ class AgentConfigFileTest {
             "    repository: {address: s3://b, access-key-env: NOT_SET, secret-key-file: /does/not/exist}");
     assertThat(told)
         .anySatisfy(
-            line -> assertThat(line).contains("'password' does not belong into a settings file"))
+            line -> assertThat(line).contains("'password' does not belong in a settings file"))
         .anySatisfy(line -> assertThat(line).contains("the variable NOT_SET is not set"))
         .anySatisfy(line -> assertThat(line).contains("cannot read /does/not/exist"))
         .noneSatisfy(line -> assertThat(line).contains("hunter2"));
@@ -303,11 +306,11 @@ class AgentConfigFileTest {
                     .startsWith("5:5: copy is scheduled, but there is no second repository"),
             told ->
                 assertThat(told)
-                    .startsWith("5:5: expire is scheduled, but nothing says what to keep"),
-            told -> assertThat(told).contains("it is never due"),
+                    .startsWith("5:5: expire is scheduled, but no retention policy is set"),
+            told -> assertThat(told).contains("it would never run"),
             told -> assertThat(told).contains("has no 'cron'"),
             told -> assertThat(told).contains("'Mars/Olympus' is not a time zone"),
-            told -> assertThat(told).contains("'maybe' does not say what to do"));
+            told -> assertThat(told).contains("'maybe' is not a valid action"));
   }
 
   @Test
@@ -339,9 +342,9 @@ class AgentConfigFileTest {
                 "    compression-level: 20",
                 "    parallel-uploads: many"))
         .satisfiesExactly(
-            told -> assertThat(told).startsWith("5:5: nothing is copied without a schedule"),
-            told -> assertThat(told).contains("'20' is no number between 1 and 19"),
-            told -> assertThat(told).contains("'many' is no number between 1 and 16"));
+            told -> assertThat(told).startsWith("5:5: nothing is copied without a copy schedule"),
+            told -> assertThat(told).contains("'20' is not a number between 1 and 19"),
+            told -> assertThat(told).contains("'many' is not a number between 1 and 16"));
   }
 
   @Test
@@ -365,8 +368,9 @@ class AgentConfigFileTest {
                 "clusters:",
                 "  prod: {source: {endpoints: a}, repository: \u201c/r\u201d, prefix: \u201c/a\u201d}"))
         .satisfiesExactly(
-            told -> assertThat(told).startsWith("2:46: 'repository' begins with a quote of a word"),
-            told -> assertThat(told).contains("'prefix' begins with a quote"));
+            told ->
+                assertThat(told).startsWith("2:46: 'repository' begins with a typographic quote"),
+            told -> assertThat(told).contains("'prefix' begins with a typographic quote"));
   }
 
   @Test
@@ -376,7 +380,7 @@ class AgentConfigFileTest {
                 "clusters:",
                 "  prod: {source: {endpoints: a}, repository: /r}",
                 "  prod: {source: {endpoints: b}, repository: /r}"))
-        .containsExactly("3:3: 'prod' stands here twice; keep one of them");
+        .containsExactly("3:3: 'prod' appears twice; keep one of them");
   }
 
   @Test
@@ -385,12 +389,12 @@ class AgentConfigFileTest {
     assertThat(mistakes("- a", "- b"))
         .anySatisfy(told -> assertThat(told).contains("the file is not a group of settings"));
     assertThat(mistakes("clusters: {}"))
-        .anySatisfy(told -> assertThat(told).contains("there is no cluster"));
+        .anySatisfy(told -> assertThat(told).contains("no cluster is configured"));
     assertThatThrownBy(() -> read("clusters: [a, b"))
         .isInstanceOfSatisfying(
             LodestoneException.class, e -> assertThat(e).hasMessageContaining("line 2"));
     assertThatThrownBy(() -> new AgentConfigFile(folder.resolve("absent"), Map.of()).read())
-        .hasMessageContaining("there is no such file");
+        .hasMessageContaining("no such file or directory");
   }
 
   @Test
@@ -408,7 +412,8 @@ class AgentConfigFileTest {
                 "    repository: /r",
                 "    prefix: ''"))
         .satisfiesExactly(
-            told -> assertThat(told).contains("drill is scheduled, which is for whole clusters"),
+            told ->
+                assertThat(told).contains("drill is scheduled, but works only for whole clusters"),
             told -> assertThat(told).contains("an empty prefix means all keys"));
     AgentConfig config =
         read("clusters: {one: {source: {endpoints: a}, repository: /r, prefix: /one/}}");
@@ -441,7 +446,7 @@ class AgentConfigFileTest {
     assertThat(good.source().callTimeout()).isEqualTo(Duration.ofSeconds(30));
     assertThat(usable.refused().orElseThrow().hint())
         .contains("agent.yaml:3:", latin + " is not UTF-8 (line 1); save it as UTF-8")
-        .contains("agent.yaml:4:", "'soon' is not a time above zero");
+        .contains("agent.yaml:4:", "'soon' is not a positive duration");
   }
 
   /** A slip of the hand anywhere is a mistake with a place, and nothing worse. */

@@ -60,15 +60,15 @@ final class ScheduleTextTest {
           """
           every 7h         | must divide
           every 90 minutes | must divide
-          every so often   | is no interval
+          every so often   | is not an interval
           daily at 24:00   | no such time of day
           daily at 13pm    | no such time of day
-          weekly at 03:00  | no day of the week
-          0 3 1 * 1        | only one may be named
+          weekly at 03:00  | not a day of the week
+          0 3 1 * 1        | set only one
           0 30 3 * ?       | sixth field
-          0 3 * * 8        | no day of the week
+          0 3 * * 8        | not a day of the week
           61 3 * * *       | between 0 and 59
-          nightly          | not known
+          nightly          | not recognized
           """)
   void whatHasNoClearMeaningIsRefused(String text, String reason) {
     assertThatThrownBy(() -> Schedule.of(text, ZoneOffset.UTC))

@@ -51,7 +51,8 @@ final class AgentNotificationsTest {
 
       await().atMost(PATIENCE).until(() -> messages.size() > before);
       assertThat(messages.get(before))
-          .contains("\"event\":\"broken\"", "\"kind\":\"behind\"", "nothing was backed up since");
+          .contains(
+              "\"event\":\"broken\"", "\"kind\":\"behind\"", "nothing has been backed up since");
       int pinged = pings.size();
       await()
           .during(Duration.ofSeconds(2))

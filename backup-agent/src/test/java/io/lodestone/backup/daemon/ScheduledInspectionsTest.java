@@ -174,7 +174,7 @@ final class ScheduledInspectionsTest {
         InspectionRun run = awaitStored("own", any -> any.count(Verdict.PROBLEM) == 0);
 
         assertThat(run.entries())
-            .anyMatch(entry -> entry.finding().seen().equals("answers linearizable reads"))
+            .anyMatch(entry -> entry.finding().seen().equals("serves linearizable reads"))
             .noneMatch(entry -> entry.inspection().equals("consistency"));
         agent.awaitMetric(findings("foreign", "health", "permission_denied", "problem"), 1);
       }

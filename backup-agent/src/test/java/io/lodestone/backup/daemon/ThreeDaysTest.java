@@ -484,8 +484,8 @@ final class ThreeDaysTest {
                 .filter(
                     line ->
                         line.contains(" ERROR ")
-                            || line.contains("are damaged")
-                            || line.contains("is not what was backed up")))
+                            || line.contains(" damaged, the first being ")
+                            || line.contains("differs from what was backed up")))
         .as("what no trouble explains")
         .isEmpty();
     try (Repository repository = repository();

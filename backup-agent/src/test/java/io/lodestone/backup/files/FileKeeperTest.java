@@ -146,9 +146,9 @@ final class FileKeeperTest {
     assertThatThrownBy(() -> keep(FileSelection.KNOWN))
         .hasMessageContaining("no files of a known distribution");
     assertThatThrownBy(() -> keep(FileSelection.parse("/etc/typo")))
-        .hasMessageContaining("no file to keep at /etc/typo");
+        .hasMessageContaining("no file to back up at /etc/typo");
     write("/srv/large", "x".repeat(FileSets.MAX_BYTES + 1));
     assertThatThrownBy(() -> keep(FileSelection.parse("/srv")))
-        .hasMessageContaining("more than 8 MiB");
+        .hasMessageContaining("exceed 8 MiB");
   }
 }

@@ -76,14 +76,14 @@ final class DeliveryTest {
     String nobody = "http://127.0.0.1:" + FreePorts.take() + "/" + WebhookServer.TOKEN;
 
     assertThatThrownBy(() -> webhook(server.url("a")).send(broken("")))
-        .hasMessage("127.0.0.1 answers with status 503");
+        .hasMessage("127.0.0.1 responded with status 503");
     assertThatThrownBy(() -> webhook(nobody).send(broken("")))
         .hasMessage("127.0.0.1 cannot be reached");
     assertThatThrownBy(() -> NotifySettings.parseUrl("hooks " + WebhookServer.TOKEN))
-        .hasMessage("that is no URL")
+        .hasMessage("that is not a URL")
         .hasNoCause();
     assertThatThrownBy(() -> new CommandReceiver(List.of("false")).send(broken("")))
-        .hasMessage("false has ended with 1");
+        .hasMessage("false exited with 1");
   }
 
   @Test

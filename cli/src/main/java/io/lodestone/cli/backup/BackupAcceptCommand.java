@@ -19,10 +19,12 @@ import picocli.CommandLine.Mixin;
     name = "accept",
     mixinStandardHelpOptions = true,
     description = {
-      "Accepts the cluster as it is now, after it has lost data or its backup had to begin again.",
-      "The verdict no longer reports that, and restores take the newest lineage without asking.",
-      "Also accepts that a part of the backup differs from a snapshot.",
-      "Deletes nothing: the earlier lineage can still be restored by a time or by --lineage."
+      "Accepts the cluster's current state after it lost data or its backup had to"
+          + " start over.",
+      "The verdict stops reporting the loss, and restores use the newest lineage"
+          + " without asking.",
+      "Also accepts a known difference between the backup and a snapshot.",
+      "Deletes nothing: you can still restore the earlier lineage by time or with" + " --lineage."
     },
     footerHeading = "%nExample:%n",
     footer = "  lodestone backup accept --repository file:/backups/prod")

@@ -34,8 +34,8 @@ import picocli.CommandLine.Spec;
     name = "agent",
     mixinStandardHelpOptions = true,
     description = {
-      "Backs up the clusters in a settings file, until it is stopped (SIGTERM).",
-      "SIGHUP makes it read the file again. Any number of agents may have the same file:",
+      "Backs up the clusters listed in a settings file until it is stopped (SIGTERM).",
+      "SIGHUP reloads the file. Any number of agents can share the same settings:",
       "for each cluster, one of them writes and the others stand by."
     },
     footerHeading = "%nExamples:%n",
@@ -55,19 +55,19 @@ public final class BackupAgentCommand implements Callable<Integer> {
       names = "--config",
       paramLabel = "FILE",
       description =
-          "the settings: see docs/guides/backup-agent.md; default: LODESTONE_CONFIG, else agent.yaml in"
-              + " ~/.config/lodestone or /etc/lodestone")
+          "the settings file (see docs/guides/backup-agent.md); default: LODESTONE_CONFIG,"
+              + " else agent.yaml in ~/.config/lodestone or /etc/lodestone")
   private Optional<Path> config = Optional.empty();
 
   @Option(
       names = "--check",
       description =
-          "check the settings and directories, show when schedules are due next, and exit")
+          "validate the settings and directories, show when each schedule runs next, and exit")
   private boolean check;
 
   @Option(
       names = "--test-notifications",
-      description = "send a test to every receiver and exit, with code 1 if one fails")
+      description = "send a test notification to every receiver and exit; exit code 1 if any fails")
   private boolean testNotifications;
 
   /** A request from another thread to the command's own. */
@@ -114,7 +114,8 @@ public final class BackupAgentCommand implements Callable<Integer> {
   private int sendTests(AgentConfig settings) throws InterruptedException {
     if (settings.clusters().stream().allMatch(plan -> plan.notifications().isEmpty())) {
       throw new InvalidConfigException(
-          "the settings name no receiver", "add notify: {slack-file: FILE}, or another one");
+          "no notification receiver is configured",
+          "add one to the settings, such as notify: {slack-file: FILE}");
     }
     Report report = new Report();
     boolean failed = false;

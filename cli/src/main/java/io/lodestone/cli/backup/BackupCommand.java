@@ -6,7 +6,8 @@ import picocli.CommandLine.Command;
 @Command(
     name = "backup",
     mixinStandardHelpOptions = true,
-    description = "Backs up running clusters into a repository, and reads repositories.",
+    description =
+        "Backs up running clusters to a repository, and reads and maintains repositories.",
     synopsisSubcommandLabel = "COMMAND",
     footerHeading = "%nExamples:%n",
     footer = {

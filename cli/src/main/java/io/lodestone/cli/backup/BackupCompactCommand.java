@@ -24,8 +24,9 @@ import picocli.CommandLine.Mixin;
     name = "compact",
     mixinStandardHelpOptions = true,
     description = {
-      "Merges the log's entries as they age, into entries of 30 s, 5 min and 1 h.",
-      "No point in time is lost. It can run while the agent writes and others read."
+      "Merges older log entries into larger ones that cover 30 s, 5 min and 1 h.",
+      "Every point in time stays restorable. Safe to run while the agent writes and"
+          + " others read."
     },
     footerHeading = "%nExample:%n",
     footer = "  lodestone backup compact --repository file:/backups/prod   # from cron")

@@ -40,9 +40,11 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Copies a repository, or brings an earlier copy up to date.",
-      "Every object is read whole and checked before it is stored; what is there already is not copied again. Whenever",
-      "it is interrupted, the copy can be restored up to its last entry, and the next run continues there. An agent may",
-      "write to the first one meanwhile; nothing else may write to the copy (exit code 4)."
+      "Each object is verified before it is stored, and objects that the copy already"
+          + " has are skipped. If",
+      "interrupted, the copy is restorable up to its last entry, and the next run"
+          + " resumes there. An agent may keep",
+      "writing to the original, but nothing else may write to the copy (exit code 4)."
     },
     footerHeading = "%nExample:%n",
     footer =
@@ -63,20 +65,21 @@ public final class BackupCopyCommand implements Callable<Integer> {
       required = true,
       paramLabel = "URI",
       converter = Converters.Repository.class,
-      description = "the address of the copy; credentials are found as for the first one")
+      description = "the address of the copy; credentials are looked up as for the original")
   private String to = "";
 
   @Option(
       names = "--parallel",
       paramLabel = "N",
       defaultValue = "4",
-      description = "objects to copy at a time, up to 32, 8 MiB of memory each; default: 4")
+      description = "objects to copy in parallel, up to 32; each uses 8 MiB of memory; default: 4")
   private int parallel;
 
   @Option(
       names = "--all",
       description =
-          "all histories; default: those of the cluster that --lineage names, or the only one")
+          "copy all lineages; default: those of the cluster that --lineage selects, or of"
+              + " the only cluster")
   private boolean all;
 
   @Mixin private final LineageOption lineage = new LineageOption();
@@ -124,7 +127,7 @@ public final class BackupCopyCommand implements Callable<Integer> {
               .println(
                   "error: lineage "
                       + chosen
-                      + " is copied only up to its damage: "
+                      + " is damaged, and was copied only up to the damage: "
                       + KeyText.visible(damage));
           command.commandLine().getErr().println("hint:  " + Hints.of(e));
           code = ExitCodes.DAMAGE;

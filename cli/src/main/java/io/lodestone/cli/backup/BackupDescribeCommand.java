@@ -30,7 +30,8 @@ import picocli.CommandLine.Mixin;
     name = "describe",
     mixinStandardHelpOptions = true,
     description =
-        "Says whether the backup can be restored, up to when, which revisions are missing, and which agent writes it.",
+        "Shows whether the backup can be restored and up to when, any gaps, and which"
+            + " agent is writing it.",
     footerHeading = "%nExample:%n",
     footer = "  lodestone backup describe --repository file:/backups/prod")
 public final class BackupDescribeCommand implements Callable<Integer> {

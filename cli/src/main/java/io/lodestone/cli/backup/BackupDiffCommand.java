@@ -46,9 +46,11 @@ import picocli.CommandLine.Spec;
     name = "diff",
     mixinStandardHelpOptions = true,
     description = {
-      "Shows which keys differ between two points: + added, ~ changed, - deleted from the first to the second.",
-      "A key that was changed and changed back counts as changed. JSON has one object per line.",
-      "With --kubernetes, shows objects by type and namespace; of a named one, the fields, who changed them and when."
+      "Shows which keys differ between two points: + added, ~ changed, - deleted.",
+      "A key that was changed and changed back counts as changed. JSON output has one"
+          + " object per line.",
+      "With --kubernetes, lists objects by type and namespace. For a named object,"
+          + " shows which fields changed, who changed them and when."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -69,41 +71,44 @@ public final class BackupDiffCommand implements Callable<Integer> {
       description = "the first point; with --to-snapshot, the default is the newest")
   private Optional<PointInTime> from = Optional.empty();
 
-  @Option(names = "--to", paramLabel = "REV|TIME", description = "the second; default: the newest")
+  @Option(
+      names = "--to",
+      paramLabel = "REV|TIME",
+      description = "the second point; default: the newest")
   private Optional<PointInTime> to = Optional.empty();
 
   @Option(
       names = "--to-snapshot",
       paramLabel = "FILE",
       converter = Converters.Repository.class,
-      description = "take this snapshot as the second point: a path, '-' or s3://bucket/name")
+      description = "use this snapshot as the second point: a path, '-' or s3://bucket/name")
   private Optional<String> toSnapshot = Optional.empty();
 
-  @Option(names = "--prefix", paramLabel = "P", description = "only keys that begin with this")
+  @Option(names = "--prefix", paramLabel = "P", description = "only keys with this prefix")
   private ByteString prefix = ByteString.EMPTY;
 
   @Option(
       names = "--kubernetes",
-      description =
-          "compare Kubernetes objects instead of keys; all of them, unless some are named")
+      description = "compare Kubernetes objects instead of keys; all of them unless you name some")
   private boolean kubernetes;
 
   @Parameters(
       paramLabel = "TYPE[/NAME]",
-      description = "objects as for kubectl: deployment/web, deploy web, cm,secrets")
+      description = "objects in kubectl's syntax: deployment/web, deploy web, cm,secrets")
   private List<String> arguments = List.of();
 
   @Mixin private final ObjectQueryOptions objects = new ObjectQueryOptions();
 
   @Option(
       names = "--show-fields",
-      description = "the changed fields of every object, as for named ones")
+      description = "show the changed fields of every object, not only of named ones")
   private boolean showFields;
 
   @Option(
       names = "--show-noise",
       description =
-          "also status, heartbeats, leases, events, and the pods and endpoints of controllers")
+          "include status, heartbeats, leases, events, and controller-managed pods and"
+              + " endpoints")
   private boolean showNoise;
 
   @Mixin private final ShowSecretsOption secrets = new ShowSecretsOption();
@@ -119,7 +124,7 @@ public final class BackupDiffCommand implements Callable<Integer> {
     }
     if (toSnapshot.isPresent() && to.isPresent()) {
       throw new ParameterException(
-          command.commandLine(), "--to and --to-snapshot both name the second point: give one");
+          command.commandLine(), "--to and --to-snapshot both set the second point: use only one");
     }
     if (toSnapshot.isEmpty() && from.isEmpty()) {
       throw new ParameterException(
@@ -182,9 +187,9 @@ public final class BackupDiffCommand implements Callable<Integer> {
                   : "; --show-noise adds status, leases, events and controllers' pods"));
       if (printer.isEmpty() && !after.hasApiServer()) {
         problems.note(
-            "the backup has no API server's data below "
+            "the backup has no Kubernetes data under "
                 + backup.layout().prefix()
-                + "; is its --etcd-prefix another one?");
+                + "; does the API server use a different --etcd-prefix?");
       }
     }
     return problems.exitCode();
@@ -195,7 +200,7 @@ public final class BackupDiffCommand implements Callable<Integer> {
     if (chosen.repository().hasNextTimeline(chosen.point().lineage())) {
       RepositoryOption.warningsOf(command)
           .accept(
-              "this compares within lineage "
+              "comparing within lineage "
                   + chosen.point().lineage()
                   + ", which has ended; 'lodestone backup list' shows the later ones");
     }

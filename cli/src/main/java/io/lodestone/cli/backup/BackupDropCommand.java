@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
     name = "drop",
     mixinStandardHelpOptions = true,
     description = {
-      "Deletes a whole lineage that is no longer written. Retention never does that.",
+      "Deletes an entire lineage that is no longer being written. Retention never does" + " this.",
       "Without --yes it only shows what would be deleted. A lineage with marked revisions is refused."
     },
     footerHeading = "%nExample:%n",
@@ -39,10 +39,10 @@ public final class BackupDropCommand implements Callable<Integer> {
       names = "--lineage",
       required = true,
       paramLabel = "ID",
-      description = "the history, as 'backup list' names it")
+      description = "the lineage to delete, as shown by 'backup list'")
   private String lineage = "";
 
-  @Option(names = "--yes", description = "delete it; that cannot be undone")
+  @Option(names = "--yes", description = "really delete it; this cannot be undone")
   private boolean confirmed;
 
   @Override

@@ -28,8 +28,9 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description = {
       "Deletes old backups according to a retention policy. It can run while the agent writes.",
-      "The newest base and everything after it are kept in any case, and so are marked revisions.",
-      "Old entries are deleted only after the base and the log that replace them were read and found intact.",
+      "The newest base, everything after it, and marked revisions are always kept.",
+      "Old entries are deleted only after the base and log that replace them have been"
+          + " verified.",
       "Times are in UTC and counted back from now, or from the end of the log if that is earlier."
     },
     footerHeading = "%nExamples:%n",
@@ -49,12 +50,12 @@ public final class BackupExpireCommand implements Callable<Integer> {
       required = true,
       paramLabel = "WORDS",
       description =
-          "what to keep, for example 'any point for 48 h, hourly for 7 d, daily for 30 d, weekly for a year'; "
-              + "also: monthly, and '7 bases' for every point since the seventh newest base. "
-              + "A point stays if any of these keeps it")
+          "what to keep, for example 'any point for 48 h, hourly for 7 d, daily for 30 d,"
+              + " weekly for a year'; also monthly, and '7 bases' for every point since the"
+              + " seventh-newest base. A point is kept if any rule matches it")
   private RetentionPolicy keep = new RetentionPolicy(Duration.ZERO, List.of());
 
-  @Option(names = "--dry-run", description = "print the plan, and delete nothing")
+  @Option(names = "--dry-run", description = "print the plan without deleting anything")
   private boolean dryRun;
 
   @Override

@@ -25,9 +25,12 @@ import picocli.CommandLine.Spec;
     name = "export",
     mixinStandardHelpOptions = true,
     description = {
-      "Writes all keys as they were at a point, one JSON object a line, in the order of their last change.",
-      "Text is in 'key' and 'value', other bytes in Base64 in 'keyBase64' and 'valueBase64';",
-      "Kubernetes' objects under 'object', unless --raw is given. With -o yaml, each is a document as kubectl shows it."
+      "Exports all keys at a point as JSON, one object per line, ordered by their last"
+          + " change.",
+      "Text goes in 'key' and 'value', and binary data in 'keyBase64' and"
+          + " 'valueBase64' as Base64.",
+      "Kubernetes objects go in 'object' unless --raw is given. With -o yaml, each is"
+          + " a document as kubectl shows it."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -39,7 +42,7 @@ public final class BackupExportCommand implements Callable<Integer> {
   @Mixin private final RepositoryQueryOptions query = new RepositoryQueryOptions();
   @Mixin private final PointOption point = new PointOption();
 
-  @Option(names = "--prefix", paramLabel = "P", description = "only keys that begin with this")
+  @Option(names = "--prefix", paramLabel = "P", description = "only keys with this prefix")
   private ByteString prefix = ByteString.EMPTY;
 
   @Mixin private final KeyValueFormatOptions values = new KeyValueFormatOptions();

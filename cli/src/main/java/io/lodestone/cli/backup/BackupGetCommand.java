@@ -43,9 +43,9 @@ import picocli.CommandLine.Spec;
     name = "get",
     mixinStandardHelpOptions = true,
     description = {
-      "Shows keys or Kubernetes objects as they were, straight from the repository.",
-      "Objects are named as for kubectl, and -o yaml or -o json shows them as kubectl does.",
-      "Keys with a prefix come in the order of their names, as etcdctl lists them.",
+      "Shows keys or Kubernetes objects at any point in the backup, without a restore.",
+      "Name objects as you would for kubectl; -o yaml and -o json print them as" + " kubectl does.",
+      "With --prefix, keys are sorted by name, as in etcdctl.",
       "Exits with 1 if there is no such key or object."
     },
     footerHeading = "%nExamples:%n",
@@ -70,10 +70,10 @@ public final class BackupGetCommand implements Callable<Integer> {
           "a key, in which \\xHH stands for a byte and \\\\ for a backslash; or objects: deployment/web, deploy web, cm,secrets")
   private List<String> arguments = List.of();
 
-  @Option(names = "--prefix", paramLabel = "P", description = "all keys that begin with this")
+  @Option(names = "--prefix", paramLabel = "P", description = "all keys with this prefix")
   private Optional<ByteString> prefix = Optional.empty();
 
-  @Option(names = "--keys-only", description = "leave out values; the table has one key per line")
+  @Option(names = "--keys-only", description = "omit values, and print one key per line")
   private boolean keysOnly;
 
   @Mixin private final ObjectQueryOptions objects = new ObjectQueryOptions();
@@ -81,7 +81,8 @@ public final class BackupGetCommand implements Callable<Integer> {
   @Option(
       names = "--for-apply",
       description =
-          "manifests for 'kubectl apply -f -', in an order that works; without what the server fills in, and WITH THE DATA OF SECRETS")
+          "print manifests for 'kubectl apply -f -', in dependency order, without"
+              + " server-generated fields, and WITH THE DATA OF SECRETS")
   private boolean forApply;
 
   @Mixin private final KubernetesStorageOptions storage = new KubernetesStorageOptions();
@@ -120,17 +121,18 @@ public final class BackupGetCommand implements Callable<Integer> {
   private Optional<String> misuse() {
     if (!asksForObjects()) {
       return arguments.isEmpty() == prefix.isEmpty()
-          ? Optional.of("name either a key or a prefix with --prefix, or objects as for kubectl")
+          ? Optional.of("specify a key, a --prefix, or objects in kubectl's syntax")
           : Optional.empty();
     }
     if (prefix.isPresent()
         || values.showsBytes()
         || arguments.stream().anyMatch(typed -> typed.startsWith("/"))) {
       return Optional.of(
-          "name one key or a prefix, or else objects: -n, -A, -l, --all and --for-apply are for objects, --raw and --hex for keys");
+          "specify one key, a prefix, or objects: -n, -A, -l, --all and --for-apply apply"
+              + " to objects, --raw and --hex to keys");
     }
     return forApply && keysOnly
-        ? Optional.of("--for-apply and --keys-only exclude each other")
+        ? Optional.of("--for-apply and --keys-only cannot be used together")
         : Optional.empty();
   }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.KeyText;
+import io.lodestone.api.Quantities;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.cli.option.KubernetesStorageOptions;
 import io.lodestone.cli.option.ObjectQueryOptions;
@@ -26,7 +27,6 @@ import io.lodestone.repository.KeyVersion;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -43,10 +43,11 @@ import picocli.CommandLine.Spec;
     name = "history",
     mixinStandardHelpOptions = true,
     description = {
-      "Shows every version of a key or Kubernetes object that the repository has, oldest first.",
-      "Versions from a base have no time. JSON has one object per line. JSON and YAML include the values.",
-      "The version with which the deletion of an object began is marked.",
-      "Exits with 1 if there is none."
+      "Shows every backed-up version of a key or Kubernetes object, oldest first.",
+      "Versions that come from a base have no timestamp. JSON output has one object"
+          + " per line. JSON and YAML include the values.",
+      "The version at which an object's deletion began is marked.",
+      "Exits with 1 if there are no versions."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -105,7 +106,7 @@ public final class BackupHistoryCommand implements Callable<Integer> {
               .resolve(present.customTypes());
       if (selection.named().size() != 1) {
         throw new InvalidConfigException(
-            "a history is of one object", "name it as in deployment/web");
+            "history takes exactly one object", "name it like this: deployment/web");
       }
       key = backup.layout().key(selection.named().get(0));
       printVersions(backup, present, key, selection.patterns().get(0).version(), problems);
@@ -114,7 +115,7 @@ public final class BackupHistoryCommand implements Callable<Integer> {
       command
           .commandLine()
           .getErr()
-          .println("error: no version of " + KeyText.of(key) + " is there");
+          .println("error: the backup has no version of " + KeyText.of(key));
       return ExitCodes.FAILED;
     }
     return output.isYaml() ? problems.exitCode() : ExitCodes.DONE;
@@ -189,7 +190,7 @@ public final class BackupHistoryCommand implements Callable<Integer> {
   private static String row(KeyVersion version) {
     return row(
         version.revision(),
-        version.at().map(Instant::toString).orElse("unknown"),
+        version.at().map(Quantities::time).orElse("unknown"),
         version.deleted() ? "deleted" : "put",
         version.version(),
         version.createRevision(),
@@ -197,6 +198,6 @@ public final class BackupHistoryCommand implements Callable<Integer> {
   }
 
   private static String row(Object... cells) {
-    return String.format(Locale.ROOT, "%12s  %-30s  %-7s  %9s  %12s  %10s", cells);
+    return String.format(Locale.ROOT, "%12s  %-20s  %-7s  %9s  %12s  %10s", cells);
   }
 }

@@ -31,9 +31,10 @@ import picocli.CommandLine.Spec;
     name = "import",
     mixinStandardHelpOptions = true,
     description = {
-      "Imports snapshot files into a repository, one base each, in the order of their revisions.",
-      "Snapshots may be inside zip, gzip, bzip2, zstd, tar and age. Each cluster gets a lineage of its own.",
-      "Run it again to add new ones. Files that hold no snapshot are named and skipped."
+      "Imports snapshot files into a repository, each as one base, in revision order.",
+      "Snapshots may be packed with zip, gzip, bzip2, zstd, tar or age. Each cluster"
+          + " gets its own lineage.",
+      "Run it again to add new ones. Files that contain no snapshot are listed and skipped."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -79,11 +80,12 @@ public final class BackupImportCommand implements Callable<Integer> {
       say("imported revision " + snapshot.revision() + " from " + snapshot.name());
     } else if (snapshot.outcome() == Outcome.TOO_OLD) {
       say(
-          "warning: "
+          "warning: skipped "
               + snapshot.name()
-              + " is left out: lineage "
+              + ": lineage "
               + snapshot.lineage()
-              + " has a later revision already; import all of them into a new repository to keep it");
+              + " already has a later revision; to keep it, import all snapshots into a new"
+              + " repository");
     }
   }
 
@@ -99,7 +101,7 @@ public final class BackupImportCommand implements Callable<Integer> {
     }
     if (code == ExitCodes.DONE && result.snapshots().isEmpty()) {
       say("error: no snapshot was found");
-      say("hint:  name snapshot files, or folders that have some");
+      say("hint:  specify snapshot files, or folders that contain them");
       return ExitCodes.FAILED;
     }
     return code;

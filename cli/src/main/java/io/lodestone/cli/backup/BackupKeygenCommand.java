@@ -31,10 +31,12 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Writes a new keyset for --keyset, readable only by its owner.",
-      "With --rotate adds a key to one, which then encrypts what is new. Older keys stay: what they have encrypted",
-      "needs them.",
-      "With --wrap, AWS KMS, Vault or OpenBao encrypts the file, and is asked whenever a command reads it.",
-      "Keep a copy apart from the repository: without it, nobody can restore."
+      "With --rotate, adds a key to an existing keyset and encrypts new data with it."
+          + " Older keys are kept to",
+      "decrypt older data.",
+      "With --wrap, AWS KMS, Vault or OpenBao encrypts the file, and is called"
+          + " whenever a command reads it.",
+      "Keep a copy somewhere other than the repository: you cannot restore without it."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -50,7 +52,7 @@ public final class BackupKeygenCommand implements Callable<Integer> {
 
   @Mixin private final OutputOption output = new OutputOption();
 
-  @Option(names = "--file", required = true, paramLabel = "FILE", description = "the keyset")
+  @Option(names = "--file", required = true, paramLabel = "FILE", description = "the keyset file")
   private Path file = Path.of("");
 
   @Option(names = "--rotate", description = "add a key to the existing keyset")
@@ -59,14 +61,17 @@ public final class BackupKeygenCommand implements Callable<Integer> {
   @Option(
       names = "--from",
       paramLabel = "ADDRESS",
-      description = "write the keys of this keyset instead of a new one; needs --wrap")
+      description =
+          "copy the keys from this keyset instead of generating a new key; requires --wrap")
   private Optional<String> from = Optional.empty();
 
   @Option(
       names = "--wrap",
       paramLabel = "KEY",
       description =
-          "the key that encrypts the file: aws-kms://ARN, hcvault://HOST:PORT/MOUNT/keys/NAME, or none; default: with --rotate the file's own, else none")
+          "the key that encrypts the file: aws-kms://ARN,"
+              + " hcvault://HOST:PORT/MOUNT/keys/NAME, or none; default: with --rotate the"
+              + " file's current one, else none")
   private Optional<String> wrap = Optional.empty();
 
   @Spec private CommandSpec command;
@@ -77,8 +82,8 @@ public final class BackupKeygenCommand implements Callable<Integer> {
       throw new ParameterException(
           command.commandLine(),
           rotate
-              ? "give either --from or --rotate"
-              : "--from needs --wrap KEY, or --wrap none for a copy in the clear");
+              ? "--from and --rotate cannot be used together"
+              : "--from needs --wrap KEY, or --wrap none for an unencrypted copy");
     }
     if (!rotate && Files.exists(file)) {
       throw exists();
@@ -122,7 +127,8 @@ public final class BackupKeygenCommand implements Callable<Integer> {
 
   private LodestoneException exists() {
     return new LodestoneException(
-        "there is a file " + file + " already",
-        "choose another name, or add a key to it with --rotate; what a lost key has encrypted is lost");
+        file + " already exists",
+        "choose another name, or add a key to it with --rotate; if you lose a key, you"
+            + " lose the data encrypted with it");
   }
 }

@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "list",
     mixinStandardHelpOptions = true,
-    description = "Lists the clusters whose histories a repository holds, and the bases of each.",
+    description = "Lists the lineages in a repository, and the bases of each.",
     footerHeading = "%nExample:%n",
     footer = "  lodestone backup list --repository file:/backups/prod --output json")
 public final class BackupListCommand implements Callable<Integer> {

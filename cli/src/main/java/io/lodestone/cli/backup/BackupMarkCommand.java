@@ -8,11 +8,11 @@ import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Mark;
+import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
 import java.io.IOException;
 import java.time.Clock;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "mark",
     mixinStandardHelpOptions = true,
-    description = "Keeps one revision, whatever the retention says, until it is unmarked.",
+    description = "Protects one revision from retention until it is unmarked.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  lodestone backup mark --repository file:/backups/prod --keep 48213",
@@ -40,8 +40,8 @@ public final class BackupMarkCommand implements Callable<Integer> {
       names = "--keep",
       required = true,
       paramLabel = "REV|TIME",
-      description = "the revision, or the time at which it was the newest")
-  private PointInTime point = new PointInTime(0, Optional.empty());
+      description = "the revision, or a time that selects it")
+  private PointInTime point = new PointInTime(RecoveryTarget.NEWEST);
 
   @Override
   public Integer call() throws IOException {

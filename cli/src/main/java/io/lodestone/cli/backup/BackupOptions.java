@@ -46,15 +46,16 @@ final class BackupOptions {
       names = "--spool-dir",
       paramLabel = "DIR",
       description =
-          "scratch directory for a snapshot and for changes that wait; default: the system's temporary"
-              + " directory")
+          "scratch directory for a snapshot and for buffered changes; default: the"
+              + " system's temporary directory")
   private Optional<Path> spoolDirectory = Optional.empty();
 
   @Option(
       names = "--prefix",
       paramLabel = "P",
       description =
-          "back up only the keys that begin with P, as a user who may read no others; 'restore keys' can put them back, but a cluster cannot be restored from them")
+          "back up only the keys with prefix P, which needs no access to other keys;"
+              + " 'restore keys' can restore them, but they are not enough to restore a cluster")
   private Optional<ByteString> prefix = Optional.empty();
 
   @Option(
@@ -63,27 +64,28 @@ final class BackupOptions {
       preprocessor = CommaList.class,
       paramLabel = "auto|PATH",
       description =
-          "also keep these files of this machine, encrypted, for 'lodestone recover'; auto: the certificates,"
-              + " tokens and settings of kubeadm, k3s, RKE2, k0s and etcd's unit. Needs --keyset")
+          "also back up these local files, encrypted, for 'lodestone recover'; auto"
+              + " selects the certificates, tokens and settings of kubeadm, k3s, RKE2, k0s and"
+              + " etcd's systemd unit. Requires --keyset")
   private List<String> files = List.of();
 
   @Option(
       names = "--agent-id",
       paramLabel = "ID",
-      description = "the name under which other agents see this one; default: the host's name")
+      description = "the name that identifies this agent to others; default: the host name")
   private Optional<String> agentId = Optional.empty();
 
   @Option(
       names = "--take-over",
       description =
-          "take the repository from an agent that seems alive; that one will stop at its next"
-              + " write")
+          "take over from an agent that appears to be alive; that agent stops at its next write")
   private boolean takeOver;
 
   @Option(
       names = "--no-compare-snapshots",
       description =
-          "do not compare a new snapshot with the backup before it, which reads that backup")
+          "do not compare a new snapshot with the existing backup, which avoids reading"
+              + " that backup")
   private boolean uncompared;
 
   /**
@@ -102,7 +104,7 @@ final class BackupOptions {
       throws IOException, InterruptedException {
     if (prefix.filter(ByteString::isEmpty).isPresent()) {
       throw new ParameterException(
-          command.commandLine(), "an empty --prefix means all keys: leave it out");
+          command.commandLine(), "an empty --prefix means all keys: omit it");
     }
     try (EtcdConnection connection = EtcdConnection.open(cluster.toClientOptions());
         Repository opened = repository.openOrCreate();

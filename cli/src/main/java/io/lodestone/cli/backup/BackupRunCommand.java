@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description = {
       "Backs up a cluster continuously, with a lag of seconds, until it is stopped (SIGTERM).",
-      "Starts with a full backup (a base). A later run continues where the repository ends."
+      "Starts with a full backup (a base). A later run resumes where the last one stopped."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -33,7 +33,8 @@ public final class BackupRunCommand implements Callable<Integer> {
       names = {"--flush-interval", "--seal-interval"},
       paramLabel = "TIME",
       description =
-          "how long a change may wait until it is durable, for example 500ms, 1s, 1m; default: 1s")
+          "how long a change may be buffered before it is stored, for example 500ms, 1s,"
+              + " 1m; default: 1s")
   private Duration sealInterval = FlushPolicy.DEFAULT.interval();
 
   @Option(
@@ -41,14 +42,16 @@ public final class BackupRunCommand implements Callable<Integer> {
       paramLabel = "MIB",
       converter = Converters.Mebibytes.class,
       description =
-          "store waiting changes once they reach this size, in MiB or as 8 MB; default: 8")
+          "store buffered changes once they reach this size, in MiB or with a unit (8 MB);"
+              + " default: 8")
   private long sealSize = FlushPolicy.DEFAULT.sizeBytes();
 
   @Option(
       names = "--idle-interval",
       paramLabel = "TIME",
       description =
-          "how often to record, by one small object, that a quiet cluster is still unchanged; default: 10s")
+          "how often to record that an idle cluster is still unchanged, which writes one"
+              + " small object; default: 10s")
   private Duration idleInterval = FlushPolicy.DEFAULT.idleInterval();
 
   @Option(
@@ -56,7 +59,8 @@ public final class BackupRunCommand implements Callable<Integer> {
       paramLabel = "TIME",
       converter = Converters.OrNever.class,
       description =
-          "how often to record the source's HashKV, in addition to each base, for 'restore drill' and 'backup verify' to compare with; or never; default: 1h")
+          "how often to record the source's HashKV, besides at each base, or never;"
+              + " 'restore drill' and 'backup verify' check against it; default: 1h")
   private Duration hashInterval = SourceHashPolicy.DEFAULT.interval().orElseThrow();
 
   @Option(
@@ -64,13 +68,13 @@ public final class BackupRunCommand implements Callable<Integer> {
       paramLabel = "MIB",
       converter = Converters.MebibytesAtMost.class,
       description =
-          "do not ask a member for HashKV if it has more MiB than this in use; hashing blocks its writes, about "
-              + "two seconds for each GiB; default: 256")
+          "skip HashKV on members with more than this many MiB in use; hashing blocks"
+              + " writes for about two seconds per GiB; default: 256")
   private long hashMaxSize = SourceHashPolicy.DEFAULT.maxBytes();
 
   @Option(
       names = "--until-caught-up",
-      description = "exit once everything that the cluster had at the start is stored")
+      description = "exit once the backup reaches the revision that the cluster had at the start")
   private boolean untilCaughtUp;
 
   @Override

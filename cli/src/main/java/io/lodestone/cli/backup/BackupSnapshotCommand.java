@@ -13,7 +13,8 @@ import picocli.CommandLine.Mixin;
     name = "snapshot",
     mixinStandardHelpOptions = true,
     description =
-        "Takes one full backup (a base) and exits. If an agent is running, it takes the base.",
+        "Takes one full backup (a base) and exits. If an agent is running, asks it to"
+            + " take the base.",
     footerHeading = "%nExample:%n",
     footer =
         "  lodestone backup snapshot --endpoints 10.0.0.1:2379 --repository file:/backups/prod")

@@ -27,9 +27,12 @@ import picocli.CommandLine.Option;
     name = "synthesize",
     mixinStandardHelpOptions = true,
     description = {
-      "Makes a new base out of the newest one and the log after it, without reading the source.",
-      "It is checked against an independently computed digest. Restores get shorter, and 'backup",
-      "expire' can delete the old base. Exits with 4 while an agent writes: the repository has one writer."
+      "Builds a new base from the newest base and the log after it, without contacting"
+          + " the cluster.",
+      "The result is checked against an independently computed digest. Restores get"
+          + " faster, and 'backup",
+      "expire' can delete the old base. Exits with 4 while an agent is writing, since"
+          + " a repository has only one writer."
     },
     footerHeading = "%nExample:%n",
     footer = "  lodestone backup synthesize --repository file:/backups/prod")

@@ -20,8 +20,10 @@ import picocli.CommandLine.Mixin;
     name = "verify",
     mixinStandardHelpOptions = true,
     description = {
-      "Reads every object of a repository, and checks every hash, every link of the chain and every record's place.",
-      "Then checks that the newest state for which the source returned a HashKV has the same hash here.",
+      "Reads every object in a repository, and checks its hash, its link in the chain"
+          + " and the order of its records.",
+      "Then recomputes the most recent HashKV recorded from the source, and checks"
+          + " that it matches.",
       "Records the result in the repository, and exits with 3 if anything is damaged."
     },
     footerHeading = "%nExample:%n",

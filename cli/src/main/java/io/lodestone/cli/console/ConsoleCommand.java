@@ -37,9 +37,11 @@ import picocli.CommandLine.Spec;
     name = "console",
     mixinStandardHelpOptions = true,
     description = {
-      "Shows clusters, keys, backups and migrations in a browser, at any moment of their past.",
-      "Prints a link that lets one person in, unless the settings have users or a provider. Listens on loopback, unless",
-      "told otherwise. Runs until it is stopped (SIGTERM)."
+      "Serves a web console for clusters, keys, backups and migrations, including"
+          + " their history.",
+      "Prints a one-time login link unless the settings define users or an identity"
+          + " provider. Listens on loopback by",
+      "default. Runs until it is stopped (SIGTERM)."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -60,20 +62,22 @@ public final class ConsoleCommand implements Callable<Integer> {
       names = "--config",
       paramLabel = "FILE",
       description =
-          "an agent's settings, for all its clusters, with users and TLS below 'console': see docs/guides/console.md")
+          "an agent's settings file; shows all its clusters, and reads users and TLS from"
+              + " 'console' (see docs/guides/console.md)")
   private Optional<Path> configFile = Optional.empty();
 
   @Option(
       names = "--listen",
       paramLabel = "HOST:PORT",
-      description = "where to serve; port 0 takes any; default: 127.0.0.1:9380")
+      description = "address to listen on; port 0 picks a free port; default: 127.0.0.1:9380")
   private Optional<InetSocketAddress> listen = Optional.empty();
 
   @Option(
       names = "--audit-log",
       paramLabel = "FILE",
       description =
-          "where every change is recorded; default: ~/.local/state/lodestone/console-audit.jsonl")
+          "file in which every change is recorded; default:"
+              + " ~/.local/state/lodestone/console-audit.jsonl")
   private Optional<Path> auditLog = Optional.empty();
 
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
@@ -91,7 +95,7 @@ public final class ConsoleCommand implements Callable<Integer> {
   @Option(
       names = "--kubeconfig",
       paramLabel = "FILE",
-      description = "reaches the API server through which Kubernetes' objects are brought back")
+      description = "kubeconfig of the API server through which Kubernetes objects are restored")
   private Optional<Path> kubeconfig = Optional.empty();
 
   @Mixin private final OutputOption output = new OutputOption();
@@ -120,7 +124,7 @@ public final class ConsoleCommand implements Callable<Integer> {
         throw new ParameterException(
             command.commandLine(),
             given.longestName()
-                + " is for one cluster without --config; the file has its own settings");
+                + " cannot be used with --config, which has its own settings for each cluster");
       }
     }
     return new ConsoleConfigFile(file, System.getenv(), MigrationSettings::read).read();

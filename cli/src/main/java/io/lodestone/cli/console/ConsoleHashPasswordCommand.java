@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
     mixinStandardHelpOptions = true,
     description = {
       "Prints the bcrypt hash of a password, for a user in the console's settings.",
-      "Asks for the password, or reads the first line of standard input."
+      "Prompts for the password, or reads the first line of standard input."
     },
     footerHeading = "%nExamples:%n",
     footer = {

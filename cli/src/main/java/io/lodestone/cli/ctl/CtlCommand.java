@@ -22,8 +22,10 @@ import picocli.CommandLine.Unmatched;
     name = CtlCommand.NAME,
     mixinStandardHelpOptions = true,
     description = {
-      "Does what etcdctl does, with its commands, flags, variables, output and exit codes.",
-      "Alone, it opens a shell that completes keys and can look at any moment of a backup.",
+      "Replaces etcdctl, with the same commands, flags, environment variables, output"
+          + " and exit codes.",
+      "Without arguments, opens a shell that completes keys and can browse any point"
+          + " in a backup.",
       "'lodestone ctl help' lists its commands and flags."
     },
     footerHeading = "%nExamples:%n",

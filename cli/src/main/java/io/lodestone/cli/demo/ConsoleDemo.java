@@ -43,7 +43,7 @@ final class ConsoleDemo {
     try (DemoStage stage = new DemoStage(program, out);
         Closer parts = Closer.create()) {
       Path folder = stage.folder("console");
-      stage.print("Three clusters under writes, an agent, a replica and a migration");
+      stage.print("Three busy clusters, an agent, a replica and a migration");
       EmbeddedCluster shop = EmbeddedCluster.of(3).folder(folder.resolve("shop")).start();
       parts.register(shop::close);
       String staging = store(parts, folder.resolve("staging"));
@@ -86,7 +86,8 @@ final class ConsoleDemo {
                   links)
               ::close);
       stage.print(
-          "In a moment, somebody deletes /config/payments/ of 'shop'. Find it under Changes, and bring it back. Ctrl+C ends the demo.");
+          "In a moment, someone will delete /config/payments/ in 'shop'. Find it under"
+              + " Changes and restore it. Press Ctrl+C to end the demo.");
       write(shoppers, testers, stopped);
     }
   }
@@ -154,7 +155,7 @@ final class ConsoleDemo {
     while (!hasBase(repository) && !stopped.await(WRITE_EVERY_MILLIS, TimeUnit.MILLISECONDS)) {
       if (Instant.now().isAfter(deadline)) {
         throw new LodestoneException(
-            "the agent takes no base",
+            "the agent did not take a base",
             "the demo ends here; run 'lodestone demo' to see the agent's message");
       }
     }

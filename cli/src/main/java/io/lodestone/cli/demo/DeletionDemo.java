@@ -61,7 +61,7 @@ final class DeletionDemo {
 
   /** Writes to a store that is backed up, and then deletes all its keys. */
   private Before everythingIsDeleted(Report report) throws IOException, InterruptedException {
-    stage.print("A store, writers on it, and an agent that backs it up");
+    stage.print("Starting a store, clients that write to it, and an agent that backs it up");
     try (ServedStore store = ServedStore.start(folder.resolve("store"));
         ChildProcess agent =
             stage.start(
@@ -83,14 +83,15 @@ final class DeletionDemo {
       stage.print(
           String.format(
               Locale.ROOT,
-              "\nThe accident: somebody deletes all %d keys, at revision %d",
+              "\nThe accident: someone deletes all %d keys at revision %d",
               state.keys(),
               deleted));
       double captured;
       try (ObjectStore backups = ObjectStores.open(repository)) {
         captured = stage.awaitCaptured(deleted, backups, agent).toMillis() / 1000.0;
       }
-      stage.print(String.format(Locale.ROOT, "  the backup knows of it %.1f s later", captured));
+      stage.print(
+          String.format(Locale.ROOT, "  the backup has the deletion %.1f s later", captured));
       report
           .fact("keys", state.keys())
           .fact("deletedAtRevision", deleted)
@@ -108,7 +109,7 @@ final class DeletionDemo {
 
   private boolean intoAStore(Before before, Report report)
       throws IOException, InterruptedException {
-    stage.print("\nBack to the revision before, into a store");
+    stage.print("\nRestoring the revision before it into a store");
     Path target = folder.resolve("again");
     JsonNode restored =
         restore(
@@ -121,7 +122,8 @@ final class DeletionDemo {
 
   private boolean intoEtcd(EtcdRelease release, Before before, Report report)
       throws IOException, InterruptedException {
-    stage.print("\nThe same into a data directory of stock etcd " + release.version());
+    stage.print(
+        "\nRestoring the same revision into a data directory for stock etcd " + release.version());
     Path target = folder.resolve("etcd");
     EtcdCluster.Plan plan = EtcdCluster.of(release, target);
     JsonNode restored = restore(before, DemoStage.restoreOf(repository, plan, target));
@@ -137,7 +139,7 @@ final class DeletionDemo {
     stage.print(
         String.format(
             Locale.ROOT,
-            "  %d keys again; HashKV was %s and is %s",
+            "  %d keys are back; HashKV was %s and is %s",
             after.keys(),
             before.state().hashText(),
             after.hashText()));

@@ -27,9 +27,8 @@ final class Demo {
       if (stock.isPresent()) {
         equal &= new DisasterDemo(stage, stock.get()).play(report);
       } else {
-        stage.print(
-            "\nThere is no stock etcd on this machine, so it ends here. With one installed,");
-        stage.print("next, the demo destroys a cluster of three, and brings it back.");
+        stage.print("\nStock etcd is not installed, so the demo ends here. If you install it,");
+        stage.print("the demo goes on to destroy a three-member cluster and restore it.");
       }
       stage.print("");
       return report.fact("equal", equal);

@@ -23,10 +23,14 @@ import picocli.CommandLine.Spec;
     name = "demo",
     mixinStandardHelpOptions = true,
     description = {
-      "Shows the main job on this machine, within about a minute: backup, accident, restore, replica.",
-      "Starts a store under writes, backs it up, deletes everything, and restores the moment before, into a store and",
-      "into a directory that stock etcd starts from; then a replica follows a store and takes its place. Where stock",
-      "etcd is installed, a cluster of three loses all its disks and comes back from files and from a local S3 server.",
+      "Demonstrates a backup, an accident, a restore and a replica on this machine, in"
+          + " about a minute.",
+      "Starts a busy store, backs it up, deletes everything, and restores the moment"
+          + " before, both into a store and",
+      "into a data directory for stock etcd. Then a replica follows a store and"
+          + " replaces it. If stock",
+      "etcd is installed, a three-member cluster also loses all its disks and is"
+          + " restored from files and from a local S3 server.",
       "Uses loopback and a temporary folder."
     },
     footerHeading = "%nExamples:%n",
@@ -42,7 +46,8 @@ public final class DemoCommand implements Callable<Integer> {
   @Option(
       names = "--console",
       description =
-          "serve the console instead, with busy clusters, their backups, a replica and a migration, until stopped (Ctrl+C)")
+          "instead, serve the console with busy clusters, their backups, a replica and a"
+              + " migration, until stopped (Ctrl+C)")
   private boolean console;
 
   @Override

@@ -75,7 +75,7 @@ final class DemoStage implements AutoCloseable {
       Optional<JsonNode> report = report(process);
       if (report.isEmpty()) {
         throw new LodestoneException(
-            process.output(), "the demo ends here; the message above is the command's");
+            process.output(), "the demo ends here; see the command's message above");
       }
       return report.get();
     }
@@ -119,8 +119,8 @@ final class DemoStage implements AutoCloseable {
     while (captured(backups) < revision) {
       if (agent.endsWithin(POLL_INTERVAL) || System.nanoTime() - start > TIMEOUT.toNanos()) {
         throw new LodestoneException(
-            "the agent does not capture revision " + revision + ":\n" + agent.output(),
-            "the demo ends here; the message above is the agent's");
+            "the agent did not back up revision " + revision + ":\n" + agent.output(),
+            "the demo ends here; see the agent's message above");
       }
     }
     return Duration.ofNanos(System.nanoTime() - start);

@@ -109,7 +109,7 @@ final class DisasterDemo {
     stage.print(
         String.format(
             Locale.ROOT,
-            "\nA cluster of three members of stock etcd %s, writers on it, and %s",
+            "\nStarting a three-member cluster of stock etcd %s, clients that write to it, and %s",
             release.version(),
             stores.size() == 1 ? "an agent" : "two agents"));
     ClusterStateLog states = new ClusterStateLog();
@@ -135,7 +135,7 @@ final class DisasterDemo {
       stage.print(
           String.format(
               Locale.ROOT,
-              "\nThe disaster: every member is killed under %d writes, and its disk deleted",
+              "\nThe disaster: after %d writes, every member is killed and its disk is wiped",
               writers.writes()));
       for (EtcdMember member : cluster.members()) {
         member.kill();

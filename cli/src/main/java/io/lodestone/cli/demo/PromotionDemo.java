@@ -43,7 +43,7 @@ final class PromotionDemo {
 
   /** Plays the act, and adds a row to the report. Returns whether the hashes agree. */
   boolean play(Report report) throws IOException, InterruptedException {
-    stage.print("\nA live copy of a store under writes");
+    stage.print("\nStarting a replica of a busy store");
     Last last = follow();
     stage.print("\nThe store is gone; its replica takes its place");
     stage.run(
@@ -98,8 +98,8 @@ final class PromotionDemo {
     while (!stage.succeeds(startReplica(store, "status"))) {
       if (!following.isAlive() || System.nanoTime() - deadline > 0) {
         throw new LodestoneException(
-            "the replica does not start:\n" + following.output(),
-            "the demo ends here; the message above is the replica's");
+            "the replica did not start:\n" + following.output(),
+            "the demo ends here; see the replica's message above");
       }
     }
   }

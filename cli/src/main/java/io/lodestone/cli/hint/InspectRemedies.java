@@ -10,8 +10,8 @@ final class InspectRemedies {
 
   static String text(InspectionRemedy remedy) {
     return switch (remedy) {
-      case NAME_ENDPOINTS -> "name them with --endpoints";
-      case SCAN_LONGER -> "raise --scan-time, or name a --prefix";
+      case NAME_ENDPOINTS -> "pass them with --endpoints";
+      case SCAN_LONGER -> "raise --scan-time, or set --prefix";
       case RECLAIM -> "'lodestone reclaim' frees space in one step";
       case COMPARE_ANYWAY -> "'lodestone inspect consistency' compares them anyway";
     };

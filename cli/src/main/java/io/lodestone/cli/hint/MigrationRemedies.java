@@ -10,28 +10,29 @@ final class MigrationRemedies {
 
   static String text(MigrationRemedy remedy) {
     return switch (remedy) {
-      case RUN -> "'lodestone migrate run' begins or continues it";
+      case RUN -> "'lodestone migrate run' starts or resumes it";
       case STATUS -> "'lodestone migrate status' shows its state";
-      case CUTOVER -> "'lodestone migrate cutover' asks for the cutover";
-      case ABORT -> "'lodestone migrate abort' gives it up";
-      case ROLLBACK -> "'lodestone migrate rollback' takes the cutover back";
-      case MERGE -> "'lodestone migrate rollback --merge' goes back key by key";
+      case CUTOVER -> "'lodestone migrate cutover' requests the cutover";
+      case ABORT -> "'lodestone migrate abort' aborts it";
+      case ROLLBACK -> "'lodestone migrate rollback' reverts the cutover";
+      case MERGE -> "'lodestone migrate rollback --merge' rolls back key by key";
       case VERIFY -> "'lodestone migrate verify' compares both sides";
       case COPY -> "'lodestone migrate copy' copies keys";
-      case DIRECTORY -> "--dir names the migration's directory";
+      case DIRECTORY -> "--dir sets the migration directory";
       case FENCE_COMMAND -> "use --fence hook with --fence-command";
       case ALARM_FENCE -> "use --fence alarm";
       case WRITE_DATA -> "use --to-data-dir or --to-store-dir";
       case LATE_SEED -> "use --late-seed";
       case BY_LOG -> "use --by-log";
       case BY_MEMBERS -> "use --by-members";
-      case PEER_CERTIFICATE -> "--to-peer-cacert, --to-peer-cert and --to-peer-key name the files";
-      case START_COMMAND -> "--start-command names it";
-      case STOP_COMMAND -> "--stop-command names the stop command";
-      case CLUSTER_TOKEN -> "--to-initial-cluster-token sets it";
+      case PEER_CERTIFICATE ->
+          "pass the files with --to-peer-cacert, --to-peer-cert and --to-peer-key";
+      case START_COMMAND -> "set it with --start-command";
+      case STOP_COMMAND -> "set the stop command with --stop-command";
+      case CLUSTER_TOKEN -> "set it with --to-initial-cluster-token";
       case LARGER_HEAP -> "LODESTONE_JAVA_OPTS=-Xmx2g enlarges the heap";
-      case CHECKPOINT_KEY -> "--checkpoint-key names the key";
-      case MAX_TXN_OPS -> "--max-txn-ops sets it";
+      case CHECKPOINT_KEY -> "set the key with --checkpoint-key";
+      case MAX_TXN_OPS -> "set it with --max-txn-ops";
       case DESTINATION_PREFIX -> "--to-prefix sets the destination's prefix";
       case V2_AGAIN -> "--again replaces the keys";
     };

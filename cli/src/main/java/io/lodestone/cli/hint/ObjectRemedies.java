@@ -13,13 +13,14 @@ final class ObjectRemedies {
 
   static String text(ObjectRemedy remedy) {
     return switch (remedy) {
-      case READ_EARLIER_VERSION -> "name the point with --at ('backup history' lists the versions)";
-      case READ_RAW -> "--raw shows the bytes of the key";
-      case NAME_ENCRYPTION_CONFIG -> "name it with --encryption-provider-config";
+      case READ_EARLIER_VERSION ->
+          "choose the point with --at ('backup history' lists the versions)";
+      case READ_RAW -> "--raw shows the stored bytes";
+      case NAME_ENCRYPTION_CONFIG -> "pass it with --encryption-provider-config";
       case NAME_KUBECONFIG -> "use --kubeconfig";
       case NAME_CONTEXT -> "use --context";
       case APPLY_WITH_KUBECTL -> "lodestone backup get ... --for-apply | kubectl apply -f -";
-      case OVERWRITE -> "--overwrite changes it back";
+      case OVERWRITE -> "--overwrite reverts it";
     };
   }
 }

@@ -12,11 +12,11 @@ final class ReclaimRemedies {
 
   static String text(ReclaimRemedy remedy) {
     return switch (remedy) {
-      case NAME_ENDPOINTS -> "name them with --endpoints";
+      case NAME_ENDPOINTS -> "pass them with --endpoints";
       case FIND_LARGE_KEYS ->
-          "'lodestone inspect keys' shows what takes the space; etcd's flag is --quota-backend-bytes";
-      case BACK_UP ->
-          "'lodestone backup run' backs it up; --ignore-backup compacts without regard to it";
+          "'lodestone inspect keys' shows what uses the space; etcd's flag is"
+              + " --quota-backend-bytes";
+      case BACK_UP -> "'lodestone backup run' backs it up; --ignore-backup compacts anyway";
       case NAME_QUOTA -> "give --quota-bytes";
       case KEEP_LESS -> "give --keep-revisions 0";
     };

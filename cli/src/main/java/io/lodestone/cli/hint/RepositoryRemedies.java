@@ -17,16 +17,16 @@ final class RepositoryRemedies {
       case TAKE_BASE -> "'lodestone backup snapshot' takes a base";
       case RUN_DRILL -> "'lodestone restore drill' runs a drill";
       case DESCRIBE -> "'lodestone backup describe' shows what can be restored";
-      case VERIFY -> "'lodestone backup verify' names all damage";
+      case VERIFY -> "'lodestone backup verify' lists all damage";
       case LIST_LINEAGES -> "'lodestone backup list' shows the lineages";
       case NAME_LINEAGE -> "choose with --lineage";
       case COMPARE_REVISIONS ->
-          "'lodestone backup history' and 'backup diff' show what changed between two";
+          "'lodestone backup history' and 'backup diff' show what changed between two points";
       case ACCEPT -> "'lodestone backup accept' accepts it";
       case INSPECT -> "run 'lodestone inspect'";
-      case NAME_KEYSET -> "name it with --keyset or LODESTONE_KEYSET";
+      case NAME_KEYSET -> "pass it with --keyset or LODESTONE_KEYSET";
       case NAME_KEYSET_FILE -> "for example --keyset /path";
-      case MAKE_KEYSET -> "'lodestone backup keygen' makes one";
+      case MAKE_KEYSET -> "'lodestone backup keygen' creates one";
       case ROTATE_KEYSET -> "'lodestone backup keygen --rotate' adds one";
     };
   }

@@ -13,14 +13,14 @@ final class RestoreRemedies {
 
   static String text(RestoreRemedy remedy) {
     return switch (remedy) {
-      case READ_MEMBER_DIRECTORY -> "a member's data directory goes with --from-member-dir";
-      case WRITE_ALL_MEMBERS -> "leave --name out to write all";
-      case SKIP_LEASED_KEYS -> "leave out --with-leases";
-      case CHOOSE_POINT -> "name the point with --to-revision or --to-time";
-      case NAME_AGE_IDENTITY -> "name it with --age-identity or LODESTONE_AGE_IDENTITY";
-      case CHOOSE_UNPACK_DIRECTORY -> "name the directory with --unpack-dir";
+      case READ_MEMBER_DIRECTORY -> "for a member's data directory, use --from-member-dir";
+      case WRITE_ALL_MEMBERS -> "omit --name to write all of them";
+      case SKIP_LEASED_KEYS -> "omit --with-leases";
+      case CHOOSE_POINT -> "choose the point with --to-revision or --to-time";
+      case NAME_AGE_IDENTITY -> "pass it with --age-identity or LODESTONE_AGE_IDENTITY";
+      case CHOOSE_UNPACK_DIRECTORY -> "set the directory with --unpack-dir";
       case IMPORT_SNAPSHOTS -> "'lodestone backup import SNAPSHOT --repository URI' does that";
-      case NAME_ETCD_VERSION -> "name it with --etcd-version";
+      case NAME_ETCD_VERSION -> "set it with --etcd-version";
       case NAME_MEMBERS -> "give --initial-cluster m1=http://10.0.0.1:2380,m2=...";
     };
   }
@@ -33,12 +33,12 @@ final class RestoreRemedies {
 
   static String text(MemberRemedy remedy) {
     return switch (remedy) {
-      case NAME_WAL_DIRECTORY -> "name the log's directory with --from-wal-dir DIR";
+      case NAME_WAL_DIRECTORY -> "pass the WAL directory with --from-wal-dir DIR";
     };
   }
 
   static String text(DatabaseAloneRemedy remedy) {
-    return "read the database alone with --skip-hash-check --from-snapshot-file "
+    return "to read only the database, use --skip-hash-check --from-snapshot-file "
         + remedy.database();
   }
 }

@@ -70,8 +70,9 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Checks a cluster for problems, and with --repository its backups too. Changes nothing.",
-      "Inspects health, alarms, consistency, backup, requests and keys. Exit code 3 if there is a problem, 0 for",
-      "warnings only."
+      "Inspects health, alarms, consistency, backup, requests and keys. Exits with 3"
+          + " if there is a problem, and with 0 if there are",
+      "only warnings."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -89,9 +90,10 @@ public final class InspectCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "WHAT",
       description =
-          "any of health, alarms, consistency, backup, requests, keys. The last three read the --repository; without one, "
-              + "requests and keys read the cluster if they are named. Default: all, but members "
-              + "with more than 256 MiB in use are not compared, since they answer no writes meanwhile")
+          "any of health, alarms, consistency, backup, requests, keys. The last three read"
+              + " --repository; without one, requests and keys read the cluster, but only if you"
+              + " name them. Default: all, except that members with more than 256 MiB in use are"
+              + " not compared, since hashing blocks their writes")
   private List<String> wanted = List.of();
 
   @Spec private CommandSpec command;
@@ -120,14 +122,14 @@ public final class InspectCommand implements Callable<Integer> {
       names = "--max-backup-age",
       paramLabel = "TIME",
       defaultValue = "5m",
-      description = "how old the newest restorable point may be; default: 5m")
+      description = "maximum age of the newest restorable point; default: 5m")
   private Duration maxBackupAge = Duration.ofMinutes(5);
 
   @Option(
       names = "--max-proof-age",
       paramLabel = "TIME",
       defaultValue = "168h",
-      description = "how old the last drill may be; default: 168h, a week")
+      description = "maximum age of the last drill; default: 168h (a week)")
   private Duration maxProofAge = Duration.ofDays(7);
 
   @Option(
@@ -136,7 +138,8 @@ public final class InspectCommand implements Callable<Integer> {
       defaultValue = "10000",
       converter = Converters.Positive.class,
       description =
-          "how many of the newest revisions of a backup to count requests by; default: 10000")
+          "how many of the backup's newest revisions the 'requests' inspection analyzes;"
+              + " default: 10000")
   private long revisions = 10_000;
 
   @Option(
@@ -144,7 +147,8 @@ public final class InspectCommand implements Callable<Integer> {
       paramLabel = "TIME",
       defaultValue = "30s",
       description =
-          "how long the inspection 'keys' may read the cluster; it says so if that is not enough; default: 30s")
+          "how long the 'keys' inspection may scan the cluster; it reports an incomplete"
+              + " scan; default: 30s")
   private Duration scanTime = Duration.ofSeconds(30);
 
   @Option(
@@ -152,13 +156,14 @@ public final class InspectCommand implements Callable<Integer> {
       paramLabel = "TIME",
       defaultValue = "5s",
       description =
-          "how long the inspection 'requests' watches the cluster, or the clients of proxies; default: 5s")
+          "how long the 'requests' inspection watches the cluster, or the clients of"
+              + " proxies; default: 5s")
   private Duration watchTime = Duration.ofSeconds(5);
 
   @Option(
       names = "--prefix",
       paramLabel = "P",
-      description = "the inspections 'keys' and 'requests' read only keys that begin with P")
+      description = "limit the 'keys' and 'requests' inspections to keys with prefix P")
   private Optional<ByteString> prefix = Optional.empty();
 
   @Mixin private final OutputOption output = new OutputOption();
@@ -242,13 +247,13 @@ public final class InspectCommand implements Callable<Integer> {
   private Optional<String> misuse() {
     for (String name : wanted) {
       if (name.equals("backup") && repository.isEmpty()) {
-        return Optional.of("'backup' looks at backups: name their --repository");
+        return Optional.of("the 'backup' inspection needs --repository");
       }
       if (!OF_BACKUPS.contains(name) && !OF_CLUSTERS.contains(name)) {
         return Optional.of(
-            "there is no inspection '"
+            "unknown inspection '"
                 + name
-                + "'; there are "
+                + "'; choose from "
                 + String.join(", ", OF_CLUSTERS)
                 + ", "
                 + String.join(", ", OF_BACKUPS));
@@ -260,7 +265,8 @@ public final class InspectCommand implements Callable<Integer> {
         .findFirst()
         .map(
             option ->
-                option + " is for a running cluster: name keys or requests, and no --repository");
+                option
+                    + " applies to a running cluster: select keys or requests, and omit --repository");
   }
 
   /** A backup that cannot be read is a finding in the report, with all the others. */
@@ -318,7 +324,10 @@ public final class InspectCommand implements Callable<Integer> {
       } catch (StoreException e) {
         return Optional.of(connection.clusterId());
       } catch (UnavailableException e) {
-        log().atDebug().setCause(e).log("a member does not return its cluster id; asking the next");
+        log()
+            .atDebug()
+            .setCause(e)
+            .log("a member did not return its cluster ID; trying the next one");
       }
     }
     return Optional.empty();

@@ -27,7 +27,8 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description = {
       "Shows what a backup agent's scheduled inspections have found, newest first.",
-      "Does not ask the cluster. Exit code 3 if a record cannot be read, else 0, whatever was found."
+      "Does not contact the cluster. Exits with 3 if a record cannot be read, and"
+          + " otherwise with 0, whatever was found."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -47,7 +48,7 @@ public final class InspectHistoryCommand implements Callable<Integer> {
       description = "how many runs to show; 100 are kept; default: 20")
   private long limit = 20;
 
-  @Option(names = "--all", description = "also show what was fine")
+  @Option(names = "--all", description = "also show the checks that passed")
   private boolean all;
 
   @Mixin private final OutputOption output = new OutputOption();

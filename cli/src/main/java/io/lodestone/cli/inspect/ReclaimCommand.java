@@ -39,8 +39,9 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Frees space in a cluster: compacts, defragments, and disarms the NOSPACE alarm.",
-      "Shows its plan and asks first. Never compacts past the backup in --repository, and deletes no current key.",
-      "One member pauses at a time, and the leader hands over before its turn."
+      "Shows its plan and asks first. Never compacts past the backup in --repository,"
+          + " and never deletes current keys.",
+      "Members pause one at a time, and the leader transfers leadership before its turn."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -64,41 +65,44 @@ public final class ReclaimCommand implements Callable<Integer> {
 
   @Option(
       names = "--ignore-backup",
-      description = "compact even what the backup does not have yet, which gives it a gap")
+      description =
+          "also compact revisions that are not backed up yet, which leaves a gap in the backup")
   private boolean ignoreBackup;
 
   @Option(
       names = "--keep-revisions",
       paramLabel = "N",
       description =
-          "keep the history of the last N revisions; default: 1000, but none during the alarm or above 80 %% of the quota")
+          "keep the history of the last N revisions; default: 1000, or none while the"
+              + " alarm is raised or usage is above 80 %% of the quota")
   private Optional<Long> keepRevisions = Optional.empty();
 
   @Option(
       names = "--revision",
       paramLabel = "N",
       converter = Converters.Positive.class,
-      description = "compact at this revision at most")
+      description = "do not compact beyond this revision")
   private Optional<Long> revision = Optional.empty();
 
   @Option(
       names = "--above",
       paramLabel = "PERCENT",
       description =
-          "do nothing unless the alarm is raised or a member has reached this share of its quota")
+          "do nothing unless the alarm is raised or a member has reached this percentage"
+              + " of its quota")
   private Optional<Integer> above = Optional.empty();
 
   @Option(
       names = "--quota-bytes",
       paramLabel = "N",
       converter = Converters.Bytes.class,
-      description = "the quota of members that report none")
+      description = "the quota to assume for members that do not report one")
   private Optional<Long> quotaBytes = Optional.empty();
 
-  @Option(names = "--dry-run", description = "show the plan, and change nothing")
+  @Option(names = "--dry-run", description = "show the plan without changing anything")
   private boolean dryRun;
 
-  @Option(names = "--yes", description = "do not ask")
+  @Option(names = "--yes", description = "do not ask for confirmation")
   private boolean confirmed;
 
   @Mixin private final OutputOption output = new OutputOption();
@@ -132,7 +136,7 @@ public final class ReclaimCommand implements Callable<Integer> {
   private void checkUsage() {
     if (keepRevisions.isPresent() && revision.isPresent()) {
       throw new ParameterException(
-          command.commandLine(), "give either --keep-revisions or --revision");
+          command.commandLine(), "--keep-revisions and --revision cannot be used together");
     }
     if (keepRevisions.orElse(0L) < 0) {
       throw new ParameterException(command.commandLine(), "--keep-revisions cannot be negative");
@@ -167,7 +171,7 @@ public final class ReclaimCommand implements Callable<Integer> {
       }
     }
     throw new LodestoneException(
-        "nothing was changed, since nobody has confirmed the plan", "answer yes, or give --yes");
+        "nothing was changed, because the plan was not confirmed", "answer yes, or pass --yes");
   }
 
   private Report report(ReclaimPlan plan, Optional<ReclaimResult> result) {

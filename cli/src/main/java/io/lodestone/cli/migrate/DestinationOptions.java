@@ -28,13 +28,13 @@ final class DestinationOptions {
   @Option(
       names = "--to-cacert",
       paramLabel = "FILE",
-      description = "its CA; default: the source's --cacert")
+      description = "the destination's CA; default: the source's --cacert")
   private Optional<Path> caFile = Optional.empty();
 
   @Option(
       names = "--to-cert",
       paramLabel = "FILE",
-      description = "the client certificate for it; default: --cert")
+      description = "the client certificate for the destination; default: --cert")
   private Optional<Path> certificateFile = Optional.empty();
 
   @Option(names = "--to-key", paramLabel = "FILE", description = "its private key; default: --key")

@@ -13,9 +13,11 @@ import picocli.CommandLine.Mixin;
     name = "abort",
     mixinStandardHelpOptions = true,
     description = {
-      "Abandons a migration before its cutover: the source takes writes again, if it was fenced.",
-      "The destination and its data stay where they are, to be stopped and removed by hand. Asks the running migrate",
-      "run first."
+      "Aborts a migration before its cutover. If the source was fenced, it accepts"
+          + " writes again.",
+      "The destination and its data are left for you to stop and remove. If 'migrate"
+          + " run' is running, the request",
+      "goes to that process."
     },
     footerHeading = "%nExample:%n",
     footer = "  lodestone migrate abort --config migration.yaml")

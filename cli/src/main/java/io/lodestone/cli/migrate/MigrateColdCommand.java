@@ -34,10 +34,13 @@ import picocli.CommandLine.Spec;
     name = "cold",
     mixinStandardHelpOptions = true,
     description = {
-      "Loads the data of a stopped cluster into a running, empty one, through its API.",
-      "The source may be a snapshot file, a member's directory or a repository. Every revision keeps its number, one",
-      "transaction for each. Users and roles are not copied. It can be killed and run again. If the destination can",
-      "be started on new data, use lodestone restore instead, which is faster and keeps users."
+      "Loads the data of a stopped cluster into a running, empty cluster through its API.",
+      "The source can be a snapshot file, a member's data directory or a repository."
+          + " Each revision is replayed as one",
+      "transaction and keeps its number. Users and roles are not copied. You can kill"
+          + " the command and run it again. If you can",
+      "start the destination on a new data directory, use 'lodestone restore' instead:"
+          + " it is faster and keeps users."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -63,7 +66,7 @@ public final class MigrateColdCommand implements Callable<Integer> {
   @Option(
       names = {"--timeout", "--patience"},
       paramLabel = "TIME",
-      description = "how long the destination may be away; default: 10m")
+      description = "how long the destination may be unreachable; default: 10m")
   private Duration timeout = MigrationBuilder.DEFAULT_TIMEOUT;
 
   @Override

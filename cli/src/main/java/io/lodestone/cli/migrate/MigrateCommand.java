@@ -9,9 +9,10 @@ import picocli.CommandLine.ParentCommand;
     name = "migrate",
     mixinStandardHelpOptions = true,
     description = {
-      "Moves a running etcd cluster to a new one while clients write.",
-      "Every revision keeps its number, so that watches, leases and Kubernetes' resourceVersions stay valid; HashKV on",
-      "every member proves it."
+      "Moves a running etcd cluster to a new one while clients keep writing.",
+      "Every revision keeps its number, so watches, leases and Kubernetes"
+          + " resourceVersions stay valid. The result is verified with HashKV on",
+      "every member."
     },
     synopsisSubcommandLabel = "COMMAND",
     footerHeading = "%nExamples:%n",

@@ -29,10 +29,13 @@ import picocli.CommandLine.ParentCommand;
     name = "copy",
     mixinStandardHelpOptions = true,
     description = {
-      "Copies keys into a cluster that may have other data, and keeps the copy up to date until it is stopped.",
-      "Values and leases are copied, revisions are the destination's own. What is not at the source any more is deleted",
-      "below --to-prefix. It may be stopped, killed and started again anywhere: the destination remembers how far it",
-      "came, and lets only the newest run write."
+      "Copies keys into a cluster that may hold other data, and keeps them in sync"
+          + " until it is stopped.",
+      "Values and leases are copied, but revisions are not. Keys that no longer exist"
+          + " at the source are deleted",
+      "under --to-prefix. You can stop or kill it and restart it anywhere: the"
+          + " destination stores a",
+      "checkpoint, and accepts writes only from the newest run."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -54,20 +57,21 @@ public final class MigrateCopyCommand implements Callable<Integer> {
   @Option(
       names = "--prefix",
       paramLabel = "P",
-      description = "copy the keys that begin with this; default: all keys")
+      description = "copy the keys with this prefix; default: all keys")
   private ByteString prefix = ByteString.EMPTY;
 
   @Option(
       names = "--to-prefix",
       paramLabel = "P",
-      description = "what their prefix becomes; default: --prefix")
+      description = "the prefix to use at the destination; default: --prefix")
   private Optional<ByteString> toPrefix = Optional.empty();
 
   @Option(
       names = "--checkpoint-key",
       paramLabel = "KEY",
       description =
-          "where the destination remembers what it has; default: lodestone/copy/CLUSTER/PREFIX")
+          "the key at the destination that holds the checkpoint; default:"
+              + " lodestone/copy/CLUSTER/PREFIX")
   private Optional<ByteString> checkpointKey = Optional.empty();
 
   @Option(
@@ -75,22 +79,23 @@ public final class MigrateCopyCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "128",
       converter = Converters.Positive.class,
-      description = "the destination's own limit; default: ${DEFAULT-VALUE}")
+      description = "the destination's --max-txn-ops; default: ${DEFAULT-VALUE}")
   private long maxTxnOps;
 
   @Option(
       names = "--without-leases",
       description =
-          "copied keys stay until they are deleted; else this command keeps their leases alive")
+          "copy keys without their leases, so they stay until deleted; by default this"
+              + " command keeps their leases alive")
   private boolean withoutLeases;
 
-  @Option(names = "--once", description = "make both sides equal as of now, and exit")
+  @Option(names = "--once", description = "sync once and exit")
   private boolean once;
 
   @Option(
       names = {"--timeout", "--patience"},
       paramLabel = "DURATION",
-      description = "how long the destination may be away; default: 10m")
+      description = "how long the destination may be unreachable; default: 10m")
   private Duration timeout = Duration.ofMinutes(10);
 
   @Override

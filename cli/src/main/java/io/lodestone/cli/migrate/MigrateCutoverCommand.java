@@ -17,10 +17,12 @@ import picocli.CommandLine.Mixin;
     name = "cutover",
     mixinStandardHelpOptions = true,
     description = {
-      "Stops writes on the source, proves that both sides are equal, and sends the clients over.",
-      "Replays the last writes before the proof, and runs the command that sends the clients over after it. Asks the",
-      "running migrate run to do so, or does it itself if none is running.",
-      "If anything goes wrong before the proof, the source takes writes again."
+      "Stops writes on the source, verifies that both sides are equal, and switches"
+          + " the clients over.",
+      "Replays the last writes, compares both sides, and then runs --cutover-command."
+          + " If 'migrate run' is",
+      "running, that process performs the cutover; otherwise this command does.",
+      "If anything fails before the verification is complete, the source accepts" + " writes again."
     },
     footerHeading = "%nExample:%n",
     footer = "  lodestone migrate cutover --config migration.yaml")

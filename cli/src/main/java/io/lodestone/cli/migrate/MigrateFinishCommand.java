@@ -16,8 +16,10 @@ import picocli.CommandLine.Mixin;
     name = "finish",
     mixinStandardHelpOptions = true,
     description = {
-      "Completes a migration, and gives up the rollback that --keep-rollback has kept possible.",
-      "The source stays fenced, and can be switched off. Point the backup agent at the destination, if that is not done."
+      "Completes a migration, which ends the option to roll back that --keep-rollback"
+          + " provides.",
+      "The source stays fenced, and you can shut it down. Point the backup agent at"
+          + " the destination if you have not done so yet."
     },
     footerHeading = "%nExample:%n",
     footer = "  lodestone migrate finish --config migration.yaml")

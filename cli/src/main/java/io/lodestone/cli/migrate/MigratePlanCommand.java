@@ -19,7 +19,8 @@ import picocli.CommandLine.Mixin;
     name = "plan",
     mixinStandardHelpOptions = true,
     description = {
-      "Checks whether a migration can succeed, and changes nothing. Exit code 1 if it cannot."
+      "Checks whether a migration can succeed, without changing anything. Exits with 1"
+          + " if it cannot."
     },
     footerHeading = "%nExample:%n",
     footer = {

@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
     name = "receive",
     hidden = true,
     mixinStandardHelpOptions = true,
-    description = "Takes the data of a new member from migrate run --hosts, and starts it.",
+    description = "Receives a new member's data from 'migrate run --hosts', and starts the member.",
     footerHeading = "%nExample:%n",
     footer = "  lodestone migrate run --config migration.yaml --hosts new1,new2,new3")
 public final class MigrateReceiveCommand implements Callable<Integer> {

@@ -20,9 +20,12 @@ import picocli.CommandLine.Option;
     name = "rollback",
     mixinStandardHelpOptions = true,
     description = {
-      "Reverts a cutover: the destination is fenced, the source takes writes again, and --rollback-command is run.",
-      "With --keep-rollback, the destination's later writes are replayed on the source first, and verified.",
-      "Without it, or if clients still wrote to the source, that is refused; then --merge brings the destination's",
+      "Reverts a cutover: fences the destination, reopens the source for writes, and"
+          + " runs --rollback-command.",
+      "With --keep-rollback, writes made on the destination since the cutover are"
+          + " first replayed on the source and verified.",
+      "Without it, or if clients kept writing to the source, the rollback is refused."
+          + " Then use --merge to copy the destination's",
       "changes to the source key by key."
     },
     footerHeading = "%nExample:%n",
@@ -37,9 +40,10 @@ public final class MigrateRollbackCommand implements Callable<Integer> {
   @Option(
       names = "--merge",
       description =
-          "if the source cannot replay the destination's revisions, write what differs to it: keys that only "
-              + "one side has changed get that side's value; where both have, the destination's counts, and the "
-              + "source's is kept in overwritten.jsonl in --dir. The source continues above the destination's revision")
+          "if the source cannot replay the destination's revisions, merge the differences"
+              + " into it. A key changed on one side gets that side's value. If both sides"
+              + " changed it, the destination wins, and the source's value is saved in"
+              + " overwritten.jsonl in --dir. The source's revision continues above the destination's")
   private boolean merge;
 
   @Override

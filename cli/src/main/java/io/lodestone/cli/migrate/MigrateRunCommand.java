@@ -18,9 +18,8 @@ import picocli.CommandLine.ParentCommand;
     name = "run",
     mixinStandardHelpOptions = true,
     description = {
-      "Begins a migration, or continues one that was stopped or killed in any phase.",
-      "Writes the destination's data, waits until it is started, then follows the source until the cutover is asked",
-      "for."
+      "Starts a migration, or resumes one that was stopped or killed in any phase.",
+      "Writes the destination's data, waits for it to start, then follows the source until the cutover is requested."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -37,7 +36,7 @@ public final class MigrateRunCommand implements Callable<Integer> {
 
   @Option(
       names = "--cutover-when-steady",
-      description = "continue with the cutover without being asked")
+      description = "cut over automatically, without waiting for 'migrate cutover'")
   private boolean cutover;
 
   MigrateRunCommand() {

@@ -24,7 +24,8 @@ import picocli.CommandLine.Mixin;
     mixinStandardHelpOptions = true,
     description = {
       "Shows the phase of a migration, and how far the destination lags behind.",
-      "Shows the phases with their times, and at what rate the destination follows. Asks neither cluster."
+      "Includes the duration of each phase and the replay rate. Does not contact"
+          + " either cluster."
     },
     footerHeading = "%nExample:%n",
     footer = "  lodestone migrate status --config migration.yaml --output json")

@@ -25,10 +25,12 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description = {
       "Copies keys from etcd's v2 API to v3.",
-      "The source is etcd 3.4 or older, started with --enable-v2. A key /a/b becomes the key /a/b after --to-prefix;",
-      "what is left of a time to live, its own or its directory's, becomes a lease.",
-      "Writers must have stopped; if one has not, the command says so at the end. Hidden nodes (_name) are seen only",
-      "where --path names them."
+      "The source must be etcd 3.4 or older, started with --enable-v2. The v2 key /a/b"
+          + " becomes --to-prefix followed by /a/b, and",
+      "its remaining TTL, or that of its directory, becomes a lease.",
+      "Stop all writers first; the command reports at the end if it saw a write."
+          + " Hidden nodes (_name) are copied only",
+      "if --path names them."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -43,7 +45,8 @@ public final class MigrateV2Command implements Callable<Integer> {
       preprocessor = CommaList.class,
       paramLabel = "URL",
       description =
-          "client URLs of members that serve v2, comma-separated; the first that answers is read")
+          "client URLs of members that serve v2, comma-separated; the first that responds"
+              + " is used")
   private List<URI> members = List.of();
 
   @Option(
@@ -56,18 +59,19 @@ public final class MigrateV2Command implements Callable<Integer> {
   @Option(
       names = "--to-prefix",
       paramLabel = "P",
-      description = "what is put before each path in v3; default: nothing")
+      description = "the prefix to add to each path in v3; default: none")
   private ByteString prefix = ByteString.EMPTY;
 
   @Option(
       names = "--keep-directories",
-      description = "a directory becomes a key that ends with a slash and has no value")
+      description = "copy each directory as an empty key that ends with a slash")
   private boolean keepDirectories;
 
   @Option(
       names = "--again",
       description =
-          "the prefix has keys already: make them what v2 has now, and delete those that it does not have")
+          "allow existing keys under the prefix: update them to match v2, and delete those"
+              + " that v2 does not have")
   private boolean again;
 
   @Mixin private final ClusterOptions destination = new ClusterOptions();

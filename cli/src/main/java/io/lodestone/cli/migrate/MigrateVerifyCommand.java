@@ -32,9 +32,11 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description = {
       "Compares any two running clusters at one revision.",
-      "Compares HashKV on every member of both sides, leases, users and roles. If hashes differ, a digest over a",
-      "snapshot of each names the keys. Exit code 3 if they differ. A member of etcd answers no writes while it",
-      "computes its HashKV, about two seconds for each GiB."
+      "Compares leases, users, roles, and the HashKV of every member on both sides. If"
+          + " the hashes differ, it reads a",
+      "snapshot of each side to find the differing keys. Exits with 3 if the clusters"
+          + " differ. An etcd member blocks writes while it",
+      "computes its HashKV, for about two seconds per GiB."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -56,7 +58,8 @@ public final class MigrateVerifyCommand implements Callable<Integer> {
       paramLabel = "R",
       converter = Converters.Positive.class,
       description =
-          "compare at this revision; default: the newest, and a side that is stuck at an earlier one differs")
+          "compare at this revision; default: the newest, and a side that is stuck at an"
+              + " earlier one counts as different")
   private Optional<Long> revision = Optional.empty();
 
   @ArgGroup private Values values = new Values();
@@ -64,7 +67,8 @@ public final class MigrateVerifyCommand implements Callable<Integer> {
   @Option(
       names = "--kubernetes",
       description =
-          "also count Kubernetes' objects by type and namespace, with the newest resourceVersion of each")
+          "also count Kubernetes objects by type and namespace, with the newest"
+              + " resourceVersion of each")
   private boolean kubernetes;
 
   /** Selects the keys whose values are compared. */
@@ -78,7 +82,7 @@ public final class MigrateVerifyCommand implements Callable<Integer> {
         names = "--sample",
         paramLabel = "N",
         converter = Converters.Positive.class,
-        description = "the same for about N keys, chosen at random")
+        description = "compare a random sample of about N keys byte for byte")
     private Optional<Long> sample = Optional.empty();
 
     Optional<ValueComparison.Result> compare(ValueComparison comparison, long revision)

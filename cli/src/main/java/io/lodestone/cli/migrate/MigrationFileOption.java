@@ -18,7 +18,7 @@ final class MigrationFileOption {
       names = "--config",
       paramLabel = "FILE",
       preprocessor = SharedSettings.class,
-      description = "the YAML file of migrate run; options after it win")
+      description = "the YAML file used by 'migrate run'; options that follow it take precedence")
   @SuppressWarnings("UnusedVariable") // its preprocessor puts what the file says in its place
   private Optional<Path> config = Optional.empty();
 

@@ -33,7 +33,9 @@ final class MigrationProgress implements MigrationListener, AutoCloseable {
     LOG.atInfo()
         .addKeyValue("leaseGraceSeconds", leaseGrace.toSeconds())
         .addKeyValue("hint", Migration.BACKUP_REMINDER)
-        .log("the destination takes writes, and clients may move; keeping their leases meanwhile");
+        .log(
+            "the destination accepts writes and clients can switch; keeping their leases"
+                + " alive meanwhile");
   }
 
   @Override

@@ -51,14 +51,15 @@ public final class MigrationSettings {
       split = ",",
       preprocessor = CommaList.class,
       paramLabel = "NAME=URL",
-      description = "every member of the new cluster and its peer URL, as etcd's --initial-cluster")
+      description =
+          "every member of the new cluster and its peer URL, as in etcd's --initial-cluster")
   private List<String> initialCluster = List.of();
 
   @Option(
       names = "--to-initial-cluster-token",
       paramLabel = "TOKEN",
       defaultValue = "etcd-cluster",
-      description = "as etcd's flag; default: etcd-cluster")
+      description = "same as etcd's flag; default: etcd-cluster")
   private String token = "etcd-cluster";
 
   @Option(
@@ -70,62 +71,69 @@ public final class MigrationSettings {
   @Option(
       names = "--to-store-dir",
       paramLabel = "DIR",
-      description = "instead: the destination is a lodestone store; write its data directory")
+      description = "instead, write the data directory for a lodestone store")
   private Optional<Path> storeDir = Optional.empty();
 
   @Option(
       names = "--to-running",
       description =
-          "instead: the destination runs and is empty, and gets everything through its API, one transaction "
-              + "for each revision; users and roles come only with --copy-users")
+          "instead, replay everything into a running, empty destination through its API,"
+              + " one transaction per revision; users and roles are copied only with --copy-users")
   private boolean running;
 
   @Option(
       names = "--start-command",
       paramLabel = "COMMAND",
       description =
-          "starts the destination on the directories written, and returns; without it, start it yourself")
+          "command that starts the destination on the new data directories and returns;"
+              + " without it, start the destination yourself")
   private Optional<String> startCommand = Optional.empty();
 
   @Option(
       names = "--stop-command",
       paramLabel = "COMMAND",
       description =
-          "stops the destination, and returns; needed if it must be seeded again: the source turns out faster than the destination can replay, or an attempt with --late-seed failed")
+          "command that stops the destination and returns; needed to seed it again, if the"
+              + " source writes faster than the destination can replay or an attempt with"
+              + " --late-seed fails")
   private Optional<String> stopCommand = Optional.empty();
 
   @Option(
       names = "--late-seed",
       description =
-          "for a source that writes faster than a destination can replay: the destination is written and "
-              + "started only once the source is fenced, from a copy kept until then; writers wait for that")
+          "for a source that writes faster than a destination can replay: keep a local"
+              + " copy, and write and start the destination only after the source is fenced;"
+              + " writers wait meanwhile")
   private boolean lateSeed;
 
   @Option(
       names = "--fence",
       paramLabel = "HOW",
       description =
-          "how writes on the source are stopped for the cutover: alarm (a CORRUPT alarm, which monitoring "
-              + "will report; default), auth (roles lose their permissions to write; root does not, and leases "
-              + "still expire), hook (--fence-command), or none (you have stopped the writers)")
+          "how to stop writes on the source for the cutover: alarm (the default; raises a"
+              + " CORRUPT alarm, which your monitoring will report), auth (revokes write"
+              + " permissions from roles; root can still write, and leases still expire), hook"
+              + " (runs --fence-command), or none (you stop the writers yourself)")
   private FenceKind fence = MigrationBuilder.DEFAULT_FENCE;
 
   @Option(
       names = "--fence-command",
       paramLabel = "COMMAND",
-      description = "stops the writers, and returns")
+      description = "command that stops the writers and returns")
   private Optional<String> fenceCommand = Optional.empty();
 
   @Option(
       names = "--unfence-command",
       paramLabel = "COMMAND",
-      description = "lets them continue if the cutover is abandoned")
+      description = "command that lets the writers continue if the cutover is aborted")
   private Optional<String> unfenceCommand = Optional.empty();
 
   @Option(
       names = "--cutover-command",
       paramLabel = "COMMAND",
-      description = "sends the clients to the destination: DNS, load balancer, configuration")
+      description =
+          "command that points the clients at the destination, for example through DNS, a"
+              + " load balancer or their configuration")
   private Optional<String> cutoverCommand = Optional.empty();
 
   @Option(
@@ -134,34 +142,36 @@ public final class MigrationSettings {
       preprocessor = CommaList.class,
       paramLabel = "URL",
       description =
-          "every lodestone proxy of the clients, comma-separated: they hold writes at a cutover or rollback, and "
-              + "are then switched; https:// for TLS with the source's options")
+          "all lodestone proxies that the clients use, comma-separated; they hold writes"
+              + " during a cutover or rollback and are then switched; https:// uses the source's"
+              + " TLS options")
   private List<String> proxies = List.of();
 
   @Option(
       names = "--proxy-token-file",
       paramLabel = "FILE",
-      description = "file with their admin token")
+      description = "file with the proxies' admin token")
   private Optional<Path> proxyTokenFile = Optional.empty();
 
   @Option(
       names = "--rollback-command",
       paramLabel = "COMMAND",
-      description = "sends them back to the source")
+      description = "command that points the clients back at the source")
   private Optional<String> rollbackCommand = Optional.empty();
 
   @Option(
       names = {"--keep-rollback", "--keep-way-back"},
       description =
-          "after the cutover, keep running and record the destination's writes, so that migrate rollback "
-              + "loses nothing; ends with migrate rollback or migrate finish")
+          "keep running after the cutover and record the destination's writes, so that"
+              + " 'migrate rollback' loses nothing; ends with 'migrate rollback' or 'migrate finish'")
   private boolean keepWayBack;
 
   @Option(
       names = {"--timeout", "--patience"},
       paramLabel = "TIME",
       description =
-          "how long to wait for the destination to be started or to come back, and for a command; default: 10m")
+          "how long to wait for the destination to start or come back, and for each"
+              + " command; default: 10m")
   private Duration timeout = MigrationBuilder.DEFAULT_TIMEOUT;
 
   @Option(
@@ -182,7 +192,8 @@ public final class MigrationSettings {
       names = "--listen",
       paramLabel = "HOST:PORT",
       description =
-          "where migrate run serves /metrics for Prometheus; port 0 takes any; default: nowhere")
+          "address on which 'migrate run' serves /metrics for Prometheus; port 0 picks a"
+              + " free port; default: off")
   private Optional<InetSocketAddress> listen = Optional.empty();
 
   /** Reads a settings file as {@code migrate run --config} does. */
@@ -199,7 +210,7 @@ public final class MigrationSettings {
         throw mistakes;
       }
       throw new InvalidConfigException(
-          e.getMessage(), "try it with: lodestone migrate plan --config " + file, e);
+          e.getMessage(), "check it with: lodestone migrate plan --config " + file, e);
     }
   }
 
@@ -257,7 +268,7 @@ public final class MigrationSettings {
 
   private Optional<ProxyFleet> proxies() throws IOException {
     if (proxies.isEmpty() != proxyTokenFile.isEmpty()) {
-      throw misuse("--proxies and --proxy-token-file need each other");
+      throw misuse("--proxies and --proxy-token-file must be used together");
     }
     if (proxies.isEmpty()) {
       return Optional.empty();
@@ -278,16 +289,17 @@ public final class MigrationSettings {
       throw misuse("--fence hook needs --fence-command and --unfence-command");
     }
     if (strategy.needsEarlySeed() && (dataDir.isEmpty() || lateSeed)) {
-      throw misuse("--by-log and --hosts need --to-data-dir, and no --late-seed");
+      throw misuse("--by-log and --hosts need --to-data-dir, and cannot be used with --late-seed");
     }
     if (strategy.hosts() > 0 && (startCommand.isPresent() || stopCommand.isPresent())) {
-      throw misuse("--hosts takes the place of --start-command and --stop-command");
+      throw misuse("--hosts cannot be used with --start-command or --stop-command");
     }
     if (lateSeed && (running || strategy.replacesMembers())) {
-      throw misuse("--late-seed needs data to write: --to-data-dir or --to-store-dir");
+      throw misuse("--late-seed needs --to-data-dir or --to-store-dir");
     }
     if (lateSeed && fence == FenceKind.AUTH) {
-      throw misuse("--late-seed takes users and roles along, so the fence has to leave them alone");
+      throw misuse(
+          "--late-seed copies users and roles, so it needs a fence that does not change them");
     }
     if (dataDir.isPresent() && initialCluster.isEmpty()) {
       throw misuse(
@@ -298,7 +310,8 @@ public final class MigrationSettings {
   private void requireOneForEachMember(int members, int endpoints) {
     if (strategy.replacesMembers() && members != endpoints) {
       throw misuse(
-          "--by-members needs the new members in --to-initial-cluster, and one of --to-endpoints for each, in the same order");
+          "--by-members needs the new members in --to-initial-cluster, and one endpoint"
+              + " for each in --to-endpoints, in the same order");
     }
     if (strategy.hosts() > 0 && strategy.hosts() != members) {
       throw misuse(

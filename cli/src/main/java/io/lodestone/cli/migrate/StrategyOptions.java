@@ -25,15 +25,17 @@ final class StrategyOptions {
   @Option(
       names = "--by-log",
       description =
-          "with --to-data-dir: ship revisions to the new members' peer URLs as Raft entries, which follows "
-              + "any rate of writes; until the cutover they take no writes and expire no leases")
+          "with --to-data-dir: ship revisions to the new members' peer URLs as Raft"
+              + " entries, which keeps up with any write rate; until the cutover they accept no"
+              + " writes and expire no leases")
   private boolean byLog;
 
   @Option(
       names = "--by-members",
       description =
-          "instead of a new cluster: the members of --to-initial-cluster join the source one by one, and the old "
-              + "ones leave after the cutover; writers never wait")
+          "replace members instead of building a new cluster: those in"
+              + " --to-initial-cluster join the source one by one, and the old ones leave after"
+              + " the cutover; writers never wait")
   private boolean byMembers;
 
   @Option(
@@ -41,13 +43,16 @@ final class StrategyOptions {
       paramLabel = "WHEN",
       converter = Timing.class,
       description =
-          "when HashKV is compared: in-fence (writers wait a second for each GiB), after-cutover (only running "
-              + "digests are compared while they wait), or by-size (in the fence up to 8 MiB; default)")
+          "when to compare HashKV: in-fence (writers wait about a second per GiB),"
+              + " after-cutover (only running digests are compared while they wait), or by-size"
+              + " (the default; in-fence up to 8 MiB)")
   private HashTiming hashTiming = MigrationStrategy.DEFAULT.hashTiming();
 
   @Option(
       names = "--copy-users",
-      description = "with --to-running: replace its users, roles and passwords by the source's")
+      description =
+          "with --to-running: replace the destination's users, roles and passwords with"
+              + " the source's")
   private boolean copyUsers;
 
   @Option(
@@ -74,8 +79,9 @@ final class StrategyOptions {
       preprocessor = CommaList.class,
       paramLabel = "[USER@]HOST",
       description =
-          "in place of --start-command: the machines of the new members, in the order of --to-initial-cluster; "
-              + "their data are copied there by ssh, and their systemd units are started")
+          "instead of --start-command: the new members' hosts, in the order of"
+              + " --to-initial-cluster; their data is copied there over ssh, and their systemd"
+              + " units are started")
   private List<String> hosts = List.of();
 
   @Mixin private final SshOptions ssh = new SshOptions();
@@ -90,7 +96,7 @@ final class StrategyOptions {
           .orElseThrow(
               () ->
                   new TypeConversionException(
-                      "'" + text + "' is none of in-fence, after-cutover and by-size"));
+                      "'" + text + "' must be in-fence, after-cutover or by-size"));
     }
   }
 

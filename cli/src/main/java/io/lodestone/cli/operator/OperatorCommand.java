@@ -27,10 +27,10 @@ import picocli.CommandLine.Spec;
     name = "operator",
     mixinStandardHelpOptions = true,
     description = {
-      "Runs the backups, restores, replicas and migrations that are declared in Kubernetes, until"
-          + " it is stopped.",
-      "The Helm chart starts it: see docs/guides/operator.md. Any number of operators may serve the same"
-          + " resources."
+      "Runs the backups, restores, replicas and migrations declared as Kubernetes"
+          + " resources, until it is stopped.",
+      "The Helm chart starts it (see docs/guides/operator.md). Any number of operators"
+          + " can manage the same resources."
     },
     synopsisSubcommandLabel = "[COMMAND]",
     footerHeading = "%nExamples:%n",
@@ -45,9 +45,7 @@ public final class OperatorCommand implements Callable<Integer> {
   @Option(
       names = "--pod-template",
       paramLabel = "FILE",
-      description =
-          "YAML with the template for the pods of Jobs and replicas: image, resources, security"
-              + " context")
+      description = "YAML pod template for Jobs and replicas: image, resources, security context")
   private Optional<Path> podTemplate = Optional.empty();
 
   @Option(
@@ -55,27 +53,28 @@ public final class OperatorCommand implements Callable<Integer> {
       split = ",",
       preprocessor = CommaList.class,
       paramLabel = "NAME",
-      description = "serve the resources of these namespaces only; default: all")
+      description = "manage resources in these namespaces only; default: all")
   private List<String> namespaces = List.of();
 
   @Option(
       names = "--listen",
       paramLabel = "HOST:PORT",
-      description = "where /metrics and /health of the backups are served; default: nowhere")
+      description = "address on which to serve /metrics and /health for the backups; default: off")
   private Optional<InetSocketAddress> listen = Optional.empty();
 
   @Option(
       names = "--spool-dir",
       paramLabel = "DIR",
       description =
-          "where snapshots, drills and changes that wait are kept; default: the system's temporary"
-              + " directory")
+          "scratch directory for snapshots, drills and buffered changes; default: the"
+              + " system's temporary directory")
   private Path spoolDirectory = Path.of(System.getProperty("java.io.tmpdir"));
 
   @Option(
       names = "--secrets-dir",
       paramLabel = "DIR",
-      description = "where the values of Secrets are kept, best in memory; default: --spool-dir")
+      description =
+          "directory for the values of Secrets, preferably in memory; default: --spool-dir")
   private Optional<Path> secretsDirectory = Optional.empty();
 
   @Option(
@@ -84,20 +83,22 @@ public final class OperatorCommand implements Callable<Integer> {
       preprocessor = CommaList.class,
       paramLabel = "NAME",
       description =
-          "these namespaces may use this pod's cloud identity for buckets and wrapped keysets; default: none")
+          "namespaces that may use this pod's cloud identity for buckets and wrapped"
+              + " keysets; default: none")
   private List<String> identityNamespaces = List.of();
 
   @Option(
       names = "--job-service-account",
       paramLabel = "NAME",
       description =
-          "the existing account of the Jobs in those namespaces; default: one for each Job")
+          "existing service account for the Jobs in those namespaces; default: a new one"
+              + " for each Job")
   private Optional<String> jobAccount = Optional.empty();
 
   @Option(
       names = "--job-account-annotation",
       paramLabel = "KEY=VALUE",
-      description = "an annotation for the account of each Job in those namespaces")
+      description = "an annotation for each Job's service account in those namespaces")
   private Map<String, String> jobAccountAnnotations = new LinkedHashMap<>();
 
   @Override
@@ -107,7 +108,7 @@ public final class OperatorCommand implements Callable<Integer> {
             () ->
                 new ParameterException(
                     command.commandLine(),
-                    "an operator needs --pod-template; the Helm chart makes one"));
+                    "the operator needs --pod-template; the Helm chart provides one"));
     LodestoneOperator operator =
         new LodestoneOperator(
             new OperatorOptions(

@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "worker",
     mixinStandardHelpOptions = true,
-    description = "Does the restore or the migration of a Job that the operator has made.",
+    description = "Runs the restore or migration inside a Job that the operator created.",
     footerHeading = "%nExample:%n",
     footer = "  lodestone operator worker restore --job before-noon-restore")
 public final class OperatorWorkerCommand implements Callable<Integer> {
@@ -34,7 +34,7 @@ public final class OperatorWorkerCommand implements Callable<Integer> {
       names = "--job",
       required = true,
       paramLabel = "NAME",
-      description = "the Job of this pod")
+      description = "the Job that this pod belongs to")
   private String name = "";
 
   private enum WorkerKind {
@@ -57,7 +57,7 @@ public final class OperatorWorkerCommand implements Callable<Integer> {
     } catch (KubernetesClientException e) {
       throw new LodestoneException(
           "cannot read the Job " + name + ": " + e.getMessage(),
-          "check the API server; Kubernetes starts this pod again",
+          "check the API server; Kubernetes will restart this pod",
           e);
     }
   }

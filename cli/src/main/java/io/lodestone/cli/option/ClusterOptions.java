@@ -66,7 +66,7 @@ public final class ClusterOptions {
       paramLabel = "TIME",
       converter = Converters.Seconds.class,
       description =
-          "how long a member may take to answer one call, in seconds or as 500ms; default: 5s")
+          "timeout for each call to a member, in seconds or with a unit (500ms); default: 5s")
   private Optional<Duration> timeout = Optional.empty();
 
   public ClientOptions toClientOptions() throws IOException {

@@ -76,7 +76,10 @@ public final class Converters {
     String[] names = text.split("=", -1);
     if (names.length != 2 || names[0].isEmpty()) {
       throw new InvalidConfigException(
-          "'" + text + "' is not FROM=TO" + (names.length > 2 ? ": where does TO begin?" : ""),
+          "'"
+              + text
+              + "' is not FROM=TO"
+              + (names.length > 2 ? ": it is unclear where TO begins" : ""),
           "write = as \\x3d where it is part of a key: /env\\x3dprod/=/env\\x3dold/");
     }
     return new Rename(KeyText.parse(names[0]), KeyText.parse(names[1]));

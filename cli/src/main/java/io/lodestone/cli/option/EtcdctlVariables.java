@@ -50,7 +50,7 @@ public record EtcdctlVariables(Map<String, String> environment) {
       log()
           .atInfo()
           .addKeyValue("endpoints", RedactedAddresses.text(String.join(",", endpoints)))
-          .log("the cluster is the one that ETCDCTL_ variables name");
+          .log("using the cluster set by the ETCDCTL_ variables");
     }
     return endpoints;
   }
@@ -107,7 +107,7 @@ public record EtcdctlVariables(Map<String, String> environment) {
         .atWarn()
         .addKeyValue("variable", flag.variable())
         .addKeyValue("reason", reason)
-        .log("ignoring a variable");
+        .log("ignoring an environment variable");
   }
 
   /** Not a field, since {@code --help} loads this class and should not start the logging. */

@@ -16,8 +16,8 @@ public final class KeysetOption {
       names = "--keyset",
       paramLabel = "ADDRESS",
       description =
-          "the keys that contents are encrypted with: /path or file:/path of a keyset, plain or wrapped, or env:NAME"
-              + " for a variable that holds it; default: the address in LODESTONE_KEYSET, else none")
+          "the encryption keyset, plain or wrapped: /path, file:/path, or env:NAME for a"
+              + " variable that contains it; default: the address in LODESTONE_KEYSET, else none")
   private Optional<String> address;
 
   public KeysetOption() {
@@ -45,8 +45,7 @@ public final class KeysetOption {
   private static ContentCipher named(String address) throws IOException {
     try {
       if (address.isBlank()) {
-        throw new InvalidConfigException(
-            "it is set, but names no keyset", "name one, or unset the variable");
+        throw new InvalidConfigException("it is set but empty", "set it to a keyset, or unset it");
       }
       return Keysets.open(address, System::getenv);
     } catch (LodestoneException e) {

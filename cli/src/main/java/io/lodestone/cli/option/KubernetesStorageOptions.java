@@ -15,13 +15,13 @@ public final class KubernetesStorageOptions {
       names = "--encryption-provider-config",
       paramLabel = "FILE",
       description =
-          "the API server's file of that name, to read objects that are encrypted at rest")
+          "the API server's EncryptionConfiguration, to read objects that are encrypted at rest")
   private Optional<Path> encryption = Optional.empty();
 
   @Option(
       names = "--etcd-prefix",
       paramLabel = "P",
-      description = "where the API server keeps its objects; default: /registry")
+      description = "the API server's key prefix; default: /registry")
   private String prefix = KeyLayout.DEFAULT.prefix();
 
   public KubernetesBackup backup(BackupContents contents) {

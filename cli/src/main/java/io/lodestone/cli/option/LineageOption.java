@@ -16,7 +16,8 @@ public final class LineageOption {
       names = "--lineage",
       paramLabel = "ID",
       description =
-          "which history, as 'backup list' names it; default: the one that has the point, or the cluster's newest")
+          "the lineage to use, as shown by 'backup list'; default: the one that contains"
+              + " the point, or the cluster's newest")
   private Optional<String> named = Optional.empty();
 
   /** Decides which lineage and point are meant. */

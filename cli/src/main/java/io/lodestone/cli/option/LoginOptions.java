@@ -19,7 +19,8 @@ final class LoginOptions {
       names = "--user",
       paramLabel = "USER[:PASSWORD]",
       description =
-          "user to log in as; backups and replicas need the root role if authentication is on")
+          "user to log in as; backups and replicas need the root role if authentication is"
+              + " enabled")
   private Optional<String> user = Optional.empty();
 
   @Option(
@@ -61,7 +62,7 @@ final class LoginOptions {
                     Credentials.of(
                         name.get(), password.or(() -> variables.text(GlobalFlags.PASSWORD))));
     if (login.isEmpty()) {
-      EtcdctlVariables.ignore(GlobalFlags.USER, "there is no password for it");
+      EtcdctlVariables.ignore(GlobalFlags.USER, "no password is set for it");
     }
     return login;
   }
@@ -87,6 +88,6 @@ final class LoginOptions {
             () ->
                 new InvalidConfigException(
                     "user " + user.orElseThrow() + " needs a password",
-                    "give --password-file, or set " + VARIABLE));
+                    "pass --password-file, or set " + VARIABLE));
   }
 }

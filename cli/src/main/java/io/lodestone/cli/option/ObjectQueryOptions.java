@@ -21,7 +21,7 @@ public final class ObjectQueryOptions {
 
   @Option(
       names = {"-A", "--all-namespaces"},
-      description = "objects of all namespaces")
+      description = "objects in all namespaces")
   private boolean allNamespaces;
 
   @Option(
@@ -50,8 +50,8 @@ public final class ObjectQueryOptions {
   public ObjectQuery explicitQuery(List<String> arguments) {
     if (arguments.isEmpty() && !(all && (namespace.isPresent() || allNamespaces))) {
       throw new InvalidConfigException(
-          "no objects are named",
-          "name some, as in deployment/web -n shop, or all of a namespace: ns/shop --all");
+          "no objects were specified",
+          "name some, as in deployment/web -n shop, or a whole namespace: ns/shop --all");
     }
     return query(arguments);
   }

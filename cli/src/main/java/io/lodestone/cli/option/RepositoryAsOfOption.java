@@ -24,7 +24,7 @@ public final class RepositoryAsOfOption {
   /** What is wrong if the option is given without a repository. */
   public Optional<String> misuse(Optional<String> repository) {
     return time.isPresent() && repository.isEmpty()
-        ? Optional.of("--repository-as-of goes with --repository")
+        ? Optional.of("--repository-as-of requires --repository")
         : Optional.empty();
   }
 }

@@ -15,10 +15,7 @@ import picocli.CommandLine.Spec;
 /** The option {@code --repository}, for commands that cannot do without a repository. */
 public final class RepositoryOption {
   public static final String HELP =
-      "where backups are kept: file:/path, s3://bucket/prefix?endpoint=URL&region=NAME&path-style=true,"
-          + " minio://host:port/bucket/prefix?tls=false, or azure://container/prefix?account=NAME; cacert=FILE"
-          + " names a CA of your own; credentials are read from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY,"
-          + " or from AZURE_STORAGE_KEY";
+      "where backups are stored: file:/path, s3://bucket/prefix?endpoint=URL&region=NAME&path-style=true, minio://host:port/bucket/prefix?tls=false, or azure://container/prefix?account=NAME; add cacert=FILE for a private CA; credentials are read from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or from AZURE_STORAGE_KEY";
 
   @Option(
       names = "--repository",

@@ -18,7 +18,8 @@ import picocli.CommandLine.Spec;
 @NullMarked
 public final class RepositoryOrSnapshotOption {
   public static final String HELP =
-      RepositoryOption.HELP + "; or a snapshot, also inside zip, gzip, bzip2, zstd, tar or age";
+      RepositoryOption.HELP
+          + "; or a snapshot, which may be packed with zip, gzip, bzip2, zstd, tar or age";
 
   @Option(
       names = "--repository",

@@ -39,7 +39,7 @@ public final class RestorePointOptions {
             .count();
     return named > 1
         ? Optional.of(
-            "--to-revision, --to-time, --at and --latest exclude each other: give one of them")
+            "--to-revision, --to-time, --at and --latest cannot be used together: choose one")
         : Optional.empty();
   }
 

@@ -13,7 +13,8 @@ public final class SecondRepositoryOption {
       paramLabel = "URI",
       converter = Converters.Repository.class,
       description =
-          "a copy from which damaged objects are read; default: where 'backup copy' or the agent has copied to")
+          "a copy to read from if an object is damaged; default: the copy made by 'backup"
+              + " copy' or the agent")
   private Optional<String> address = Optional.empty();
 
   public Optional<String> address() {

@@ -10,7 +10,9 @@ public final class SettingsFileOption {
       names = "--config",
       paramLabel = "FILE",
       preprocessor = SettingsFile.class,
-      description = "YAML with these options as keys, without their dashes; options after it win")
+      description =
+          "YAML file with these options as keys, without the leading dashes; options that"
+              + " follow it take precedence")
   @SuppressWarnings("UnusedVariable") // its preprocessor puts what the file says in its place
   private Optional<Path> config = Optional.empty();
 }

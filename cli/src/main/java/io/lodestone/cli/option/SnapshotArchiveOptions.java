@@ -15,8 +15,8 @@ public final class SnapshotArchiveOptions {
       names = "--age-identity",
       paramLabel = "FILE",
       description =
-          "the private key for a snapshot that is encrypted with age, as age-keygen writes it; default: the file"
-              + " that LODESTONE_AGE_IDENTITY names")
+          "the private key for an age-encrypted snapshot, as written by age-keygen;"
+              + " default: the file in LODESTONE_AGE_IDENTITY")
   private Optional<Path> ageIdentity = Optional.empty();
 
   @Option(

@@ -12,14 +12,15 @@ public final class SshOptions {
   @Option(
       names = "--ssh",
       paramLabel = "COMMAND",
-      description = "ssh and its options, separated by blanks; default: ssh")
+      description = "the ssh command and its options, separated by spaces; default: ssh")
   private String ssh = "ssh";
 
   @Option(
       names = "--remote-command",
       paramLabel = "COMMAND",
       description =
-          "runs this program as root on those machines, as in 'sudo -n lodestone'; default: lodestone")
+          "the command that runs this program as root on those machines, such as 'sudo -n"
+              + " lodestone'; default: lodestone")
   private String remoteCommand = "lodestone";
 
   /** The command that runs this program on {@code host}, with arguments that its shell splits. */

@@ -22,7 +22,7 @@ public final class KeyValueFormatOptions {
 
   @Option(
       names = "--raw",
-      description = "values as they are stored; without it, Kubernetes' objects are decoded")
+      description = "show values as stored, without decoding Kubernetes objects")
   private boolean raw;
 
   @Option(names = "--hex", description = "show keys and values as hex bytes in the table")

@@ -68,7 +68,7 @@ public final class ObjectChangePrinter {
   /** How many objects of each kind of change were printed. */
   public String summary() {
     return counts.isEmpty()
-        ? "no object differs"
+        ? "no objects differ"
         : counts.entrySet().stream()
             .map(count -> count.getValue() + " " + name(count.getKey()))
             .collect(Collectors.joining(", "));

@@ -102,7 +102,7 @@ public final class ObjectPrinter {
       if (step.isFailure()) {
         problems.fail(source.key(), source.value());
       } else {
-        problems.note(source.ref() + " is left out: " + step.note());
+        problems.note(source.ref() + " is skipped: " + step.note());
       }
       return;
     }

@@ -59,7 +59,7 @@ public final class ObjectProblems {
               + cluster.layout().prefix()
               + " at revision "
               + cluster.state().revision(),
-          "name the namespace with -n, or all with -A; check the point and --etcd-prefix");
+          "select the namespace with -n, or all with -A; check the point and --etcd-prefix");
     }
   }
 
@@ -68,7 +68,7 @@ public final class ObjectProblems {
     for (ObjectRef ref : missing) {
       fail(
           "there is no " + ref + point + " (key " + KeyText.of(cluster.layout().key(ref)) + ")",
-          "if it was deleted, this tells when: lodestone backup history "
+          "if it was deleted, this shows when: lodestone backup history "
               + ref.typeAndName()
               + (ref.namespace().isEmpty() ? "" : " -n " + ref.namespace()));
     }

@@ -9,7 +9,7 @@ import picocli.CommandLine.Option;
 public final class ShowSecretsOption {
   @Option(
       names = "--show-secrets",
-      description = "show the data of Kubernetes' Secrets, which are masked otherwise")
+      description = "show the data of Kubernetes Secrets, which is masked by default")
   private boolean show;
 
   boolean masks(ObjectNode object) {

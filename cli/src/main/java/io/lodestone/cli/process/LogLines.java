@@ -4,8 +4,15 @@ import ch.qos.logback.classic.PatternLayout;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.pattern.KeyValuePairConverter;
 import ch.qos.logback.classic.pattern.MessageConverter;
+import ch.qos.logback.classic.pattern.ThrowableProxyConverter;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.ThrowableProxy;
+import io.grpc.StatusRuntimeException;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.KeyText;
+import io.lodestone.api.LodestoneException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 
 /**
  * Formats the log for people: each message and its values are on one line, even if users' data
@@ -32,11 +39,34 @@ public final class LogLines extends PatternLayoutEncoder {
     }
   }
 
+  /**
+   * Converts {@code %ex}. A failure of the network, a disk or a setting is told in plain words.
+   * Anything else is a bug, and keeps its class and its place in the code.
+   */
+  private static final class Failure extends ThrowableProxyConverter {
+    @Override
+    public String convert(ILoggingEvent event) {
+      if (event.getThrowableProxy() instanceof ThrowableProxy proxy
+          && isExpected(proxy.getThrowable())) {
+        return "  cause: " + KeyText.visible(FailureText.of(proxy.getThrowable())) + "\n";
+      }
+      return super.convert(event);
+    }
+
+    private static boolean isExpected(Throwable failure) {
+      return failure instanceof LodestoneException
+          || failure instanceof IOException
+          || failure instanceof UncheckedIOException
+          || failure instanceof StatusRuntimeException;
+    }
+  }
+
   @Override
   public void start() {
     PatternLayout lines = new PatternLayout();
     lines.getInstanceConverterMap().put("msg", Message::new);
     lines.getInstanceConverterMap().put("kvp", Values::new);
+    lines.getInstanceConverterMap().put("ex", Failure::new);
     lines.setContext(context);
     lines.setPattern(PATTERN);
     lines.start();

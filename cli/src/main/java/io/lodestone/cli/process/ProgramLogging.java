@@ -83,7 +83,10 @@ public final class ProgramLogging extends ContextAwareBase implements Configurat
     ours.setLevel(known == null ? Level.INFO : known);
     if (known == null && level != null && !level.isBlank()) {
       ours.warn(
-          "{} is '{}', which is no level, and INFO counts; levels are {}", LEVEL, level, LEVELS);
+          "{} has the unknown level '{}', so INFO is used; the levels are {}",
+          LEVEL,
+          level,
+          LEVELS);
     }
   }
 

@@ -19,7 +19,7 @@ public final class StandardOutput extends OutputStream {
     private Failure(IOException cause) {
       super(
           "cannot write the result: " + cause.getMessage(),
-          "free space where it is written; the output is incomplete",
+          "free up space where the output goes; it is incomplete",
           cause);
     }
 

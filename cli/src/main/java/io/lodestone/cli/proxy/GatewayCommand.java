@@ -31,7 +31,7 @@ import picocli.CommandLine.TypeConversionException;
     name = "gateway",
     mixinStandardHelpOptions = true,
     description = {
-      "Forwards each connection to one of several members, in turn, as etcd's gateway does.",
+      "Forwards TCP connections to the members in round-robin order, as etcd's gateway" + " does.",
       "Bytes pass unchanged, including TLS. A member that cannot be reached is skipped. Runs until it is",
       "stopped (SIGTERM)."
     },
@@ -45,7 +45,7 @@ public final class GatewayCommand implements Callable<Integer> {
   @Parameters(
       arity = "0..1",
       paramLabel = "start",
-      description = "as etcd's gateway has it; the same without it")
+      description = "optional; accepted for compatibility with etcd's gateway")
   private Optional<String> start = Optional.empty();
 
   @Option(
@@ -60,33 +60,33 @@ public final class GatewayCommand implements Callable<Integer> {
       names = "--listen-addr",
       paramLabel = "HOST:PORT",
       defaultValue = "127.0.0.1:23790",
-      description = "where clients connect; default: 127.0.0.1:23790")
+      description = "address to listen on; default: 127.0.0.1:23790")
   private InetSocketAddress listen = ListenAddress.parse("127.0.0.1:23790");
 
   @Option(
       names = "--retry-delay",
       paramLabel = "TIME",
       defaultValue = "1m",
-      description = "how long a member that cannot be reached is left alone; default: 1m")
+      description = "how long to wait before retrying an unreachable member; default: 1m")
   private Duration retryDelay = Duration.ofMinutes(1);
 
   @Option(
       names = "--discovery-srv",
       paramLabel = "DOMAIN",
       converter = Undiscovered.class,
-      description = "a flag of etcd's gateway, refused: members are not discovered by DNS")
+      description = "a flag of etcd's gateway; rejected, since DNS discovery is not supported")
   @SuppressWarnings("UnusedVariable") // its converter refuses all but an empty one
   private String discoveryDomain = "";
 
   @Option(
       names = {"--discovery-srv-name", "--trusted-ca-file"},
       paramLabel = "TEXT",
-      description = "flags of etcd's gateway for --discovery-srv; without effect")
+      description = "flags of etcd's gateway for --discovery-srv; ignored")
   private List<String> discoveryTexts = List.of();
 
   @Option(
       names = "--insecure-discovery",
-      description = "a flag of etcd's gateway for --discovery-srv; without effect")
+      description = "a flag of etcd's gateway for --discovery-srv; ignored")
   private boolean insecureDiscovery;
 
   /** Accepts only an empty domain, which scripts may pass without meaning to choose one. */
@@ -97,11 +97,11 @@ public final class GatewayCommand implements Callable<Integer> {
         return "";
       }
       TypeConversionException refused =
-          new TypeConversionException("members are not discovered by DNS");
+          new TypeConversionException("DNS discovery is not supported");
       refused.initCause(
           new InvalidConfigException(
-              "members are not discovered by DNS",
-              "name the targets of _etcd-client._tcp." + domain + " with --endpoints"));
+              "DNS discovery is not supported",
+              "pass the targets of _etcd-client._tcp." + domain + " with --endpoints"));
       throw refused;
     }
   }
@@ -110,7 +110,8 @@ public final class GatewayCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     if (start.filter(word -> !word.equals("start")).isPresent()) {
       throw new ParameterException(
-          command.commandLine(), "there is no 'gateway " + start.get() + "'; only 'start'");
+          command.commandLine(),
+          "there is no 'gateway " + start.get() + "'; the only subcommand is 'start'");
     }
     List<String> named = endpoints.isEmpty() ? EtcdctlVariables.ofProcess().endpoints() : endpoints;
     if (named.isEmpty()) {
@@ -122,7 +123,10 @@ public final class GatewayCommand implements Callable<Integer> {
             "--endpoints",
             () -> named.stream().map(Endpoint::parse).map(GatewayCommand::address).toList());
     if (insecureDiscovery || !discoveryTexts.isEmpty()) {
-      command.commandLine().getErr().println("note:  there is no discovery by DNS to set up");
+      command
+          .commandLine()
+          .getErr()
+          .println("note:  DNS discovery is not supported, so its flags are ignored");
     }
     CountDownLatch stopped = new CountDownLatch(1);
     program.shutdown().onStop(stopped::countDown);
@@ -138,8 +142,8 @@ public final class GatewayCommand implements Callable<Integer> {
   private static InetSocketAddress address(Endpoint member) {
     if (member.socket().isPresent()) {
       throw new LodestoneException(
-          "the gateway forwards to ports only, and " + member + " is a Unix socket",
-          "use the gRPC proxy for it");
+          "the gateway forwards only to TCP ports, and " + member + " is a Unix socket",
+          "use the gRPC proxy instead");
     }
     return InetSocketAddress.createUnresolved(member.host(), member.port());
   }

@@ -35,8 +35,9 @@ import picocli.CommandLine.Spec;
     name = "proxy",
     mixinStandardHelpOptions = true,
     description = {
-      "Protects a cluster from its clients: shares their watches, renewals and reads, and counts and limits them.",
-      "Takes the flags of etcd grpc-proxy start. Runs until it is stopped (SIGTERM)."
+      "Protects a cluster from its clients: coalesces watches, lease renewals and"
+          + " reads, and meters and limits requests.",
+      "Accepts the flags of 'etcd grpc-proxy start'. Runs until it is stopped (SIGTERM)."
     },
     synopsisSubcommandLabel = "[COMMAND]",
     footerHeading = "%nExamples:%n",
@@ -53,7 +54,7 @@ public final class ProxyCommand implements Callable<Integer> {
   @Parameters(
       arity = "0..1",
       paramLabel = "start",
-      description = "as etcd's proxy has it; the same without it")
+      description = "optional; accepted for compatibility with etcd's proxy")
   private Optional<String> start = Optional.empty();
 
   @Mixin private final ProxyUpstreamOptions upstream = new ProxyUpstreamOptions();
@@ -63,64 +64,68 @@ public final class ProxyCommand implements Callable<Integer> {
       names = "--data-dir",
       paramLabel = "DIR",
       description =
-          "for a generated certificate, and the record of a switch; default: default.proxy")
+          "directory for a generated certificate and the record of a switch; default:"
+              + " default.proxy")
   private Path dataDir = Path.of("default.proxy");
 
   @Option(
       names = "--namespace",
       paramLabel = "PREFIX",
-      description = "put before all keys, and the names of locks and elections")
+      description = "prefix to add to all keys, and to the names of locks and elections")
   private String namespace = "";
 
   @Option(
       names = "--advertise-client-url",
       paramLabel = "ADDRESS",
       description =
-          "what the member list names; '' lists the cluster's members; default: the address listened on")
+          "the URL to show in the member list; '' lists the cluster's members; default:"
+              + " the listen address")
   private Optional<String> advertised = Optional.empty();
 
   @Option(
       names = "--resolver-prefix",
       paramLabel = "PREFIX",
-      description = "register under this prefix, and list all proxies there as the members")
+      description =
+          "register under this prefix, and list all proxies registered there as the members")
   private String resolverPrefix = "";
 
   @Option(
       names = "--resolver-ttl",
       paramLabel = "SECONDS",
-      description = "TTL of the registration; needed with --resolver-prefix")
+      description = "TTL of the registration; required with --resolver-prefix")
   private int resolverTtl;
 
   @Option(
       names = "--cache-size",
       paramLabel = "SIZE",
       converter = Converters.MebibytesAtMost.class,
-      description = "memory for serializable reads; 0 for no cache; default: 16 MiB")
+      description = "cache size for serializable reads; 0 disables the cache; default: 16 MiB")
   private long cacheBytes = CacheSettings.DEFAULT.maxBytes();
 
   @Option(
       names = "--cache-ttl",
       paramLabel = "TIME",
       converter = Converters.OrZero.class,
-      description = "how long the cache may hide a write that did not pass this proxy; default: 1s")
+      description = "how long the cache may hide a write that bypassed this proxy; default: 1s")
   private Duration cacheTtl = CacheSettings.DEFAULT.maxAge();
 
   @Option(
       names = "--experimental-serializable-ordering",
-      description = "the revisions of serializable reads never go back")
+      description = "ensure that the revisions of serializable reads never decrease")
   private boolean monotonicReads;
 
   @Option(
       names = "--max-requests-per-second",
       paramLabel = "[CLIENT=]N",
       description =
-          "for each client, or for one: cert:NAME, user:NAME or addr:IP; may be repeated; default: no limit")
+          "request rate limit for every client, or for one (cert:NAME, user:NAME or"
+              + " addr:IP); may be repeated; default: no limit")
   private List<String> requestsPerSecond = List.of();
 
   @Option(
       names = "--max-requests-in-flight",
       paramLabel = "[CLIENT=]N",
-      description = "the same for requests at once; default: no limit")
+      description = "the same for concurrent requests; default: no limit")
   private List<String> requestsInFlight = List.of();
 
   @Option(
@@ -128,32 +133,34 @@ public final class ProxyCommand implements Callable<Integer> {
       paramLabel = "N",
       converter = Converters.Positive.class,
       description =
-          "refuse a range that would return more keys; clients must read in pages; default: no limit")
+          "reject a range that would return more keys than this, so clients must paginate;"
+              + " default: no limit")
   private long maxRangeKeys;
 
   @Option(
       names = "--prefix-depth",
       paramLabel = "N",
-      description = "how many folders of a key the metrics show; 0 for none; default: 2")
+      description = "how many path segments of a key appear in metrics; 0 for none; default: 2")
   private int prefixDepth = 2;
 
   @Option(
       names = "--admin-token-file",
       paramLabel = "FILE",
       description =
-          "its first line is the secret for hold, release, switch and migrate; without it, these are off")
+          "file whose first line is the token for hold, release, switch and migrate;"
+              + " without it, these are disabled")
   private Optional<Path> adminTokenFile = Optional.empty();
 
-  @Option(names = "--debug", description = "log at level DEBUG")
+  @Option(names = "--debug", description = "enable debug logging")
   private boolean debug;
 
   @Option(
       names = "--experimental-leasing-prefix",
       paramLabel = "PREFIX",
-      description = "a flag of etcd's proxy; without effect")
+      description = "a flag of etcd's proxy; ignored")
   private String leasingPrefix = "";
 
-  @Option(names = "--enable-pprof", description = "a flag of etcd's proxy; without effect")
+  @Option(names = "--enable-pprof", description = "a flag of etcd's proxy; ignored")
   private boolean pprof;
 
   @Override
@@ -206,10 +213,11 @@ public final class ProxyCommand implements Callable<Integer> {
       return Optional.of(
           "there is no 'proxy "
               + start.get()
-              + "'; there are start, status, hold, release and switch");
+              + "'; the subcommands are start, status, hold, release and switch");
     }
     if (resolverPrefix.isEmpty() != (resolverTtl < 1)) {
-      return Optional.of("--resolver-prefix and a --resolver-ttl of at least 1 need each other");
+      return Optional.of(
+          "--resolver-prefix and a --resolver-ttl of at least 1 must be used together");
     }
     if (!resolverPrefix.isEmpty() && advertised.equals(Optional.of(""))) {
       return Optional.of("--resolver-prefix needs an --advertise-client-url to register");
@@ -223,9 +231,11 @@ public final class ProxyCommand implements Callable<Integer> {
           .atWarn()
           .addKeyValue(
               "hint",
-              "do not run it beside etcd's proxies with this flag: its writes do not end their leases")
+              "do not run it alongside etcd proxies that use this flag: its writes do not"
+                  + " revoke their leases")
           .log(
-              "--experimental-leasing-prefix has no effect: linearizable reads always ask the cluster");
+              "--experimental-leasing-prefix has no effect: linearizable reads always go to"
+                  + " the cluster");
     }
     if (pprof) {
       log().atWarn().log("--enable-pprof has no effect: use jcmd and JFR");

@@ -13,7 +13,8 @@ import picocli.CommandLine.Option;
     name = "hold",
     mixinStandardHelpOptions = true,
     description = {
-      "Makes running proxies hold writes for some seconds. Reads, watches and keepalives go on.",
+      "Makes running proxies hold writes for a few seconds. Reads, watches and"
+          + " keepalives continue.",
       "Returns when the cluster has answered all earlier writes."
     },
     footerHeading = "%nExample:%n",
@@ -24,7 +25,8 @@ public final class ProxyHoldCommand implements Callable<Integer> {
       names = "--for",
       paramLabel = "TIME",
       converter = Converters.Seconds.class,
-      description = "unless they are released earlier; at most 1m; default: 5s")
+      description =
+          "how long to hold writes unless they are released earlier; at most 1m; default: 5s")
   private Duration duration = Duration.ofSeconds(5);
 
   @Mixin private final ProxyAdminOptions proxies = new ProxyAdminOptions();

@@ -23,19 +23,19 @@ final class ProxyListenOptions {
   @Option(
       names = "--listen-addr",
       paramLabel = "HOST:PORT",
-      description = "where clients connect, by gRPC or HTTP; default: 127.0.0.1:23790")
+      description = "address to listen on for gRPC and HTTP; default: 127.0.0.1:23790")
   private InetSocketAddress address = ListenAddress.parse("127.0.0.1:23790");
 
   @Option(
       names = "--metrics-addr",
       paramLabel = "URL",
-      description = "a further port for /metrics and /health, as http://0.0.0.0:23791")
+      description = "an additional address for /metrics and /health, such as http://0.0.0.0:23791")
   private String metricsUrl = "";
 
   @Option(
       names = "--cert-file",
       paramLabel = "FILE",
-      description = "PEM file with the certificate that clients see")
+      description = "PEM file with the certificate presented to clients")
   private Optional<Path> certificate = Optional.empty();
 
   @Option(names = "--key-file", paramLabel = "FILE", description = "PEM file with its private key")
@@ -44,13 +44,13 @@ final class ProxyListenOptions {
   @Option(
       names = "--trusted-ca-file",
       paramLabel = "FILE",
-      description = "clients must show a certificate of this CA")
+      description = "require client certificates signed by this CA")
   private Optional<Path> trustedCa = Optional.empty();
 
   @Option(
       names = "--client-crl-file",
       paramLabel = "FILE",
-      description = "revoked certificates of clients")
+      description = "revocation list for client certificates")
   private Optional<Path> revoked = Optional.empty();
 
   @Option(names = "--auto-tls", description = "generate a certificate, and keep it in --data-dir")
@@ -59,7 +59,7 @@ final class ProxyListenOptions {
   @Option(
       names = "--self-signed-cert-validity",
       paramLabel = "YEARS",
-      description = "of that certificate; default: 1")
+      description = "validity of the generated certificate, in years; default: 1")
   private int validityYears = 1;
 
   @Option(
@@ -67,7 +67,7 @@ final class ProxyListenOptions {
       split = ",",
       preprocessor = CommaList.class,
       paramLabel = "SUITE",
-      description = "for TLS 1.2, comma-separated; default: the JDK's")
+      description = "cipher suites for TLS 1.2, comma-separated; default: the JDK's")
   private List<String> cipherSuites = List.of();
 
   @Option(
@@ -92,28 +92,28 @@ final class ProxyListenOptions {
       names = "--max-concurrent-streams",
       paramLabel = "N",
       converter = Converters.Positive.class,
-      description = "calls at once on one connection; default: no limit")
+      description = "maximum concurrent calls per connection; default: no limit")
   private long maxStreams = Integer.MAX_VALUE;
 
   @Option(
       names = "--grpc-keepalive-min-time",
       paramLabel = "TIME",
       converter = Converters.OrZero.class,
-      description = "the least time between a client's pings; default: 5s")
+      description = "minimum interval between a client's pings; default: 5s")
   private Duration keepaliveMinTime = Duration.ofSeconds(5);
 
   @Option(
       names = "--grpc-keepalive-interval",
       paramLabel = "TIME",
       converter = Converters.OrZero.class,
-      description = "how often clients are pinged; 0 for never; default: 2h")
+      description = "how often to ping clients; 0 for never; default: 2h")
   private Duration keepaliveInterval = Duration.ofHours(2);
 
   @Option(
       names = "--grpc-keepalive-timeout",
       paramLabel = "TIME",
       converter = Converters.OrZero.class,
-      description = "how long their answer may take; default: 20s")
+      description = "how long to wait for the reply to a ping; default: 20s")
   private Duration keepaliveTimeout = Duration.ofSeconds(20);
 
   void addTo(ProxyConfig.Builder config) {
@@ -153,12 +153,12 @@ final class ProxyListenOptions {
     if (certificate.isEmpty() && (key.isPresent() || (trustedCa.isPresent() && !autoTls))) {
       throw new InvalidConfigException(
           "--key-file and --trusted-ca-file need the proxy's own certificate",
-          "name it with --cert-file");
+          "pass it with --cert-file");
     }
     if (revoked.isPresent() && trustedCa.isEmpty()) {
       throw new InvalidConfigException(
-          "--client-crl-file has no effect while clients show no certificates",
-          "name their CA with --trusted-ca-file");
+          "--client-crl-file has no effect unless client certificates are required",
+          "pass their CA with --trusted-ca-file");
     }
     if (validityYears < 1 || validityYears > MOST_YEARS) {
       throw new InvalidConfigException(

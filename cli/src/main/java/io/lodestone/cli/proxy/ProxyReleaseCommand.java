@@ -10,7 +10,7 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "release",
     mixinStandardHelpOptions = true,
-    description = "Makes running proxies forward the writes that they hold, and all further ones.",
+    description = "Makes running proxies release held writes and resume forwarding.",
     footerHeading = "%nExample:%n",
     footer =
         "  lodestone proxy release --endpoints 10.0.1.1:23790,10.0.1.2:23790 --admin-token-file token")

@@ -11,7 +11,8 @@ import picocli.CommandLine.Mixin;
     name = "status",
     mixinStandardHelpOptions = true,
     description =
-        "Shows which cluster and member running proxies use, and whether they hold writes.",
+        "Shows which cluster and member each running proxy uses, and whether it is"
+            + " holding writes.",
     footerHeading = "%nExample:%n",
     footer =
         "  lodestone proxy status --endpoints 10.0.1.1:23790,10.0.1.2:23790 --admin-token-file token")

@@ -15,8 +15,9 @@ import picocli.CommandLine.Option;
     name = "switch",
     mixinStandardHelpOptions = true,
     description = {
-      "Makes running proxies use another cluster, also after a restart.",
-      "It must have the same revisions, as after migrate: watches go on there. Held writes stay held."
+      "Switches running proxies to another cluster. The switch survives a restart.",
+      "The new cluster must have the same revisions, as it does after a migration,"
+          + " because watches resume there. Held writes stay held."
     },
     footerHeading = "%nExample:%n",
     footer =

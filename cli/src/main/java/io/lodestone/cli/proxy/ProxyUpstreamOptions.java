@@ -24,18 +24,18 @@ final class ProxyUpstreamOptions {
   @Option(
       names = "--discovery-srv",
       paramLabel = "DOMAIN",
-      description = "take the endpoints from this domain's SRV records")
+      description = "discover the endpoints from this domain's SRV records")
   private String discoveryDomain = "";
 
   @Option(
       names = "--discovery-srv-name",
       paramLabel = "NAME",
-      description = "the suffix of these records' service name")
+      description = "suffix for the service name in those records")
   private String discoveryName = "";
 
   @Option(
       names = "--insecure-discovery",
-      description = "also take discovered endpoints without TLS")
+      description = "also accept discovered endpoints without TLS")
   private boolean insecureDiscovery;
 
   @Option(
@@ -43,21 +43,21 @@ final class ProxyUpstreamOptions {
       paramLabel = "TIME",
       converter = Converters.OrZero.class,
       description =
-          "how often to replace the endpoints by the cluster's member list; default: never")
+          "how often to refresh the endpoints from the cluster's member list; default: never")
   private Duration syncInterval = Duration.ZERO;
 
   @Option(
       names = "--dial-keepalive-time",
       paramLabel = "TIME",
       converter = Converters.OrZero.class,
-      description = "silence after which a member is pinged; default, and at least: 10s")
+      description = "idle time after which a member is pinged; default and minimum: 10s")
   private Duration keepaliveTime = Duration.ZERO;
 
   @Option(
       names = "--dial-keepalive-timeout",
       paramLabel = "TIME",
       converter = Converters.OrZero.class,
-      description = "how long its answer may take; default: 10s")
+      description = "how long to wait for the reply to a ping; default: 10s")
   private Duration keepaliveTimeout = Duration.ZERO;
 
   @Option(
@@ -70,7 +70,8 @@ final class ProxyUpstreamOptions {
       names = "--max-recv-bytes",
       paramLabel = "N",
       description =
-          "the largest response of the cluster; default, and at most: an eighth of the heap")
+          "maximum size of a response from the cluster; default and upper limit: an eighth"
+              + " of the heap")
   private int maxResponseBytes;
 
   ProxyConfig.Builder builder(Path dataDir) throws IOException {
@@ -96,7 +97,7 @@ final class ProxyUpstreamOptions {
             .toList();
     if (found.isEmpty()) {
       throw new InvalidConfigException(
-          "the SRV records of " + discoveryDomain + " name only members without TLS",
+          "the SRV records of " + discoveryDomain + " list only members without TLS",
           "accept them with --insecure-discovery");
     }
     // Anybody may forge a DNS record, so the members must prove that they belong to the domain.

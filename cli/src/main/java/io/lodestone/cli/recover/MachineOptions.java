@@ -26,7 +26,8 @@ final class MachineOptions {
       preprocessor = CommaList.class,
       paramLabel = "[USER@]HOST",
       description =
-          "recover these machines by ssh, instead of this one. They become the whole cluster, and need no credentials")
+          "recover these machines over ssh instead of this one; they become the whole"
+              + " cluster, and need no credentials")
   private List<String> hosts = List.of();
 
   @Mixin private final SshOptions ssh = new SshOptions();
@@ -56,7 +57,8 @@ final class MachineOptions {
       names = "--user",
       paramLabel = "NAME",
       description =
-          "a user with the role root, for the proof; its password is in --password-file or "
+          "a user with the root role, for the final verification; the password is read"
+              + " from --password-file or "
               + PASSWORD_VARIABLE)
   private Optional<String> user = Optional.empty();
 
@@ -70,7 +72,8 @@ final class MachineOptions {
       names = "--cert",
       paramLabel = "FILE",
       description =
-          "a client certificate on the member's machine, if the member's own is not valid for clients")
+          "a client certificate on the member's machine, if the member's own is not valid"
+              + " for client authentication")
   private Optional<Path> certificate = Optional.empty();
 
   @Option(names = "--key", paramLabel = "FILE", description = "its private key")
@@ -91,7 +94,8 @@ final class MachineOptions {
 
   private MemberLogin login() {
     if (certificate.isPresent() != key.isPresent()) {
-      throw new InvalidConfigException("--cert and --key go together", "give both, or neither");
+      throw new InvalidConfigException(
+          "--cert and --key must be used together", "pass both or neither");
     }
     return new MemberLogin(
         user,
@@ -108,6 +112,6 @@ final class MachineOptions {
             () ->
                 new InvalidConfigException(
                     "--user needs a password",
-                    "give --password-file, or set " + PASSWORD_VARIABLE));
+                    "pass --password-file, or set " + PASSWORD_VARIABLE));
   }
 }

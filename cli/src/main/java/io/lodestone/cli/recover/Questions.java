@@ -57,7 +57,7 @@ record Questions(BufferedReader in, PrintWriter err, boolean canAsk) {
 
   private static LodestoneException notConfirmed() {
     return new LodestoneException(
-        "nothing was stopped or moved, since nobody has confirmed the plan",
-        "answer yes, or give --yes");
+        "nothing was stopped or moved, because the plan was not confirmed",
+        "answer yes, or pass --yes");
   }
 }

@@ -43,16 +43,18 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Recovers a lost cluster in one step: restores its data, restarts its members, and verifies them.",
-      "Finds out how etcd runs (kubeadm, systemd, k3s, RKE2, k0s, a store), shows its plan, and asks. Run it as root.",
-      "Never deletes data. After an interruption, the same command continues."
+      "Detects how etcd runs (kubeadm, systemd, k3s, RKE2, k0s or a store), shows its"
+          + " plan, and asks for confirmation. Run it as root.",
+      "It never deletes data, and resumes if you run it again after an interruption."
+          + " If you start etcd some other way, use 'lodestone restore'."
     },
     footerHeading = "%nExamples:%n",
     footer = {
-      "  # on each member's machine; all get the same point",
+      "  # on each member's machine; all restore the same point",
       "  lodestone recover --repository s3://backups/prod --at 'before the last mass deletion'",
-      "  # all machines from here, by ssh",
+      "  # all machines from here, over ssh",
       "  lodestone recover --repository s3://backups/prod --at '10 minutes ago' --hosts root@cp1,root@cp2,root@cp3",
-      "  # from a snapshot, or from the member that is left",
+      "  # from a snapshot, or from the surviving member",
       "  lodestone recover --from-snapshot-file last-night.zip",
       "  lodestone recover --hosts root@cp1,root@cp2,root@cp3",
       "  lodestone recover --undo"
@@ -72,33 +74,36 @@ public final class RecoverCommand implements Callable<Integer> {
   @Option(
       names = "--from-snapshot-file",
       paramLabel = "FILE",
-      description = "a snapshot, bare or packed, also in a bucket")
+      description = "a snapshot, plain or packed, on disk or in a bucket")
   private Optional<String> snapshot = Optional.empty();
 
   @Option(
       names = "--from-survivor",
-      description = "the member that has survived; the default if no settings name a repository")
+      description = "use the surviving member's data; the default if no repository is configured")
   private boolean survivor;
 
   @Option(
       names = {"--at", "--to-time", "--to-revision"},
       paramLabel = "POINT",
       description =
-          "a revision, a time, 'before the last mass deletion' or 'before the last loss'; default: asks on a terminal, else the newest")
+          "a revision, a time, 'before the last mass deletion' or 'before the last loss';"
+              + " default: prompt on a terminal, else the newest")
   private Optional<PointInTime> at = Optional.empty();
 
   @Option(
       names = "--lineage",
       paramLabel = "ID",
-      description = "which history, as 'backup list' names it; default: the one that has the point")
+      description =
+          "the lineage to use, as shown by 'backup list'; default: the one that contains"
+              + " the point")
   private Optional<String> lineage = Optional.empty();
 
   @Option(
       names = {"-y", "--yes"},
-      description = "do not ask")
+      description = "do not ask for confirmation")
   private boolean yes;
 
-  @Option(names = "--dry-run", description = "show the plan, and stop")
+  @Option(names = "--dry-run", description = "show the plan without changing anything")
   private boolean dryRun;
 
   @Option(
@@ -106,12 +111,10 @@ public final class RecoverCommand implements Callable<Integer> {
       description = "continue even if the cluster still has a quorum")
   private boolean replaceRunning;
 
-  @Option(
-      names = "--undo",
-      description = "bring back the data that the last recovery has put aside")
+  @Option(names = "--undo", description = "undo the last recovery by moving the old data back")
   private boolean undo;
 
-  @Option(names = "--serve", hidden = true, description = "do the steps that --hosts sends")
+  @Option(names = "--serve", hidden = true, description = "run the steps sent by --hosts")
   private boolean serve;
 
   @Mixin private final MachineOptions machines = new MachineOptions();
@@ -149,7 +152,7 @@ public final class RecoverCommand implements Callable<Integer> {
         > 1) {
       throw new ParameterException(
           command.commandLine(),
-          "--repository, --from-snapshot-file and --from-survivor exclude each other");
+          "--repository, --from-snapshot-file and --from-survivor cannot be used together");
     }
     Optional<String> misuse = asOf.misuse(repository);
     if (misuse.isPresent()) {

@@ -2,6 +2,7 @@ package io.lodestone.cli.recover;
 
 import com.google.common.collect.Lists;
 import io.lodestone.api.KeyText;
+import io.lodestone.api.Quantities;
 import io.lodestone.cli.restore.RestoreDisplay;
 import io.lodestone.restore.BackupPoint;
 import io.lodestone.restore.machine.Installation;
@@ -41,19 +42,19 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
     err.println(
         switch (overview.origin()) {
           case NEW -> "The plan:";
-          case JOINED ->
-              "The plan, which another machine has begun at " + time(plan.madeAt()) + ":";
-          case CONTINUED ->
-              "The plan, which was begun at " + time(plan.madeAt()) + " and is continued:";
-          case FINISHED -> "This recovery has just been finished, and is not repeated:";
+          case JOINED -> "The plan, started by another machine at " + time(plan.madeAt()) + ":";
+          case CONTINUED -> "Resuming the plan started at " + time(plan.madeAt()) + ":";
+          case FINISHED -> "This recovery has just finished, and will not be repeated:";
         });
     line("point", describe(point));
     line(
         "lost",
-        (point.lostRevisions() > 0 ? point.lostRevisions() + " later revisions, and " : "")
+        (point.lostRevisions() > 0
+                ? Quantities.count(point.lostRevisions(), "later revision") + ", and "
+                : "")
             + "whatever was written after "
             + time(point.knownUntil()));
-    line("revision", "continues at " + plan.newRevision() + ", so that no client sees it go back");
+    line("revision", "continues at " + plan.newRevision() + ", so clients never see it decrease");
     plan.members()
         .forEach(
             member -> line("member", member.name() + " at " + String.join(",", member.peerUrls())));
@@ -99,8 +100,8 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
     if (!host.missingFiles().isEmpty()) {
       line(
           "put back",
-          host.missingFiles().size()
-              + " missing files, in "
+          Quantities.count(host.missingFiles().size(), "missing file")
+              + ", in "
               + String.join(", ", folders(host.missingFiles())));
     }
     line(
@@ -108,7 +109,7 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
         "the old data, within "
             + installation.dataDirectory()
             + installation.walDirectory().map(wal -> " and " + wal).orElse(""));
-    line("start", installation.member().describe() + ", wait for a quorum, and prove its HashKV");
+    line("start", installation.member().describe() + ", wait for a quorum, and verify its HashKV");
     if (!installation.dependents().isEmpty()) {
       line("then start", names(installation.dependents()));
     }
@@ -141,17 +142,17 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
     close();
     String what =
         switch (step) {
-          case SEND -> "getting the data";
+          case SEND -> "fetching the data";
           case RESTORE -> "restoring";
           case STOP -> "stopping";
-          case REPLACE -> "exchanging the data";
+          case REPLACE -> "swapping in the data";
           case START -> "starting the member";
           case AWAIT_QUORUM ->
               "waiting for a quorum"
                   + (elsewhere.isEmpty() ? "" : " with " + String.join(", ", elsewhere));
-          case PROVE -> "proving HashKV";
+          case PROVE -> "verifying HashKV";
           case FINISH -> "finishing";
-          case BRING_BACK -> "bringing the old data back";
+          case BRING_BACK -> "moving the old data back";
         };
     err.println(KeyText.visible(host + ": " + what));
     err.flush();
@@ -174,12 +175,16 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
           .filter(proof -> proof.hash().isEmpty())
           .ifPresent(
               proof ->
-                  warning(member.member() + " has a quorum, but is not proved: " + proof.remark()));
+                  warning(
+                      member.member()
+                          + " has a quorum, but could not be verified: "
+                          + proof.remark()));
     }
     err.println(
         overview.plan().point().lineage().isPresent()
-            ? "next:  'backup agent' goes on by itself, in a new lineage; start 'backup run' again. Check with 'lodestone backup describe'"
+            ? "next:  'backup agent' continues automatically in a new lineage; 'backup run'"
+                + " must be restarted. Check with 'lodestone backup describe'"
             : "next:  start a continuous backup: lodestone backup run --help");
-    err.println("next:  delete the old data by hand once you no longer want --undo");
+    err.println("next:  delete the old data once you no longer need --undo");
   }
 }

@@ -24,24 +24,29 @@ final class DistributionOptions {
       names = "--for",
       paramLabel = "DISTRIBUTION",
       description =
-          "talos, openshift or kops: write what its own restore command takes, and print that command")
+          "talos, openshift or kops: write the files that its own restore command expects,"
+              + " and print that command")
   private Optional<Distribution> distribution = Optional.empty();
 
-  @Option(names = "--output-dir", paramLabel = "DIR", description = "where --for writes its files")
+  @Option(
+      names = "--output-dir",
+      paramLabel = "DIR",
+      description = "the directory to which --for writes its files")
   private Optional<Path> folder = Optional.empty();
 
   @Option(
       names = "--static-resources",
       paramLabel = "FILE",
       description =
-          "for openshift: the cluster's static_kuberesources_*.tar.gz, which is copied beside the snapshot")
+          "for openshift: the cluster's static_kuberesources_*.tar.gz, which is copied"
+              + " next to the snapshot")
   private Optional<Path> staticResources = Optional.empty();
 
   @Option(
       names = "--etcd-version",
       paramLabel = "X.Y.Z",
       description =
-          "for kops: the cluster's version of etcd; default: the one that the repository records")
+          "for kops: the cluster's etcd version; default: the one recorded in the repository")
   private Optional<String> etcdVersion = Optional.empty();
 
   /** Names contain the time, and must be the same in the report as on disk. */
@@ -54,13 +59,13 @@ final class DistributionOptions {
   /** What is wrong with the options, if anything. */
   Optional<String> misuse() {
     if (distribution.isPresent() != folder.isPresent()) {
-      return Optional.of("--for and --output-dir go together");
+      return Optional.of("--for and --output-dir must be used together");
     }
     if (staticResources.isPresent() && !distribution.equals(Optional.of(Distribution.OPENSHIFT))) {
-      return Optional.of("--static-resources goes with --for openshift");
+      return Optional.of("--static-resources requires --for openshift");
     }
     if (etcdVersion.isPresent() && !distribution.equals(Optional.of(Distribution.KOPS))) {
-      return Optional.of("--etcd-version goes with --for kops");
+      return Optional.of("--etcd-version requires --for kops");
     }
     return Optional.empty();
   }
@@ -88,7 +93,8 @@ final class DistributionOptions {
     return switch (distribution.orElseThrow()) {
       case TALOS ->
           List.of(
-              "next:  when etcd has no data on any control plane node, and waits to join, run for one of them:",
+              "next:  once etcd has no data on any control plane node and is waiting to join,"
+                  + " run this for one of them:",
               "  talosctl --nodes NODE bootstrap --recover-from " + written);
       case OPENSHIFT -> openShiftSteps(RestoreTargetOptions.quoted(folder.orElseThrow()));
       case KOPS ->
@@ -111,7 +117,8 @@ final class DistributionOptions {
               + "; without it the script fails after it has stopped etcd");
     }
     lines.add(
-        "next:  copy the directory to one control plane node, and run there, as OpenShift's guide to restoring says:");
+        "next:  copy the directory to one control plane node and run this there, as"
+            + " OpenShift's restore guide describes:");
     lines.add("  sudo -E /usr/local/bin/cluster-restore.sh " + directory);
     return lines;
   }

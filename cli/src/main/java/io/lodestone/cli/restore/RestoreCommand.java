@@ -2,6 +2,7 @@ package io.lodestone.cli.restore;
 
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.KeyText;
+import io.lodestone.api.Quantities;
 import io.lodestone.api.Remedy;
 import io.lodestone.api.TruncatedDataException;
 import io.lodestone.cli.option.KeysetOption;
@@ -20,6 +21,7 @@ import io.lodestone.restore.TransferReport;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -38,27 +40,29 @@ import picocli.CommandLine.Spec;
     name = "restore",
     mixinStandardHelpOptions = true,
     description = {
-      "Restores a cluster to any revision or time in the backup, into data directories for stock etcd, a store, or a snapshot file.",
-      "It works around damaged objects where it can, and asks for --lineage if the cluster has lost its data.",
-      "The target becomes complete in one step, even if it is a mounted volume; one that is not empty is refused."
+      "Restores any revision or time in a backup into data directories for stock etcd,"
+          + " a store, or a snapshot file.",
+      "It prints the command that starts each member. It works around damaged objects"
+          + " where it can, and asks for --lineage if the cluster has lost its data.",
+      "The target must be new or empty, and appears atomically, even on a mounted volume."
     },
     footerHeading = "%nExamples:%n",
     footer = {
       "  # every member of a new cluster, in /srv/m1 and /srv/m2",
       "  lodestone restore --repository s3://backups/prod --data-dir /srv \\",
       "      --initial-cluster m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380",
-      "  # the members that last night's snapshot records, each in /srv/<name>",
+      "  # the members recorded in last night's snapshot, each in /srv/<name>",
       "  lodestone restore --from-snapshot-file etcd-snapshot-node1-1793534400.zip --data-dir /srv",
       "  # one member, as it was at noon",
       "  lodestone restore --repository file:/backups/prod --to-time 2026-11-01T12:00:00Z --name m1 \\",
       "      --initial-cluster m1=http://10.0.0.1:2380 --data-dir /var/lib/etcd",
       "  # a store, to be served by: lodestone store --data-dir /var/lib/lodestone",
       "  lodestone restore --repository s3://backups/prod --store-dir /var/lib/lodestone",
-      "  # the last disk of a lost quorum",
+      "  # the last surviving disk of a cluster that lost its quorum",
       "  lodestone restore --from-member-dir /mnt/old/etcd --initial-cluster m1=http://10.0.0.1:2380 --data-dir /srv",
-      "  # the same where the member had its log on another disk",
+      "  # the same, if the member kept its WAL on another disk",
       "  lodestone restore --from-member-dir /mnt/old/etcd --from-wal-dir /mnt/log/wal --store-dir /srv/store",
-      "  # what talosctl restores from, as it was ten minutes ago",
+      "  # a snapshot for talosctl, as of ten minutes ago",
       "  lodestone restore --repository s3://backups/prod --to-time '10 minutes ago' --for talos --output-dir out",
       "  # a snapshot file at revision 12345",
       "  lodestone restore --repository file:/backups/prod --to-revision 12345 --output-file snapshot.db"
@@ -84,7 +88,8 @@ public final class RestoreCommand implements Callable<Integer> {
     }
     if (target.bump().isAuto() && !source.isRepository()) {
       throw new ParameterException(
-          command.commandLine(), "--bump-revision auto goes with --repository: give a number");
+          command.commandLine(),
+          "--bump-revision auto requires --repository: pass a number instead");
     }
     RestoreResult result;
     try (Display display = new Display()) {
@@ -109,7 +114,8 @@ public final class RestoreCommand implements Callable<Integer> {
       String members = target.takeMembers(prepared.restore().members());
       PrintWriter err = command.commandLine().getErr();
       err.println(
-          "taking the members from the source: --initial-cluster " + KeyText.visible(members));
+          "using the members recorded in the source: --initial-cluster "
+              + KeyText.visible(members));
       err.flush();
       return target.applyTo(prepared.restore()).run();
     }
@@ -157,24 +163,19 @@ public final class RestoreCommand implements Callable<Integer> {
     long leftOut = point.leftOutRevisions();
     String later =
         leftOut == 0
-            ? ", the newest that was captured, complete until " + tail.at()
-            : "; "
-                + leftOut
-                + " later ones, up to "
+            ? ", the newest in the backup, as of " + Quantities.timeAndAge(tail.at(), Instant.now())
+            : "; leaving out "
+                + Quantities.count(leftOut, "later revision")
+                + ", up to "
                 + tail.revision()
-                + " and "
-                + tail.at()
-                + ", are left out";
+                + " at "
+                + Quantities.time(tail.at());
     PrintWriter err = command.commandLine().getErr();
-    err.println(
-        "restoring revision "
-            + point.revision()
-            + later
-            + "; what changed after that time is lost");
+    err.println("restoring revision " + point.revision() + later + "; any later changes are lost");
     if (leftOut > 0 && target.bump().revisions(leftOut) == 0) {
       err.println(
-          "hint:  if clients that saw the later ones live on, such as Kubernetes' API servers, add"
-              + " --bump-revision auto");
+          "hint:  if clients that saw the later revisions are still running, such as"
+              + " Kubernetes API servers, add --bump-revision auto");
     }
   }
 
@@ -184,8 +185,8 @@ public final class RestoreCommand implements Callable<Integer> {
     target.nextSteps().forEach(line -> err.println(KeyText.visible(line)));
     if (result.bumpRevisions() == 0 && result.leftOutRevisions() == 0) {
       err.println(
-          "hint:  if clients of the old cluster keep running, they may have seen later revisions:"
-              + " restore with --bump-revision then");
+          "hint:  if clients of the old cluster are still running, they may have seen"
+              + " later revisions; in that case restore with --bump-revision");
     }
   }
 

@@ -32,9 +32,11 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description = {
       "Restores a point into a scratch store and a scratch etcd member directory, and compares the two.",
-      "By default it restores the newest point. The two are compared by HashKV and key by key, and with the last",
-      "HashKV that the source reported up to that point; with --compare-source also with the running source's hash.",
-      "Records the result in the repository. Exit code 3 if anything differs or is damaged."
+      "By default it restores the newest point. The copies are compared by HashKV and"
+          + " key by key, and checked against the last",
+      "HashKV recorded from the source up to that point. With --compare-source, they"
+          + " are also checked against the running source.",
+      "Records the result in the repository. Exits with 3 if anything differs or is" + " damaged."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -48,13 +50,15 @@ public final class RestoreDrillCommand implements Callable<Integer> {
       names = "--work-dir",
       paramLabel = "DIR",
       description =
-          "where both copies are made, and deleted afterwards; default: the system's temporary directory")
+          "scratch directory for both copies, which are deleted afterwards; default: the"
+              + " system's temporary directory")
   private Optional<Path> workDirectory = Optional.empty();
 
   @Option(
       names = "--compare-source",
       description =
-          "ask the first of --endpoints for its HashKV at that revision; a member of etcd answers no writes meanwhile")
+          "ask the first of --endpoints for its HashKV at that revision; an etcd member"
+              + " blocks writes while it hashes")
   private boolean compareSource;
 
   @Mixin private final ClusterOptions cluster = new ClusterOptions();

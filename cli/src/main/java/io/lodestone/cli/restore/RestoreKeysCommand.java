@@ -40,16 +40,18 @@ import picocli.CommandLine.Spec;
     name = "keys",
     mixinStandardHelpOptions = true,
     description = {
-      "Puts selected keys, as they were, back into a running cluster.",
-      "By default it only creates missing keys. Each write succeeds only if the key is still",
-      "as it was when it was compared. If it is interrupted, run it again. For Kubernetes, use 'restore objects'."
+      "Restores selected keys into a running cluster.",
+      "By default it only creates missing keys. Each write succeeds only if the key"
+          + " has not changed",
+      "since it was compared. If the command is interrupted, run it again. For"
+          + " Kubernetes, use 'restore objects'."
     },
     footerHeading = "%nExamples:%n",
     footer = {
-      "  # what would be done to bring back keys that were deleted at noon",
+      "  # preview restoring keys that were deleted at noon",
       "  lodestone restore keys --repository s3://backups/prod --to-time 2026-11-01T12:00:00Z \\",
       "      --prefix /config/ --endpoints 10.0.0.1:2379 --dry-run",
-      "  # next to the present keys, to compare",
+      "  # restore next to the current keys, to compare",
       "  lodestone restore keys --repository file:/backups/prod --to-revision 12345 --prefix /app/ \\",
       "      --rename /app/=/app-of-noon/ --endpoints 10.0.0.1:2379",
       "  # exactly as it was, from a snapshot file",
@@ -73,15 +75,16 @@ public final class RestoreKeysCommand implements Callable<Integer> {
   @Option(
       names = "--prefix",
       paramLabel = "P",
-      description = "restore every key below; may be repeated; '--prefix=' means all keys")
+      description =
+          "restore every key with this prefix; may be repeated; '--prefix=' means all keys")
   private List<ByteString> prefixes = List.of();
 
   @Option(
       names = "--rename",
       paramLabel = "FROM=TO",
       description =
-          "keys that begin with FROM begin with TO in the cluster; may be repeated, the longest FROM counts; write = "
-              + "as \\x3d where it is part of one of them")
+          "restore keys with prefix FROM under prefix TO; may be repeated, and the longest"
+              + " FROM wins; write = as \\x3d inside a prefix")
   private List<Rename> renames = List.of();
 
   @Option(names = "--overwrite", description = "also restore keys that have a different value now")
@@ -89,7 +92,7 @@ public final class RestoreKeysCommand implements Callable<Integer> {
 
   @Option(
       names = "--delete-extra",
-      description = "delete keys below the prefixes that the source does not have")
+      description = "delete keys that are under the prefixes but not in the source")
   private boolean deleteExtra;
 
   @Option(
@@ -97,14 +100,14 @@ public final class RestoreKeysCommand implements Callable<Integer> {
       description = "also restore keys that had a lease, on new leases with the granted TTL")
   private boolean withLeases;
 
-  @Option(names = "--dry-run", description = "show the differences and change nothing")
+  @Option(names = "--dry-run", description = "show the differences without changing anything")
   private boolean dryRun;
 
   @Option(
       names = "--show",
       paramLabel = "N",
       defaultValue = "50",
-      description = "list at most this many of the keys that differ; default: 50")
+      description = "list at most this many differing keys; default: 50")
   private int show = 50;
 
   @Option(
@@ -122,7 +125,7 @@ public final class RestoreKeysCommand implements Callable<Integer> {
     Optional<String> misuse = source.misuse();
     if (misuse.isEmpty() && keys.isEmpty() && prefixes.isEmpty()) {
       misuse =
-          Optional.of("nothing is selected: give keys or --prefix; '--prefix=' means all keys");
+          Optional.of("no keys are selected: specify keys or --prefix; '--prefix=' means all keys");
     }
     if (misuse.isPresent()) {
       throw new ParameterException(command.commandLine(), misuse.get());
@@ -187,7 +190,8 @@ public final class RestoreKeysCommand implements Callable<Integer> {
       command
           .commandLine()
           .getErr()
-          .printf(Locale.ROOT, "broke off after %,d keys; what is restored stays%n", writtenKeys);
+          .printf(
+              Locale.ROOT, "stopped after %,d keys; those already restored remain%n", writtenKeys);
     }
   }
 

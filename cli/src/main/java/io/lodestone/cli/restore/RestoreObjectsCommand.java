@@ -47,14 +47,16 @@ import picocli.CommandLine.Spec;
     name = "objects",
     mixinStandardHelpOptions = true,
     description = {
-      "Puts Kubernetes objects back as they were, through the API server of a kubeconfig.",
-      "Creates those that are missing, in an order that works, and deletes none. It never writes into etcd.",
+      "Restores Kubernetes objects through the API server.",
+      "Creates missing objects in dependency order, and deletes nothing. It never"
+          + " writes directly to etcd.",
       "One-off objects, such as an EtcdRestore or a finished Job, are restored only if you name them.",
-      "Lists what it does, and what it cannot put back and why; it then exits with 1. If it is interrupted, run it again."
+      "Lists what it does. If an object cannot be restored, it says why and exits with"
+          + " 1. If the command is interrupted, run it again."
     },
     footerHeading = "%nExamples:%n",
     footer = {
-      "  # what would be done to bring back a namespace that was deleted just now",
+      "  # preview restoring a namespace that was just deleted",
       "  lodestone restore objects ns/shop --all --at '10 minutes ago' --repository s3://backups/prod --dry-run=server",
       "  # undo a change",
       "  lodestone restore objects deployment/web -n shop --at 48213 --overwrite \\",
@@ -72,7 +74,7 @@ public final class RestoreObjectsCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "TYPE[/NAME]",
-      description = "objects as for kubectl: deployment/web, deploy web, cm,secrets")
+      description = "objects in kubectl's syntax: deployment/web, deploy web, cm,secrets")
   private List<String> arguments = List.of();
 
   @Mixin private final ObjectQueryOptions objects = new ObjectQueryOptions();
@@ -81,13 +83,13 @@ public final class RestoreObjectsCommand implements Callable<Integer> {
   @Option(
       names = "--kubeconfig",
       paramLabel = "FILE",
-      description = "kubectl's configuration; default: KUBECONFIG, or ~/.kube/config")
+      description = "the kubeconfig file; default: KUBECONFIG, or ~/.kube/config")
   private Optional<Path> kubeconfigFile = Optional.empty();
 
   @Option(
       names = "--context",
       paramLabel = "NAME",
-      description = "its context; default: the current one")
+      description = "the kubeconfig context; default: the current one")
   private Optional<String> context = Optional.empty();
 
   @Option(names = "--overwrite", description = "also restore objects that exist and differ")
@@ -100,7 +102,8 @@ public final class RestoreObjectsCommand implements Callable<Integer> {
       preprocessor = BareDryRun.class,
       paramLabel = "server|client",
       description =
-          "change nothing; with server (the default) the API server checks each object, with client it is only read")
+          "change nothing; with server (the default) the API server validates each object,"
+              + " with client it is only read")
   private DryRun dryRun = DryRun.NONE;
 
   @Mixin private final OutputOption output = new OutputOption();
@@ -154,8 +157,8 @@ public final class RestoreObjectsCommand implements Callable<Integer> {
     problems.checkFound(missing, counts.size(), cluster);
     if (counts.containsKey(RestoreAction.FAILED)) {
       problems.fail(
-          counts.get(RestoreAction.FAILED) + " of the objects cannot be put back",
-          "the list says why; remove the causes, and run this again");
+          counts.get(RestoreAction.FAILED) + " of the objects cannot be restored",
+          "the list says why; fix the causes and run this again");
     }
     return problems.exitCode();
   }

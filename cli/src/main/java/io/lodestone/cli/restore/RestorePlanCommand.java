@@ -24,8 +24,9 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Shows what a restore will read, and how long that may take.",
-      "Shows the base, the changes after it, objects and bytes; the time is estimated from the speed of the last drill.",
-      "Reads a few headers and lists names."
+      "Lists the base, the changes after it, and the number and size of objects. The"
+          + " estimate is based on the last drill.",
+      "Reads only object names and a few headers."
     },
     footerHeading = "%nExample:%n",
     footer =
@@ -43,7 +44,8 @@ public final class RestorePlanCommand implements Callable<Integer> {
           point.toRestore().reportingTo(display).plan().backup().orElseThrow();
       if (!backup.intact()) {
         display.warning(
-            "this point needs a damaged object; a restore looks for another way to it, and may fail. The backup "
+            "this point depends on a damaged object; a restore will try to work around it,"
+                + " and may fail. The backup "
                 + backup.verdict().summary());
       }
       output.print(report(backup.reads(), backup.lastProof()).fact("intact", backup.intact()));

@@ -1,6 +1,7 @@
 package io.lodestone.cli.restore;
 
 import io.lodestone.api.KeyText;
+import io.lodestone.api.Quantities;
 import io.lodestone.api.ShellWords;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.option.KeysetOption;
@@ -41,13 +42,15 @@ import picocli.CommandLine.Spec;
     name = "salvage",
     mixinStandardHelpOptions = true,
     description = {
-      "Saves the keys of damaged databases, logs and snapshots of one cluster, as a snapshot file.",
-      "Says which revisions are missing and which keys may be stale, and then exits with 3. Never writes to its inputs."
+      "Salvages keys from one cluster's damaged databases, WALs and snapshots into a"
+          + " snapshot file.",
+      "If revisions are missing or keys may be stale, lists them and exits with 3."
+          + " Never modifies its inputs."
     },
     footerHeading = "%nExamples:%n",
     footer = {
       "  lodestone restore salvage /var/lib/etcd --output-file /mnt/saved.db",
-      "  # two members and last night's snapshot fill each other's holes",
+      "  # two members and last night's snapshot fill each other's gaps",
       "  lodestone restore salvage /mnt/m1 /mnt/m2 last-night.zip --output-file saved.db",
       "  lodestone restore salvage /var/lib/etcd --repository s3://backups/prod --output-file saved.db"
     })
@@ -59,8 +62,7 @@ public final class RestoreSalvageCommand implements Callable<Integer> {
   @Parameters(
       arity = "1..*",
       paramLabel = "INPUT",
-      description =
-          "data directories of stopped members, directories of their logs, databases, snapshots")
+      description = "data directories of stopped members, WAL directories, databases or snapshots")
   private List<String> inputs = List.of();
 
   @Option(
@@ -74,7 +76,7 @@ public final class RestoreSalvageCommand implements Callable<Integer> {
       names = "--repository",
       paramLabel = "URI",
       converter = Converters.Repository.class,
-      description = "an older backup of the cluster, which fills holes")
+      description = "an older backup of the cluster, to fill gaps")
   private Optional<String> repository = Optional.empty();
 
   @Mixin private final LineageOption lineage = new LineageOption();
@@ -145,7 +147,8 @@ public final class RestoreSalvageCommand implements Callable<Integer> {
       warnings.accept("keys that were last written in the missing revisions are lost");
     }
     if (report.doubts() > 0) {
-      warnings.accept(report.doubts() + " keys may be stale, or are left out: see " + doubts);
+      warnings.accept(
+          Quantities.count(report.doubts(), "key") + " may be stale or missing: see " + doubts);
     }
     if (!report.endKnown()) {
       warnings.accept(

@@ -37,32 +37,36 @@ public final class RestoreSourceOptions {
       paramLabel = "FILE",
       converter = Converters.Repository.class,
       description =
-          "a snapshot of any etcd v3, or a member's db file, also inside zip, gzip, bzip2, zstd, tar or age; a path, '-' for standard input, or s3://bucket/name")
+          "an etcd v3 snapshot or a member's db file, which may be packed with zip, gzip,"
+              + " bzip2, zstd, tar or age; a path, '-' for standard input, or s3://bucket/name")
   private Optional<String> snapshotFile = Optional.empty();
 
   @Option(
       names = "--skip-hash-check",
       description =
-          "take a snapshot file without a trailer, or with a wrong one, as etcdctl's option of that name does")
+          "accept a snapshot file with a missing or wrong hash, like etcdctl's flag of the"
+              + " same name")
   private boolean skipHashCheck;
 
   @Option(
       names = "--from-member-dir",
       paramLabel = "DIR",
       description =
-          "a stopped etcd member's data directory: its database and the committed entries of its log")
+          "a stopped etcd member's data directory; reads its database and the committed"
+              + " entries of its WAL")
   private Optional<Path> memberDirectory = Optional.empty();
 
   @Option(
       names = "--from-wal-dir",
       paramLabel = "DIR",
-      description = "where that member had its log, if it ran with --wal-dir")
+      description = "that member's WAL directory, if it ran with --wal-dir")
   private Optional<Path> walDirectory = Optional.empty();
 
   @Option(
       names = "--include-uncommitted",
       description =
-          "take the member's log to its last entry: correct for a single-member cluster; otherwise it may include writes that no client saw succeed")
+          "replay the member's WAL to its last entry; correct for a single-member cluster,"
+              + " but otherwise may include writes that were never acknowledged")
   private boolean includeUncommitted;
 
   @Option(
@@ -82,7 +86,8 @@ public final class RestoreSourceOptions {
       paramLabel = "URI",
       converter = Converters.Repository.class,
       description =
-          "backups of Gardener's etcd-backup-restore, the address above v1 or v2; one cluster's only")
+          "backups from Gardener's etcd-backup-restore for a single cluster: the address"
+              + " that contains v1 or v2")
   private Optional<String> gardener = Optional.empty();
 
   @ArgGroup(validate = false)
@@ -102,7 +107,8 @@ public final class RestoreSourceOptions {
       paramLabel = "N",
       defaultValue = "4",
       description =
-          "objects of the repository that are read and checked at a time, up to 32, 8 MiB of memory each; default: 4")
+          "repository objects to read in parallel, up to 32; each uses 8 MiB of memory;"
+              + " default: 4")
   private int parallel;
 
   /** What is wrong with the options, if anything. */
@@ -116,7 +122,7 @@ public final class RestoreSourceOptions {
               + " --from-store-dir, --from-replica-dir or --from-gardener");
     }
     if (walDirectory.isPresent() && memberDirectory.isEmpty()) {
-      return Optional.of("--from-wal-dir goes with --from-member-dir");
+      return Optional.of("--from-wal-dir requires --from-member-dir");
     }
     if (parallel < 1 || parallel > RepositoryCopySettings.MAX_PARALLEL) {
       return Optional.of(
@@ -126,7 +132,7 @@ public final class RestoreSourceOptions {
               + RepositoryCopySettings.MAX_PARALLEL);
     }
     if (point.isTime() && repository.isEmpty() && gardener.isEmpty()) {
-      return Optional.of("--to-time goes with --repository or --from-gardener");
+      return Optional.of("--to-time requires --repository or --from-gardener");
     }
     return asOf.misuse(repository).or(point::misuse);
   }

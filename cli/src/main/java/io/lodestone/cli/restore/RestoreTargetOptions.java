@@ -35,15 +35,16 @@ public final class RestoreTargetOptions {
       names = "--data-dir",
       paramLabel = "DIR",
       description =
-          "write every member's data directory to DIR/<name>; with --name, that member's to DIR itself")
+          "write each member's data directory to DIR/<name>; with --name, write that"
+              + " member's to DIR itself")
   private Optional<Path> dataDir = Optional.empty();
 
   @Option(
       names = "--wal-dir",
       paramLabel = "DIR",
       description =
-          "write the members' logs to DIR/<name>, with --name to DIR itself: for members that run"
-              + " with etcd's flag of this name")
+          "write each member's WAL to DIR/<name>, or with --name to DIR itself; for"
+              + " members that run with etcd's --wal-dir")
   private Optional<Path> walDir = Optional.empty();
 
   @Option(names = "--name", paramLabel = "NAME", description = "write this member only")
@@ -55,27 +56,27 @@ public final class RestoreTargetOptions {
       preprocessor = CommaList.class,
       paramLabel = "NAME=URL",
       description =
-          "every member of the new cluster and its peer URL, as etcd's flag; a member's further URLs under its name again;"
-              + " default: the voting members that the source records")
+          "every member of the new cluster and its peer URL, as in etcd's flag; repeat a"
+              + " name to give it more URLs; default: the voting members recorded in the source")
   private List<String> initialCluster = List.of();
 
   @Option(
       names = "--initial-cluster-token",
       paramLabel = "TOKEN",
       defaultValue = "etcd-cluster",
-      description = "as etcd's flag; default: etcd-cluster")
+      description = "same as etcd's flag; default: etcd-cluster")
   private String token = "etcd-cluster";
 
   @Option(
       names = "--store-dir",
       paramLabel = "DIR",
-      description = "write the data directory of `lodestone store`, to DIR itself")
+      description = "write a data directory for `lodestone store` to DIR itself")
   private Optional<Path> storeDir = Optional.empty();
 
   @Option(
       names = "--output-file",
       paramLabel = "FILE",
-      description = "write a snapshot file, as etcd's snapshot tools take it")
+      description = "write a snapshot file for etcd's snapshot tools")
   private Optional<Path> outputFile = Optional.empty();
 
   @ArgGroup(validate = false)
@@ -86,11 +87,12 @@ public final class RestoreTargetOptions {
       defaultValue = "full",
       paramLabel = "HOW",
       description =
-          "how long restored leases live: full (their granted TTL, from the start of the cluster; default), "
-              + "remaining (what they had left when captured), or hold (until a client first keeps them "
-              + "alive). The last two need etcd to be started with --experimental-enable-lease-checkpoint, "
-              + "from 3.7 on --feature-gates=LeaseCheckpoint=true: without it, a renewed lease gets no more "
-              + "than the same time again. A store needs no flag")
+          "the TTL of restored leases: full (the default; their granted TTL, counted from"
+              + " when the cluster starts), remaining (what was left at backup time), or hold"
+              + " (no expiry until a client first renews them). For the last two, start etcd"
+              + " with --experimental-enable-lease-checkpoint (from 3.7 on,"
+              + " --feature-gates=LeaseCheckpoint=true), or renewed leases never get their"
+              + " granted TTL back. A store needs no flag")
   private LeasePolicy leaseTtl = LeasePolicy.FULL;
 
   @Option(
@@ -99,8 +101,9 @@ public final class RestoreTargetOptions {
       defaultValue = "0",
       converter = BumpConverter.class,
       description =
-          "continue N revisions higher, and mark everything below as compacted; needed if clients of the old cluster keep running and have seen later revisions. auto: a million"
-              + " above the last revision that the repository knows of")
+          "raise the revision by N, and mark everything below as compacted; needed if"
+              + " clients of the old cluster are still running and have seen later revisions."
+              + " auto: a million above the last revision in the repository")
   private RevisionBump bump = RevisionBump.NONE;
 
   RevisionBump bump() {
@@ -121,7 +124,7 @@ public final class RestoreTargetOptions {
     }
 
     if (walDir.isPresent() && dataDir.isEmpty()) {
-      return Optional.of("--wal-dir goes with --data-dir");
+      return Optional.of("--wal-dir requires --data-dir");
     }
     return Optional.empty();
   }
@@ -184,7 +187,7 @@ public final class RestoreTargetOptions {
     }
     if (outputFile.isPresent()) {
       return List.of(
-          "next:  make the members' data directories of it:",
+          "next:  create the members' data directories from it:",
           "  lodestone restore --from-snapshot-file "
               + quoted(outputFile.get())
               + " --data-dir DIR --initial-cluster NAME=URL,...");
@@ -245,7 +248,7 @@ public final class RestoreTargetOptions {
 
     private static TypeConversionException refused(String text) {
       return new TypeConversionException(
-          "'" + text + "' must be auto or a number from 0 on: time must not be turned back");
+          "'" + text + "' must be auto or a non-negative number: the revision cannot go back");
     }
   }
 }

@@ -48,8 +48,10 @@ import picocli.CommandLine.Spec;
     name = "init",
     mixinStandardHelpOptions = true,
     description = {
-      "Sets up scheduled, encrypted backups of this machine's etcd, or of the one that you name.",
-      "Checks the cluster and the repository, makes a key, takes and test-restores the first backup, and writes the",
+      "Sets up scheduled, encrypted backups of this machine's etcd, or of a cluster"
+          + " that you specify.",
+      "Checks the cluster and the repository, creates a key, takes and test-restores"
+          + " the first backup, and writes the",
       "settings that other commands then read. On a terminal it asks for anything that is missing."
     },
     footerHeading = "%nExamples:%n",
@@ -79,20 +81,20 @@ public final class InitCommand implements Callable<Integer> {
       names = "--config",
       paramLabel = "FILE",
       description =
-          "the settings to write; default: LODESTONE_CONFIG, else agent.yaml in /etc/lodestone if you"
-              + " may write there, else in ~/.config/lodestone")
+          "the settings file to write; default: LODESTONE_CONFIG, else agent.yaml in"
+              + " /etc/lodestone if it is writable, else in ~/.config/lodestone")
   private Optional<Path> config = Optional.empty();
 
   @Option(
       names = "--keep",
       paramLabel = "RULES",
-      description = "what is kept; default: " + BackupSetup.DEFAULT_KEEP)
+      description = "the retention policy; default: " + BackupSetup.DEFAULT_KEEP)
   private Optional<String> keep = Optional.empty();
 
   @Option(
       names = "--keyset",
       paramLabel = "ADDRESS",
-      description = "encrypt with these keys; default: a new one")
+      description = "encrypt with this keyset; default: a new one")
   private Optional<String> keyset = Optional.empty();
 
   @Option(names = "--no-encryption", description = "do not encrypt the backup")
@@ -142,7 +144,7 @@ public final class InitCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (plain && keyset.isPresent()) {
-      throw misuse("--keyset and --no-encryption exclude each other");
+      throw misuse("--keyset and --no-encryption cannot be used together");
     }
     SettingsLocation location = Program.of(command).settingsLocation();
     Path file = config.orElseGet(location::forNewSettings).toAbsolutePath();
@@ -167,10 +169,11 @@ public final class InitCommand implements Callable<Integer> {
     BufferedReader in =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     if (repository.isEmpty()) {
-      repository = answer(in, "Where are backups to be kept? A folder, or s3://bucket/prefix: ");
+      repository =
+          answer(in, "Where should backups be stored? Enter a folder or s3://bucket/prefix: ");
     }
     if (Stream.of(webhook, slack, program, ping).allMatch(Optional::isEmpty)) {
-      Optional<String> url = answer(in, "Which webhook is to hear of problems? [none] ");
+      Optional<String> url = answer(in, "Webhook URL for alerts? [none] ");
       slack = url.filter(one -> one.startsWith("https://hooks.slack.com/"));
       webhook = url.filter(one -> slack.isEmpty());
     }
@@ -192,13 +195,14 @@ public final class InitCommand implements Callable<Integer> {
   private AgentService unit(Path file) {
     String launcher =
         Optional.ofNullable(System.getProperty("lodestone.launcher"))
-            .orElseThrow(() -> misuse("--service needs the launcher: run this by 'lodestone'"));
+            .orElseThrow(
+                () -> misuse("--service needs the launcher script: run this as 'lodestone'"));
     return new AgentService(Machine.local(), Path.of(launcher), file);
   }
 
   private BackupSetup describe(Path file, SettingsLocation location)
       throws IOException, InterruptedException {
-    String address = repository.orElseThrow(() -> misuse("name the REPOSITORY for the backups"));
+    String address = repository.orElseThrow(() -> misuse("specify the REPOSITORY for the backups"));
     Optional<LocalCluster> local = findLocal(location);
     ClientOptions source =
         local.isPresent()
@@ -240,8 +244,8 @@ public final class InitCommand implements Callable<Integer> {
     } catch (LodestoneException e) {
       throw new InvalidConfigException(
           String.valueOf(e.getMessage()),
-          "name the cluster by --endpoints and its TLS options, or one member of this machine by"
-              + " --installation");
+          "specify the cluster with --endpoints and its TLS options, or select a member on"
+              + " this machine with --installation");
     }
   }
 
@@ -249,7 +253,8 @@ public final class InitCommand implements Callable<Integer> {
   private Optional<ObjectStoreCredentials> lastingCredentials(SettingsLocation location) {
     if (location.variable("AWS_SESSION_TOKEN").isPresent()) {
       say(
-          "warning: these credentials run out, so they are not kept; give the agent a role or keys");
+          "warning: these credentials are temporary, so they are not saved; give the agent"
+              + " a role or long-lived keys");
       return Optional.empty();
     }
     return credentials(location, "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY");
@@ -276,10 +281,11 @@ public final class InitCommand implements Callable<Integer> {
     result
         .keyset()
         .ifPresent(
-            keys -> say("copy " + keys + " off this machine now: no restore works without it"));
+            keys -> say("copy " + keys + " off this machine now: you cannot restore without it"));
     if (result.settings().notifications().isEmpty()) {
       say(
-          "nobody is told of problems: add notify to the settings, or run 'lodestone status' by cron");
+          "no alerts are configured: add notify to the settings, or run 'lodestone status'"
+              + " from cron");
     }
     if (!isFound) {
       say("other commands find these settings with " + SettingsLocation.VARIABLE + "=" + file);
@@ -287,11 +293,11 @@ public final class InitCommand implements Callable<Integer> {
     RepositorySettings stored = result.settings().repository();
     if (ObjectStores.isRemote(stored.address()) && stored.credentials().isEmpty()) {
       say(
-          "the agent needs credentials of its own: a role, or variables in "
+          "the agent needs its own credentials: a role, or variables in "
               + file.resolveSibling("agent.env"));
     }
     if (!service) {
-      say("backups go on only while the agent runs: lodestone backup agent");
+      say("backups continue only while the agent runs: lodestone backup agent");
     }
   }
 

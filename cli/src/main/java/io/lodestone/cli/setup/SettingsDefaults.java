@@ -39,8 +39,9 @@ public final class SettingsDefaults {
   private static final String OF_STANDBY = "--from-repository";
   private static final String ENDPOINTS = "--endpoints";
   private static final String CLUSTER_HELP =
-      "take endpoints, certificates, repository and key from this cluster of the settings; other"
-          + " options win. Not needed if they have only one, and the command lacks a repository";
+      "use the endpoints, certificates, repository and key of this cluster in the"
+          + " settings file; other options take precedence. Not needed if the file has only"
+          + " one cluster and you pass no repository";
   private static final List<String> OF_SOURCE =
       List.of("cacert", "cert", "key", "tls-server-name", "command-timeout");
 
@@ -61,8 +62,8 @@ public final class SettingsDefaults {
           option(
               CONFIG,
               "FILE",
-              "those settings; default: LODESTONE_CONFIG, else agent.yaml in ~/.config/lodestone or"
-                  + " /etc/lodestone"));
+              "the settings file; default: LODESTONE_CONFIG, else agent.yaml in"
+                  + " ~/.config/lodestone or /etc/lodestone"));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.lodestone.cli.setup;
 
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.config.NamedCluster;
 import io.lodestone.backup.config.SettingsLocation;
@@ -27,7 +28,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Shows what can be restored for each configured cluster, and what needs attention.",
-      "Reads only the repositories. Exit code 3 if a backup cannot be relied on, or cannot be read."
+      "Reads only the repositories. Exits with 3 if a backup is unreliable or unreadable."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -39,20 +40,23 @@ public final class StatusCommand implements Callable<Integer> {
   @Spec
   private CommandSpec command;
 
-  @Option(names = "--cluster", paramLabel = "NAME", description = "only this one; default: all")
+  @Option(
+      names = "--cluster",
+      paramLabel = "NAME",
+      description = "show only this cluster; default: all")
   private Optional<String> only = Optional.empty();
 
   @Option(
       names = "--config",
       paramLabel = "FILE",
       description =
-          "the settings; default: LODESTONE_CONFIG, else agent.yaml in ~/.config/lodestone or"
-              + " /etc/lodestone")
+          "the settings file; default: LODESTONE_CONFIG, else agent.yaml in"
+              + " ~/.config/lodestone or /etc/lodestone")
   private Optional<Path> config = Optional.empty();
 
   @Option(
       names = {"-q", "--quiet"},
-      description = "leave out the clusters that have no problem")
+      description = "show only the clusters that have a problem")
   private boolean quiet;
 
   @Mixin private final OutputOption output = new OutputOption();
@@ -70,7 +74,8 @@ public final class StatusCommand implements Callable<Integer> {
       } catch (LodestoneException e) {
         display.addUnreadable(name, String.valueOf(e.getMessage()), Hints.of(e));
       } catch (IOException | UncheckedIOException e) {
-        display.addUnreadable(name, e.toString(), "check the repository's address and permissions");
+        display.addUnreadable(
+            name, FailureText.of(e), "check the repository's address and permissions");
       }
     }
     display.print(output);

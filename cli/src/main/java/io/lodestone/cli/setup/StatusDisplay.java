@@ -4,16 +4,15 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lodestone.api.KeyText;
+import io.lodestone.api.Quantities;
 import io.lodestone.backup.status.BackupStatus;
 import io.lodestone.cli.hint.Hints;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.repository.BackupVerdict;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Collectors;
 
 /** Collects what {@code status} prints: sentences for people, or fields for programs. */
@@ -75,28 +74,20 @@ final class StatusDisplay {
             .map(
                 end ->
                     "can be restored from "
-                        + ago(status.oldest().orElse(end.at()), now)
+                        + Quantities.age(status.oldest().orElse(end.at()), now)
                         + " to "
-                        + ago(end.at(), now))
+                        + Quantities.age(end.at(), now))
             .orElse("cannot be restored")
-        + verdict.proved().map(proof -> ". Proved " + ago(proof.at(), now)).orElse(". Never proved")
+        + verdict
+            .proved()
+            .map(proof -> ". Proved " + Quantities.age(proof.at(), now))
+            .orElse(". Never proved")
         + ". Takes "
         + new Report.Size(status.storedBytes())
         + status.bytesPerDay().stream()
-            .mapToObj(bytes -> ", and has gained " + new Report.Size(bytes) + " a day")
+            .mapToObj(bytes -> ", growing by " + new Report.Size(bytes) + " a day")
             .collect(Collectors.joining())
         + ".";
-  }
-
-  /** In the largest unit of which there are at least two. */
-  static String ago(Instant time, Instant now) {
-    for (ChronoUnit unit : List.of(ChronoUnit.DAYS, ChronoUnit.HOURS, ChronoUnit.MINUTES)) {
-      if (unit.between(time, now) >= 2) {
-        return unit.between(time, now) + " " + unit.name().toLowerCase(Locale.ROOT) + " ago";
-      }
-    }
-    long seconds = ChronoUnit.SECONDS.between(time, now);
-    return seconds < 2 ? "just now" : seconds + " seconds ago";
   }
 
   boolean hasProblem() {

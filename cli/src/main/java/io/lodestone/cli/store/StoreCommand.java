@@ -32,7 +32,7 @@ import picocli.CommandLine.Unmatched;
     name = "store",
     description = {
       "Serves the etcd v3 API, alone or as a member of a cluster, until it is stopped (SIGTERM).",
-      "Takes etcd's flags, its ETCD_* variables, and its configuration file."
+      "Accepts etcd's flags, ETCD_* variables and configuration file."
     },
     customSynopsis = "lodestone store [FLAGS]",
     footerHeading = "%nExamples:%n",
@@ -52,7 +52,7 @@ public final class StoreCommand implements Callable<Integer> {
 
   @Option(
       names = {"-h", "--help"},
-      description = "show this and every flag")
+      description = "show this help and every flag")
   private boolean help;
 
   @Option(names = "--version", description = "show the version")
@@ -90,7 +90,7 @@ public final class StoreCommand implements Callable<Integer> {
         return ExitCodes.FAILED;
       }
     } catch (InterruptedIOException | ClosedByInterruptException | InterruptedException e) {
-      log().atInfo().log("was stopped while it started");
+      log().atInfo().log("stopped during startup");
     }
     return ExitCodes.DONE;
   }
@@ -107,14 +107,18 @@ public final class StoreCommand implements Callable<Integer> {
             .orElseThrow(
                 () ->
                     new InvalidConfigException(
-                        "invalid value \"" + value + "\" for " + WARM_UP, "write true or false"));
+                        "invalid value \"" + value + "\" for " + WARM_UP, "use true or false"));
   }
 
   /**
    * Ends the process at once, as if killed, since a store that has lost a thread must not continue.
    */
   private static void end(Thread thread, Throwable failure) {
-    log().atError().setCause(failure).addKeyValue("thread", thread.getName()).log("the store ends");
+    log()
+        .atError()
+        .setCause(failure)
+        .addKeyValue("thread", thread.getName())
+        .log("the store is shutting down");
     Runtime.getRuntime().halt(ExitCodes.FAILED);
   }
 
@@ -127,9 +131,9 @@ public final class StoreCommand implements Callable<Integer> {
           Locale.ROOT, "  %s %s%n      %s%s%n", flag.name(), flag.takes(), flag.help(), fallback);
     }
     out.println();
-    out.println("A new store warms its code up while it is idle, unless " + WARM_UP + "=false.");
+    out.println("A new store warms up the JVM while it is idle, unless " + WARM_UP + "=false.");
     out.println();
-    out.println("Accepted without effect: " + String.join(" ", StoreConfig.pointless()));
+    out.println("Accepted but ignored: " + String.join(" ", StoreConfig.pointless()));
   }
 
   /** Not a field, since {@code --help} loads this class and should not start the logging. */

@@ -42,7 +42,7 @@ final class CommandLineTest {
     assertThat(outcome.err().lines())
         .containsExactly(
             "error: Missing required option: '--repository=URI'",
-            "hint:  'lodestone backup verify --help' shows the options, and examples");
+            "hint:  run 'lodestone backup verify --help' for options and examples");
   }
 
   /** An argument of Cyrillic letters, for a process that knows ASCII only. */
@@ -55,7 +55,10 @@ final class CommandLineTest {
     try (ChildProcess program = ChildProcess.start(command, Map.of("LC_ALL", "C"), log)) {
       assertThat(program.waitFor(60)).isEqualTo(2);
     }
-    assertThat(log).content().startsWith("error: an argument").contains("hint:  set a language");
+    assertThat(log)
+        .content()
+        .startsWith("error: an argument")
+        .contains("hint:  use a UTF-8 locale");
   }
 
   /** As {@code > file} on a full disk. */
@@ -67,7 +70,7 @@ final class CommandLineTest {
     Process program = help.start();
     String told = new String(program.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(program.waitFor()).isEqualTo(ExitCodes.FAILED);
-    assertThat(told).startsWith("error: cannot write the result").contains("hint:  free space");
+    assertThat(told).startsWith("error: cannot write the result").contains("hint:  free up space");
   }
 
   @Test
@@ -75,7 +78,7 @@ final class CommandLineTest {
     Cli.Outcome refused = Cli.run("gateway", "start", "--discovery-srv", "example.com");
     assertThat(refused.exitCode()).isEqualTo(2);
     assertThat(refused.err())
-        .contains("'--discovery-srv'", "members are not discovered by DNS", "--endpoints");
+        .contains("'--discovery-srv'", "DNS discovery is not supported", "--endpoints");
 
     Cli.Outcome withoutEffect =
         Cli.run(
@@ -100,8 +103,9 @@ final class CommandLineTest {
     }
     assertThat(log)
         .content()
-        .contains("LODESTONE_LOG_LEVEL is 'loud'", "TRACE, DEBUG, INFO, WARN, ERROR")
-        .contains("LODESTONE_KEYSET: it is set, but names no keyset");
+        .contains(
+            "LODESTONE_LOG_LEVEL has the unknown level 'loud'", "TRACE, DEBUG, INFO, WARN, ERROR")
+        .contains("LODESTONE_KEYSET: it is set but empty");
   }
 
   @Test
@@ -179,7 +183,10 @@ final class CommandLineTest {
             "--output-file",
             out.toString());
     assertThat(outcome.exitCode()).isEqualTo(ExitCodes.FAILED);
-    assertThat(outcome.err()).contains("there is no file").contains("no.db").contains("hint:");
+    assertThat(outcome.err())
+        .contains("no such file or directory")
+        .contains("no.db")
+        .contains("hint:");
     assertThat(out).doesNotExist();
   }
 
@@ -277,10 +284,10 @@ final class CommandLineTest {
     Path settings = folder.resolve("m.yaml");
     Files.writeString(settings, "to-endpoints: a:1\nstart-command: [./copy.sh, --all]\n");
     assertThat(Cli.run("migrate", "plan", "--config", settings.toString()).err())
-        .contains("m.yaml:2:16: 'start-command' is not one value");
+        .contains("m.yaml:2:16: 'start-command' must be a single value");
     Files.writeString(settings, "to-endpoints: a:1\nto-running: yes\npatience: soon\n");
     assertThat(Cli.run("migrate", "plan", "--config", settings.toString()).err())
-        .contains("'--patience': 'soon' is not a time above zero (m.yaml:3)");
+        .contains("'--patience': 'soon' is not a positive duration (m.yaml:3)");
   }
 
   @ParameterizedTest
@@ -291,6 +298,6 @@ final class CommandLineTest {
     Path settings = folder.resolve("m.yaml");
     Files.writeString(settings, "to-endpoints: a:1\n" + name + ": soon\n");
     assertThat(Cli.run("migrate", "plan", "--config", settings.toString()).err())
-        .contains("'--" + name + "': 'soon' is not a time above zero (m.yaml:2)");
+        .contains("'--" + name + "': 'soon' is not a positive duration (m.yaml:2)");
   }
 }

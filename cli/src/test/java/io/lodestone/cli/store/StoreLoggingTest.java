@@ -89,7 +89,7 @@ final class StoreLoggingTest {
         "2 | --log-format=xml | unknown log format: \"xml\"",
         "2 | --log-outputs=default,stderr | multi logoutput for \"default\" is not supported yet",
         "2 | --log-outputs=systemd/journal | there is no log output \"systemd/journal\"",
-        "1 | --log-outputs=/nonexistent/x | there is no file /nonexistent/x",
+        "1 | --log-outputs=/nonexistent/x | /nonexistent/x: no such file or directory",
       })
   void whatCannotBeIsAnErrorWithAHint(int exitCode, String flag, String error) {
     Cli.Outcome outcome = Cli.run("store", "--data-dir", folder.resolve("data").toString(), flag);

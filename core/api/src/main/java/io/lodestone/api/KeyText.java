@@ -87,7 +87,7 @@ public final class KeyText {
     int plain = "ntr\\".indexOf(kind);
     if (plain < 0) {
       throw new LodestoneException(
-          "'" + typed + "' has a backslash that begins neither \\\\ nor \\xHH",
+          "'" + typed + "' has a backslash that does not start \\\\ or \\xHH",
           "write a backslash as \\\\, and a byte as \\x and two hex digits");
     }
     bytes.write("\n\t\r\\".charAt(plain));

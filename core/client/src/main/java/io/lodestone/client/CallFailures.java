@@ -4,6 +4,7 @@ import com.google.common.base.Throwables;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.lodestone.api.ErrorCode;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
 import io.netty.handler.ssl.NotSslRecordException;
@@ -35,20 +36,20 @@ final class CallFailures {
       case UNAVAILABLE -> unreachable(what, status, cause);
       case DEADLINE_EXCEEDED ->
           new UnavailableException(
-              what + " was not answered in time",
-              "the member is overloaded, hangs, has lost its cluster, or has no TLS where https:// is"
-                  + " given: check it",
+              what + " timed out",
+              "check the member: it may be overloaded, hung, cut off from its cluster, or"
+                  + " serving plain HTTP at an https:// endpoint",
               false,
               cause);
       case INTERNAL, CANCELLED, ABORTED -> brokeOff(what, status, cause);
       case UNIMPLEMENTED ->
           new LodestoneException(
-              what + " is not offered: " + status.getDescription(),
+              what + " is not supported: " + status.getDescription(),
               "the server is too old for this, or is not an etcd v3 server",
               cause);
       default ->
           new LodestoneException(
-              what + " failed: " + status.getCode() + " " + described(status),
+              what + " failed: " + FailureText.reason(status),
               "the server's log may say more",
               cause);
     };
@@ -56,8 +57,8 @@ final class CallFailures {
 
   private static UnavailableException brokeOff(String what, Status status, Throwable cause) {
     return new UnavailableException(
-        what + " broke off: " + status.getCode() + " " + described(status),
-        "the member or the network between dropped it: try again",
+        what + " was interrupted: " + FailureText.reason(status),
+        "the member or the network dropped the call: try again, and check that the address is that of an etcd member",
         false,
         cause);
   }
@@ -105,19 +106,20 @@ final class CallFailures {
 
   private static String hint(ErrorCode code) {
     return switch (code) {
-      case AUTHENTICATION_FAILED -> "check the user's name and password";
-      case USER_EMPTY -> "the cluster has authentication on: give a user and its password";
+      case AUTHENTICATION_FAILED -> "check the user name and password";
+      case USER_EMPTY -> "the cluster has authentication enabled: provide a user and password";
       case PERMISSION_DENIED ->
-          "use a user with the root role: snapshots and hashes need it, watching everything needs"
-              + " READ on all keys";
+          "use a user with the root role: snapshots and hashes require it, and watching"
+              + " everything requires READ on all keys";
       case INVALID_AUTH_TOKEN, OLD_AUTH_REVISION ->
           "the login expired or users were changed: try again";
-      case CORRUPT -> "the cluster has a CORRUPT alarm, which also is how a migration fences it";
+      case CORRUPT ->
+          "the cluster has a CORRUPT alarm; a migration also raises one to fence its source";
       case NO_SPACE -> "compact and defragment the cluster, then disarm its NOSPACE alarm";
-      case COMPACTED -> "ask for a newer revision, or begin with a new base";
+      case COMPACTED -> "ask for a newer revision, or start from a new base";
       case NO_LEADER, LEADER_CHANGED, TIMEOUT, TIMEOUT_LEADER_FAILURE ->
           "the cluster is electing a leader or has lost its quorum: check its members";
-      case NOT_SUPPORTED_FOR_LEARNER -> "name a voting member as endpoint";
+      case NOT_SUPPORTED_FOR_LEARNER -> "use a voting member as the endpoint";
       default -> "the server's log may say more";
     };
   }
@@ -126,7 +128,7 @@ final class CallFailures {
     Optional<Throwable> tls = causeOf(status, SSLException.class, CertificateException.class);
     if (tls.isPresent()) {
       return new UnavailableException(
-          what + " failed: TLS: " + rootMessage(tls.get()), tlsHint(tls.get()), true, cause);
+          what + " failed: " + FailureText.reason(status), tlsHint(tls.get()), true, cause);
     }
     boolean neverSent =
         causeOf(
@@ -136,8 +138,9 @@ final class CallFailures {
                 UnknownHostException.class)
             .isPresent();
     return new UnavailableException(
-        what + " failed, the member is unreachable: " + described(status),
-        "check the address, that the member runs, and whether it wants https:// or http://",
+        what + " failed, the member is unreachable: " + FailureText.reason(status),
+        "check the address, that the member is running, and whether it expects https://"
+            + " or http://",
         neverSent,
         cause);
   }
@@ -145,15 +148,16 @@ final class CallFailures {
   private static String tlsHint(Throwable failure) {
     String text = Throwables.getStackTraceAsString(failure);
     if (failure instanceof NotSslRecordException) {
-      return "the member does not speak TLS: use http://";
+      return "use http:// for a member without TLS";
     }
     if (text.contains("PKIX") || text.contains("unable to find valid certification path")) {
-      return "the member's certificate is not signed by the given CA: check the CA file";
+      return "check the CA file: it must contain the CA that signed the member's certificate";
     }
     if (text.contains("subject alternative") || text.contains("No name matching")) {
-      return "the certificate is for another name: use that name as endpoint or as server name";
+      return "the certificate is for another name: use that name in the endpoint or as the"
+          + " server name";
     }
-    return "check the CA, and whether the member wants a client certificate";
+    return "check the CA, and whether the member requires a client certificate";
   }
 
   @SafeVarargs
@@ -171,13 +175,11 @@ final class CallFailures {
     return Optional.empty();
   }
 
+  /** Returns the original texts of the server and of gRPC, to match on. */
   private static String described(Status status) {
     String said = status.getDescription() == null ? "" : status.getDescription();
-    return status.getCause() == null ? said : said + ": " + rootMessage(status.getCause());
-  }
-
-  private static String rootMessage(Throwable failure) {
-    Throwable root = Throwables.getRootCause(failure);
-    return root.getMessage() == null ? root.getClass().getSimpleName() : root.getMessage();
+    return status.getCause() == null
+        ? said
+        : said + ": " + Throwables.getRootCause(status.getCause()).getMessage();
   }
 }

@@ -64,7 +64,7 @@ public final class Channels {
       LOG.atWarn()
           .addKeyValue("endpoint", endpoint)
           .addKeyValue("hint", "write the endpoint with https://")
-          .log("scheme is http while TLS files or options are given; ignoring them");
+          .log("the scheme is http, so the TLS files and options are ignored");
     } else if (endpoint.tls() && tls.insecureSkipVerify()) {
       LOG.atWarn()
           .addKeyValue("endpoint", endpoint)

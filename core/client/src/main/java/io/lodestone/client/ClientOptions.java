@@ -27,8 +27,8 @@ public record ClientOptions(
     endpoints = List.copyOf(endpoints);
     if (endpoints.isEmpty()) {
       throw new LodestoneException(
-          "a cluster without endpoints cannot be reached",
-          "name at least one member, for example http://127.0.0.1:2379");
+          "no endpoints were given for the cluster",
+          "specify at least one member, for example http://127.0.0.1:2379");
     }
   }
 

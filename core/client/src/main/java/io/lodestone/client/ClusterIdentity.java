@@ -56,6 +56,6 @@ final class ClusterIdentity {
             + Long.toHexString(seen)
             + ", not to cluster "
             + Long.toHexString(clusterId.get()),
-        "name only members of one cluster; if the cluster was restored, begin with a new base");
+        "list only members of one cluster; if the cluster was restored, start from a new base");
   }
 }

@@ -95,7 +95,7 @@ public final class ClusterSnapshotSource implements RevisionSource {
       log.atWarn()
           .addKeyValue("member", candidates.get(0).endpoint())
           .addKeyValue("revision", candidates.get(0).revision())
-          .log("the cluster has no quorum: what this member does not have is not saved");
+          .log("the cluster has no quorum: writes that this member lacks are not saved");
     }
     return candidates;
   }

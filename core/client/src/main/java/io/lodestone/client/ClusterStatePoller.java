@@ -2,6 +2,7 @@ package io.lodestone.client;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.lodestone.api.ErrorCode;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
@@ -214,7 +215,7 @@ final class ClusterStatePoller implements Runnable {
   private static void logFailure(Topic topic, LodestoneException failure, String message) {
     log.atWarn()
         .addKeyValue("topic", topic)
-        .addKeyValue("reason", failure.getMessage())
+        .addKeyValue("reason", FailureText.reason(failure))
         .addKeyValue("hint", failure.hint())
         .log(message);
   }

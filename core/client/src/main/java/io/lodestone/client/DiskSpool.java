@@ -2,6 +2,7 @@ package io.lodestone.client;
 
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Quantities;
 import io.lodestone.revisions.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,7 +24,7 @@ import java.util.zip.CRC32C;
  * body. Files are never synced, since they do not outlive the process.
  */
 final class DiskSpool implements AutoCloseable {
-  static final String DAMAGE_HINT = "the spool's disk is faulty: put the spool elsewhere";
+  static final String DAMAGE_HINT = "the spool's disk is faulty: move the spool to another disk";
 
   private static final int HEADER = 2 * Integer.BYTES;
   private static final int BUFFER_BYTES = 256 << 10;
@@ -87,8 +88,11 @@ final class DiskSpool implements AutoCloseable {
     int size = HEADER + body.remaining();
     if (bytes.get() + size > limitBytes) {
       throw new LodestoneException(
-          "the reader fell behind: " + limitBytes + " bytes of changes wait in " + directory,
-          "let the reader catch up, or allow the spool more space; then follow the cluster again");
+          "the reader fell behind: "
+              + Quantities.bytes(limitBytes)
+              + " of changes are buffered in "
+              + directory,
+          "let the reader catch up, or give the spool more space; then follow the cluster again");
     }
     openSegment();
     bytes.addAndGet(size);

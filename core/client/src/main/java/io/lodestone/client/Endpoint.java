@@ -85,7 +85,8 @@ public record Endpoint(String host, int port, boolean tls) {
   private static LodestoneException malformed(String text) {
     return new LodestoneException(
         "'" + RedactedAddresses.address(text) + "' is not the address of an etcd member",
-        "write it as https://host:port, or as http://host:port where the cluster has no TLS");
+        "write it as https://host:port, or as http://host:port if the cluster does not"
+            + " use TLS");
   }
 
   /** Whether gRPC's own resolver accepts the host's name. */

@@ -544,7 +544,9 @@ public final class EtcdConnection implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new LodestoneException(
-          "asking the cluster was interrupted", "the program is stopping; start it again", e);
+          "the request to the cluster was interrupted",
+          "the program is stopping; start it again",
+          e);
     }
   }
 

@@ -140,8 +140,8 @@ public final class KeyspaceWatch implements AutoCloseable {
             .orElseThrow(
                 () ->
                     new UnavailableException(
-                        "Watch on " + endpoint + " was not begun in time",
-                        "the member is overloaded or has lost its cluster: check it",
+                        "Watch on " + endpoint + " did not start in time",
+                        "check the member: it may be overloaded or cut off from its cluster",
                         false,
                         null));
     if (answer.getCanceled()) {
@@ -157,7 +157,10 @@ public final class KeyspaceWatch implements AutoCloseable {
     Optional<WatchResponse> response = next(maxWait);
     if (response.isEmpty() && in.isOver()) {
       throw new UnavailableException(
-          "Watch on " + endpoint + " was ended by the member", "it is stopping", false, null);
+          "Watch on " + endpoint + " was ended by the member",
+          "the member is shutting down",
+          false,
+          null);
     }
     if (response.isPresent()) {
       connection.identity().check(response.get(), endpoint);

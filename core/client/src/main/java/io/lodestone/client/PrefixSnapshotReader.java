@@ -178,7 +178,7 @@ final class PrefixSnapshotReader implements AutoCloseable {
     ByteBuffer bytes = ByteBuffer.allocate(place.size());
     while (bytes.hasRemaining()) {
       if (values.read(bytes, place.offset() + bytes.position()) < 0) {
-        throw new IOException(file + " was cut short");
+        throw new IOException(file + " was truncated");
       }
     }
     ByteString value = ByteString.copyFrom(bytes.flip());

@@ -64,8 +64,7 @@ public final class PrefixSnapshotSource implements RevisionSource {
     if (!quorum) {
       LOG.atWarn()
           .addKeyValue("revision", base.revision())
-          .log(
-              "the cluster has no quorum: what the member that answers does not have is not saved");
+          .log("the cluster has no quorum: writes that the responding member lacks are not saved");
     }
     StreamOrigin origin = new StreamOrigin(connection.clusterId(), base.memberId(), "");
     return new Stream(base, new BaseStart(origin, now, reason, Optional.of(prefix)));

@@ -258,8 +258,8 @@ final class PrefixStream implements RevisionStream {
         > deliveries.timeout(options.stallTimeout()).toNanos()) {
       deliveries.stalled();
       throw new UnavailableException(
-          "Watch on " + connection.endpoints().get(member) + " does not say how far it is",
-          "the member is cut off or overloaded: check it",
+          "Watch on " + connection.endpoints().get(member) + " is not reporting its progress",
+          "check the member: it may be cut off or overloaded",
           false,
           null);
     }
@@ -276,14 +276,14 @@ final class PrefixStream implements RevisionStream {
 
   private void take(WatchResponse response) throws IOException {
     if (response.getCanceled()) {
-      begin(Reason.COMPACTED, "the cluster compacted revisions that were still to be read");
+      begin(Reason.COMPACTED, "the cluster compacted revisions before they were read");
       return;
     }
     heardNanos = System.nanoTime();
     retries.succeeded();
     deliveries.eventReceived();
     if (unproved && isCompactedPastStart()) {
-      begin(Reason.COMPACTED, "the cluster compacted the revision that the watch began with");
+      begin(Reason.COMPACTED, "the cluster compacted the watch's start revision");
       return;
     }
     unproved = false;
@@ -297,7 +297,7 @@ final class PrefixStream implements RevisionStream {
             Reason.COMPACTED,
             "an event of revision "
                 + event.getKv().getModRevision()
-                + " came after the member had said that all was told");
+                + " arrived after the member had reported progress past it");
         return;
       }
       take(event);

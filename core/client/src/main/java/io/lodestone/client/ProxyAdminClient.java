@@ -6,6 +6,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.proxypb.HoldWritesRequest;
@@ -112,16 +113,15 @@ public final class ProxyAdminClient implements AutoCloseable {
   }
 
   private LodestoneException explained(StatusRuntimeException e) {
-    String said =
-        "proxy " + proxy + ": " + KeyText.visible(String.valueOf(e.getStatus().getDescription()));
+    String said = "proxy " + proxy + ": " + KeyText.visible(FailureText.reason(e.getStatus()));
     return switch (e.getStatus().getCode()) {
       case UNIMPLEMENTED ->
           new LodestoneException(
-                  proxy + " is no lodestone proxy", "name the address at which a proxy listens")
+                  proxy + " is not a lodestone proxy", "use the address on which a proxy listens")
               .remediedBy(ClientRemedy.PROXY_ADDRESS);
       case PERMISSION_DENIED ->
           new LodestoneException(
-                  said, "start the proxy with an admin token, and give the same token here")
+                  said, "start the proxy with an admin token, and pass the same token here")
               .remediedBy(ClientRemedy.PROXY_ADMIN_TOKEN);
       case OUT_OF_RANGE ->
           new LodestoneException(
@@ -129,15 +129,14 @@ public final class ProxyAdminClient implements AutoCloseable {
                   "check the new cluster's endpoints; after a forced switch, watches miss changes")
               .remediedBy(ClientRemedy.FORCE_PROXY_SWITCH);
       case ABORTED ->
-          new LodestoneException(said, "look at the proxy's status, and try again")
+          new LodestoneException(said, "check the proxy's status, and try again")
               .remediedBy(ClientRemedy.PROXY_STATUS);
       case INVALID_ARGUMENT, FAILED_PRECONDITION ->
-          new LodestoneException(
-              said, "this proxy has not changed; remove the cause, and try again");
+          new LodestoneException(said, "this proxy is unchanged; fix the cause and try again");
       default ->
           new LodestoneException(
               "proxy " + proxy + " cannot be reached",
-              "check its address, that it runs, and the TLS options",
+              "check its address, that it is running, and the TLS options",
               e);
     };
   }

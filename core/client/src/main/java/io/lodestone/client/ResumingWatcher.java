@@ -126,7 +126,7 @@ final class ResumingWatcher implements Runnable {
     } catch (IOException e) {
       spool.fail(
           new LodestoneException(
-              "changes cannot be kept in " + directory + ": " + e.getMessage(),
+              "cannot buffer changes in " + directory + ": " + e.getMessage(),
               "give the spool a directory with free space",
               e));
     } catch (RuntimeException e) {
@@ -279,10 +279,7 @@ final class ResumingWatcher implements Runnable {
 
   private static LodestoneException noLeader() {
     return new UnavailableException(
-        "no member that was asked has a leader",
-        "check that the cluster has its quorum",
-        true,
-        null);
+        "none of the members has a leader", "check that the cluster has a quorum", true, null);
   }
 
   private void step(KeyspaceWatch watch) throws IOException, InterruptedException {
@@ -302,7 +299,7 @@ final class ResumingWatcher implements Runnable {
       log.atWarn()
           .addKeyValue("position", assembler.complete())
           .addKeyValue("compactRevision", response.getCompactRevision())
-          .log("the cluster compacted revisions that were still to be read");
+          .log("the cluster compacted revisions before they were read");
       throw new BaseNeeded(Reason.COMPACTED);
     }
     if (response.getEventsCount() > 0) {
@@ -382,7 +379,7 @@ final class ResumingWatcher implements Runnable {
       deliveries.stalled();
       throw new UnavailableException(
           "Watch on " + member() + " is stuck while the cluster has newer revisions",
-          "the member is cut off or overloaded: check it",
+          "check the member: it may be cut off or overloaded",
           false,
           null);
     }

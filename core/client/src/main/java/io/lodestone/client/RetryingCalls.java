@@ -1,6 +1,7 @@
 package io.lodestone.client;
 
 import io.lodestone.api.ErrorCode;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
 import java.time.Duration;
@@ -41,8 +42,8 @@ public final class RetryingCalls {
           throw e;
         }
         log.atWarn()
-            .addKeyValue("reason", e.getMessage())
-            .log("the cluster does not answer; trying again");
+            .addKeyValue("reason", FailureText.reason(e))
+            .log("the cluster is not responding; retrying");
         TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
       }
     }

@@ -46,7 +46,7 @@ final class RevisionAssembler {
 
     MissingRevision(long awaited, long came) {
       super(
-          "the watch went on at revision " + came + " where " + awaited + " was awaited",
+          "the watch continued at revision " + came + " instead of " + awaited,
           "the member lost events; another attempt or a new base closes the gap");
     }
   }

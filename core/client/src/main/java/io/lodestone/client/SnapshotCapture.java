@@ -46,8 +46,8 @@ final class SnapshotCapture implements Runnable {
       base.captured()
           .completeExceptionally(
               new LodestoneException(
-                  "the snapshot cannot be kept in " + file + ": " + e.getMessage(),
-                  "give the spool a directory with as much free space as the database is large",
+                  "the snapshot cannot be stored in " + file + ": " + e.getMessage(),
+                  "give the spool a directory with enough free space for the whole database",
                   e));
     }
   }

@@ -84,9 +84,9 @@ final class SnapshotDelivery implements AutoCloseable {
   private Complete complete(long revision) {
     if (revision < base.armedRevision()) {
       throw new BrokenStreamException(
-          "the snapshot is of revision "
+          "the snapshot is at revision "
               + revision
-              + ", older than the watch, which begins behind "
+              + ", older than the watch, which starts after "
               + base.armedRevision());
     }
     end = new Complete(revision, captured.capturedAt());

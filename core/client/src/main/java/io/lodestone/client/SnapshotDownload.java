@@ -46,7 +46,8 @@ final class SnapshotDownload {
   private static final long PAUSE_MILLIS = 1;
 
   private static final Duration LONGEST_SILENCE = Duration.ofSeconds(60);
-  private static final String HINT = "the connection or the member is faulty: take it again";
+  private static final String HINT =
+      "the connection or the member is faulty: take the snapshot again";
 
   private final EtcdConnection connection;
   private final Endpoint endpoint;
@@ -120,7 +121,7 @@ final class SnapshotDownload {
     if (answer.isEmpty() && !in.isOver()) {
       throw new UnavailableException(
           "Snapshot on " + endpoint + " stalled for " + LONGEST_SILENCE.toSeconds() + " s",
-          "the member or its disk hangs: try another",
+          "the member or its disk is hung: try another member",
           false,
           null);
     }

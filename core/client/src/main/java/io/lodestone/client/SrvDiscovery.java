@@ -52,8 +52,8 @@ public final class SrvDiscovery {
     }
     if (urls.isEmpty()) {
       throw new LodestoneException(
-              "no SRV record names a member: " + String.join("; ", failures),
-              "check the domain, or give the members' endpoints")
+              "no members were found in SRV records: " + String.join("; ", failures),
+              "check the domain, or list the members' endpoints")
           .remediedBy(ClientRemedy.NAME_ENDPOINTS);
     }
     return urls;

@@ -27,7 +27,7 @@ public record TlsOptions(
     if (certificateFile.isPresent() != keyFile.isPresent()) {
       throw new LodestoneException(
           "a client certificate needs both its certificate file and its key file",
-          "give both files, or neither");
+          "provide both files or neither");
     }
   }
 

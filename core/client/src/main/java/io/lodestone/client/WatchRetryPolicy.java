@@ -1,6 +1,7 @@
 package io.lodestone.client;
 
 import io.lodestone.api.ErrorCode;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
 import io.lodestone.concurrent.Backoff;
@@ -72,8 +73,8 @@ final class WatchRetryPolicy {
     LOG.atWarn()
         .addKeyValue("position", position)
         .addKeyValue("attempt", failures)
-        .addKeyValue("reason", failure.getMessage())
-        .log("the watch broke; resuming");
+        .addKeyValue("reason", FailureText.reason(failure))
+        .log("the watch was interrupted; resuming");
     return backoff.next().toMillis();
   }
 }

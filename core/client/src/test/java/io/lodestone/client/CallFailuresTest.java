@@ -17,7 +17,9 @@ class CallFailuresTest {
 
     LodestoneException failure = CallFailures.of("Status on m1", status, status.asException());
 
-    assertThat(failure).isInstanceOf(UnavailableException.class).hasMessageContaining("broke off");
+    assertThat(failure)
+        .isInstanceOf(UnavailableException.class)
+        .hasMessageContaining("was interrupted: the connection was closed");
     assertThat(((UnavailableException) failure).neverSent()).isFalse();
   }
 

@@ -94,7 +94,7 @@ class RevisionAssemblerTest {
   void aSkippedRevisionIsNoticed() throws Exception {
     assertThatThrownBy(() -> assembler.accept(last(put(6)), NOW))
         .isInstanceOf(RevisionAssembler.MissingRevision.class)
-        .hasMessageContaining("went on at revision 6 where 5 was awaited");
+        .hasMessageContaining("continued at revision 6 instead of 5");
   }
 
   @Test

@@ -141,7 +141,7 @@ class SpoolTest {
 
       assertThatThrownBy(() -> spool.append(row(1, 1, 500)))
           .isInstanceOf(LodestoneException.class)
-          .hasMessageContaining("1000 bytes of changes wait");
+          .hasMessageContaining("1000 B of changes are buffered");
     }
   }
 

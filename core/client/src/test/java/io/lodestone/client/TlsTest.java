@@ -68,7 +68,8 @@ class TlsTest {
     awaitOpen();
     try (EtcdConnection platform = connect(open, TlsOptions.ofPlatform());
         EtcdConnection blind = connect(open, TlsOptions.ofPlatform().withoutVerification())) {
-      assertThatThrownBy(platform::revision).hasMessageContaining("TLS");
+      assertThatThrownBy(platform::revision)
+          .hasMessageEndingWith("failed: the TLS certificate is not signed by a trusted CA");
       assertThat(blind.revision()).isPositive();
     }
   }
@@ -81,6 +82,7 @@ class TlsTest {
         EtcdConnection wrong = connect(open, trusting.withServerName("other.test"))) {
       assertThat(right.revision()).isPositive();
       assertThatThrownBy(wrong::revision)
+          .hasMessageEndingWith("failed: the TLS certificate is for a different host name")
           .isInstanceOfSatisfying(
               LodestoneException.class, e -> assertThat(e.hint()).contains("another name"));
     }
@@ -167,7 +169,8 @@ class TlsTest {
     TlsOptions tls =
         TlsOptions.trusting(authority.caFile()).withClientCertificate(authority.caFile(), nonsense);
 
-    assertThatThrownBy(() -> connect(open, tls)).hasMessageContaining("holds no plain private key");
+    assertThatThrownBy(() -> connect(open, tls))
+        .hasMessageContaining("contains no unencrypted private key");
   }
 
   private static void awaitOpen() {

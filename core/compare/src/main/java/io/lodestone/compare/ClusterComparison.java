@@ -71,9 +71,9 @@ public final class ClusterComparison {
       EtcdConnection source, EtcdConnection replica, Path workDirectory) {
     if (source.clusterId() != replica.clusterId()) {
       throw new LodestoneException(
-              "the replica is of cluster "
+              "the replica belongs to cluster "
                   + Long.toHexString(replica.clusterId())
-                  + ", the endpoints are of cluster "
+                  + ", but the endpoints belong to cluster "
                   + Long.toHexString(source.clusterId()),
               "compare the replica with its own source")
           .remediedBy(ComparisonRemedy.NAME_OWN_SOURCE);
@@ -305,7 +305,7 @@ public final class ClusterComparison {
   private static String apart(MemberHash one, MemberHash other) {
     return String.format(
         Locale.ROOT,
-        "%s is at revision %d, %s at %d; what both have can be compared at revision %d",
+        "%s is at revision %d, %s at %d; they can be compared at revision %d",
         one.member(),
         one.revision(),
         other.member(),

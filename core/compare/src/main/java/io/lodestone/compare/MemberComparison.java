@@ -228,7 +228,7 @@ public final class MemberComparison {
       besides.add("it is at revision " + revision + ", the other at " + right);
     }
     if (!quorum) {
-      besides.add("by their hashes; the keys can be named once the cluster has a quorum");
+      besides.add("by their hashes; the keys can be listed once the cluster has a quorum");
       return result(Proof.HASH_KV, answer, List.of(), besides);
     }
     if (workDirectory.isEmpty()) {

@@ -124,7 +124,7 @@ final class MemberHashes {
       if (e.getCause() instanceof LodestoneException failure) {
         throw failure;
       }
-      throw new IllegalStateException("a member could not be asked for its hash", e.getCause());
+      throw new IllegalStateException("could not get a member's hash", e.getCause());
     }
   }
 
@@ -146,9 +146,9 @@ final class MemberHashes {
         if (System.nanoTime() - deadline > 0) {
           throw new LodestoneException(
               endpoint + " is still at revision " + found + ", not at " + reached,
-              "see why this member of the "
+              "find out why this member of the "
                   + side.name()
-                  + " is behind the others, then try again");
+                  + " lags behind the others, then try again");
         }
       } catch (StoreException e) {
         boolean behind = e.code() == ErrorCode.FUTURE_REVISION;

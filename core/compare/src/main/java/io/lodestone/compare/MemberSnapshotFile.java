@@ -108,7 +108,7 @@ final class MemberSnapshotFile implements AutoCloseable {
     long compacted = compactRevision(other);
     if (compacted > revision) {
       throw new LodestoneException(
-          "revision " + revision + " was compacted away: one side is compacted at " + compacted,
+          "revision " + revision + " has been compacted: one side is compacted at " + compacted,
           "compare at a newer revision");
     }
     return new Differences(database.rows(), other.database.rows(), compacted, revision).keys(limit);

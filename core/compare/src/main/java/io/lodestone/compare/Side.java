@@ -1,5 +1,6 @@
 package io.lodestone.compare;
 
+import io.lodestone.api.FailureText;
 import io.lodestone.client.CompactionProbe;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
@@ -41,8 +42,8 @@ record Side(String name, EtcdConnection cluster, List<Endpoint> members) {
       } catch (UnavailableException e) {
         LOG.atWarn()
             .addKeyValue("member", member)
-            .addKeyValue("reason", e.getMessage())
-            .log("a member of the source is not compared");
+            .addKeyValue("reason", FailureText.reason(e))
+            .log("skipping a member of the source in the comparison");
       }
     }
     return answering.isEmpty() ? this : new Side(name, cluster, answering);

@@ -87,7 +87,9 @@ final class SnapshotChain {
       if (System.nanoTime() - deadline > 0) {
         throw new LodestoneException(
             link.member() + " has not reached revision " + least,
-            "see why this member of the " + link.side().name() + " is behind, then try again");
+            "find out why this member of the "
+                + link.side().name()
+                + " lags behind, then try again");
       }
       TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
     }

@@ -51,7 +51,7 @@ public final class MetricsServer implements AutoCloseable {
     } catch (IOException e) {
       throw new LodestoneException(
           "cannot listen on " + address.getHostString() + ":" + address.getPort(),
-          "is it in use, or not an address of this host? change " + setting,
+          "the port may be in use, or the address may not belong to this host; change " + setting,
           e);
     }
   }

@@ -43,7 +43,7 @@ final class AppendStreamReader implements MessageReader {
       case HEARTBEAT -> Message.newBuilder().setType(MessageType.MsgHeartbeat).build();
       case ENTRIES -> entries();
       case COMPLETE -> completeMessage();
-      default -> throw new IOException("a member sent a message of the unknown form " + type);
+      default -> throw new IOException("a member sent a message of unknown type " + type);
     };
   }
 

@@ -156,7 +156,7 @@ final class InboundStream implements AutoCloseable {
       try {
         broken.get().close();
       } catch (IOException e) {
-        LOG.atDebug().setCause(e).log("a broken stream does not close");
+        LOG.atDebug().setCause(e).log("cannot close a broken stream");
       }
     }
   }

@@ -146,7 +146,10 @@ public final class LearnerNetwork implements AutoCloseable {
     try {
       return client.version(peerUrl);
     } catch (IOException e) {
-      LOG.atDebug().addKeyValue("url", peerUrl).setCause(e).log("a member returns no version");
+      LOG.atDebug()
+          .addKeyValue("url", peerUrl)
+          .setCause(e)
+          .log("a member did not return its version");
       return Optional.empty();
     }
   }
@@ -233,7 +236,7 @@ public final class LearnerNetwork implements AutoCloseable {
     private void answered(String url, Integer status, Throwable failure) {
       if (failure != null) {
         next++;
-        LOG.atDebug().addKeyValue("peer-url", url).setCause(failure).log("a member is not reached");
+        LOG.atDebug().addKeyValue("peer-url", url).setCause(failure).log("cannot reach a member");
       } else if (status != HttpURLConnection.HTTP_NO_CONTENT) {
         LOG.atDebug().addKeyValue("peer-url", url).addKeyValue("status", status).log("refused");
       }

@@ -192,7 +192,7 @@ public final class PeerClient implements AutoCloseable {
       super(
           status == HttpURLConnection.HTTP_PRECON_FAILED
               ? peerUrl + " is a member of another cluster"
-              : peerUrl + " answers with status " + status);
+              : peerUrl + " responded with status " + status);
     }
   }
 
@@ -232,7 +232,7 @@ public final class PeerClient implements AutoCloseable {
       throw new IOException(e.getCause());
     } catch (TimeoutException e) {
       answer.cancel(true);
-      throw new IOException("no answer within " + TIMEOUT.toSeconds() + " s", e);
+      throw new IOException("no response within " + TIMEOUT.toSeconds() + " s", e);
     }
   }
 

@@ -174,7 +174,7 @@ final class PeerServer implements AutoCloseable {
     LOG.atInfo()
         .addKeyValue("index", message.getSnapshot().getMetadata().getIndex())
         .addKeyValue("from", Long.toHexString(message.getFrom()))
-        .log("the leader sends its database");
+        .log("the leader is sending its database");
     Path file = Files.createTempFile(spool, "received-", ".db");
     try {
       keep(in, file);
@@ -183,7 +183,7 @@ final class PeerServer implements AutoCloseable {
       taken.get();
       return HttpURLConnection.HTTP_NO_CONTENT;
     } catch (ExecutionException e) {
-      LOG.atWarn().setCause(e).log("the leader's database could not be taken");
+      LOG.atWarn().setCause(e).log("could not receive the leader's database");
       return HttpURLConnection.HTTP_INTERNAL_ERROR;
     } catch (LodestoneException e) {
       inbox.put(new StorageFailure(e));
@@ -211,8 +211,8 @@ final class PeerServer implements AutoCloseable {
       out.write(part, 0, length);
     } catch (IOException e) {
       throw new LodestoneException(
-          "the leader's database cannot be kept in " + file + ": " + e.getMessage(),
-          "put the data directory on a disk with space for the database and for the copy,"
+          "the leader's database cannot be stored in " + file + ": " + e.getMessage(),
+          "move the data directory to a disk with room for both the database and the copy,"
               + " and start again",
           e);
     }

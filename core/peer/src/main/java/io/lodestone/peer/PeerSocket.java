@@ -36,7 +36,8 @@ public final class PeerSocket implements AutoCloseable {
     } catch (IOException e) {
       throw new LodestoneException(
           "cannot listen on " + address.getHostString() + ":" + address.getPort(),
-          "is it in use, or not an address of this host? change --listen-peer-urls",
+          "the port may be in use, or the address may not belong to this host; change"
+              + " --listen-peer-urls",
           e);
     }
   }

@@ -116,6 +116,6 @@ final class AppendStreamReaderTest {
   @Test
   void anUnknownFormIsRefused() throws IOException {
     out.writeByte(3);
-    assertThatThrownBy(() -> reader().next()).hasMessageContaining("unknown form 3");
+    assertThatThrownBy(() -> reader().next()).hasMessageContaining("unknown type 3");
   }
 }

@@ -108,7 +108,7 @@ public final class Listeners implements AutoCloseable {
   /** Fails if a URL is https although TLS is off. The messages are etcd's. */
   private static void requirePlain(ListenerConfig config) {
     String files = "TLS key/cert (--cert-file, --key-file) must be provided for ";
-    String hint = "name them, let --auto-tls make a certificate, or listen without TLS";
+    String hint = "provide them, use --auto-tls to generate a certificate, or listen without TLS";
     if (config.metricsUrls().stream().anyMatch(url -> ListenUrl.of(url).tls())) {
       throw new LodestoneException("client " + files + "metrics secure url", hint);
     }

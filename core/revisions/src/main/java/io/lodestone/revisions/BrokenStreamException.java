@@ -12,6 +12,6 @@ public final class BrokenStreamException extends LodestoneException {
   public BrokenStreamException(String message) {
     super(
         message,
-        "this must not happen with an intact source: verify the source, then begin a new base");
+        "this cannot happen with an intact source: verify the source, then take a new base");
   }
 }

@@ -53,7 +53,7 @@ public final class RevisionLimitStream implements RevisionStream {
       throw new LodestoneException(
           "revision "
               + revision
-              + " was compacted away: this source goes back to "
+              + " has been compacted: this source goes back to "
               + compaction.scheduled(),
           "choose a revision from "
               + compaction.scheduled()
@@ -71,7 +71,7 @@ public final class RevisionLimitStream implements RevisionStream {
     if (item instanceof End && complete < revision) {
       throw new LodestoneException(
           "revision " + revision + " is not in this source: it ends at " + complete,
-          "choose a revision up to " + complete + ", or leave it out to take the newest");
+          "choose a revision up to " + complete + ", or omit it to use the newest");
     }
     return Optional.of(item);
   }

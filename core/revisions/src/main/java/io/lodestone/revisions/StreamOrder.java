@@ -107,10 +107,10 @@ public final class StreamOrder {
 
   private static void refusePart(ByteString prefix) {
     throw new LodestoneException(
-            "this history holds the keys that begin with '"
+            "this backup contains only the keys that begin with '"
                 + KeyText.of(prefix)
-                + "' only: it is no state of a cluster, and no complete state can be made of it",
-            "put its keys into a running cluster, or read them in the backup")
+                + "', so a whole cluster cannot be restored from it",
+            "restore its keys into a running cluster, or read them from the backup")
         .remediedBy(StreamRemedy.USE_SELECTED_KEYS);
   }
 

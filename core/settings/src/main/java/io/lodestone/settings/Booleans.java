@@ -25,7 +25,6 @@ public final class Booleans {
     return parse(text)
         .orElseThrow(
             () ->
-                new InvalidConfigException(
-                    "'" + text + "' is no yes or no", "write true or false"));
+                new InvalidConfigException("'" + text + "' is not a boolean", "use true or false"));
   }
 }

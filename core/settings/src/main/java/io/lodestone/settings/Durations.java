@@ -78,7 +78,8 @@ public final class Durations {
         .orElseThrow(
             () ->
                 new InvalidConfigException(
-                    "'" + text + "' is not a time above zero", "write 500ms, 1s, 5m or 1h30m"));
+                    "'" + text + "' is not a positive duration",
+                    "write it like 500ms, 1s, 5m or 1h30m"));
   }
 
   /**

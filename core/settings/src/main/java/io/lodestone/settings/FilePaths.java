@@ -18,7 +18,7 @@ public final class FilePaths {
   public static Path parse(String text) {
     if (text.isBlank()) {
       throw new InvalidConfigException(
-          "'" + text + "' is not a path", "name a file or a directory");
+          "'" + text + "' is not a path", "specify a file or a directory");
     }
     try {
       Path path = Path.of(text);
@@ -26,8 +26,8 @@ public final class FilePaths {
       return path;
     } catch (InvalidPathException e) {
       throw new InvalidConfigException(
-          "'" + text + "' is not a path here: " + e.getReason(),
-          "correct it; letters beyond ASCII need a language such as LC_ALL=C.UTF-8",
+          "'" + text + "' is not a valid path: " + e.getReason(),
+          "correct it; non-ASCII characters need a locale such as LC_ALL=C.UTF-8",
           e);
     }
   }
@@ -43,7 +43,8 @@ public final class FilePaths {
       boolean home = i == 1 && !path.isAbsolute() && name.equals("~");
       if ((home || VARIABLE.matcher(name).find()) && !Files.exists(upTo(path, i))) {
         throw new InvalidConfigException(
-            "'" + path + "' has " + name + ", which nothing expands here", "write the whole path");
+            "'" + path + "' contains " + name + ", which is not expanded here",
+            "write the full path");
       }
     }
   }

@@ -21,7 +21,8 @@ public final class ListenAddress {
     Matcher match = ADDRESS.matcher(Blanks.plain(text));
     if (!match.matches() || Integer.parseInt(match.group(2)) > HIGHEST_PORT) {
       throw new InvalidConfigException(
-          "'" + text + "' is not an address to listen on", "write host:port, as 127.0.0.1:9379");
+          "'" + text + "' is not an address to listen on",
+          "write host:port, such as 127.0.0.1:9379");
     }
     int port = Integer.parseInt(match.group(2));
     String host = match.group(1) == null ? "" : match.group(1).replaceAll("^\\[|]$", "");

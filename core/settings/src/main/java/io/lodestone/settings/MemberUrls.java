@@ -68,7 +68,7 @@ public final class MemberUrls {
     } catch (URISyntaxException e) {
       throw new InvalidConfigException(
           "invalid value \"" + text + "\" for flag -" + flag + ": " + e.getReason(),
-          "give URLs such as http://127.0.0.1:2379, separated by commas");
+          "use URLs such as http://127.0.0.1:2379, separated by commas");
     }
   }
 
@@ -112,7 +112,7 @@ public final class MemberUrls {
         URI unused = parse(url);
       } catch (URISyntaxException e) {
         throw new InvalidConfigException(
-            "--initial-cluster has member " + name + " with a wrong URL: " + e.getReason(),
+            "--initial-cluster has an invalid URL for member " + name + ": " + e.getReason(),
             CLUSTER_HINT);
       }
       if (!urls.add(url)) {

@@ -36,8 +36,8 @@ public final class Numbers {
             () ->
                 new InvalidConfigException(
                     least < 0
-                        ? "'" + text + "' is no whole number"
-                        : "'" + text + "' is no number between " + least + " and " + most,
-                    "write one"));
+                        ? "'" + text + "' is not a whole number"
+                        : "'" + text + "' is not a number between " + least + " and " + most,
+                    "use a valid number"));
   }
 }

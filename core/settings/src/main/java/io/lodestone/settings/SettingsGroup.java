@@ -83,7 +83,7 @@ public final class SettingsGroup {
     String named = key instanceof ScalarNode scalar ? scalar.getValue() : key.toString();
     Entry before = entries.putIfAbsent(named, new Entry(key.getStartMark(), pair.getValueNode()));
     if (before != null) {
-      mistakes.add(key.getStartMark(), "'" + named + "' stands here twice", "keep one of them");
+      mistakes.add(key.getStartMark(), "'" + named + "' appears twice", "keep one of them");
     }
   }
 
@@ -114,7 +114,7 @@ public final class SettingsGroup {
     }
     if (entries.containsKey(name)) {
       mistakes.add(
-          second.place(), "'" + older + "' is another name of '" + name + "'", "keep one of them");
+          second.place(), "'" + older + "' is an alias of '" + name + "'", "keep one of them");
     }
     return older;
   }
@@ -184,7 +184,7 @@ public final class SettingsGroup {
     if (!(node instanceof ScalarNode scalar)) {
       mistakes.add(
           node.getStartMark(),
-          "'" + setting + "' is not one value",
+          "'" + setting + "' must be a single value",
           "write one value, such as " + setting + ": 'one two'");
       return Optional.empty();
     }
@@ -192,8 +192,8 @@ public final class SettingsGroup {
         && SmartPunctuation.isQuoted(scalar.getValue())) {
       mistakes.add(
           node.getStartMark(),
-          "'" + setting + "' begins with a quote of a word processor, which YAML takes for text",
-          "write a plain one: \"");
+          "'" + setting + "' begins with a typographic quote, which YAML treats as text",
+          "use a plain quote: \"");
       return Optional.empty();
     }
     try {
@@ -204,10 +204,7 @@ public final class SettingsGroup {
     } catch (RuntimeException e) {
       // This comes from a library's parser. Its message may contain the value, which may be a
       // secret. Whatever the failure is, an agent must still back up its other clusters.
-      mistakes.add(
-          node.getStartMark(),
-          setting + " cannot be read (" + e.getClass().getSimpleName() + ")",
-          "check how it is written");
+      mistakes.add(node.getStartMark(), setting + " has an invalid value", "check its syntax");
       return Optional.empty();
     }
   }

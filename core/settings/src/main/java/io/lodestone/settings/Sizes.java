@@ -56,8 +56,7 @@ public final class Sizes {
         .filter(bytes -> bytes >= least)
         .orElseThrow(
             () ->
-                new InvalidConfigException(
-                    "'" + text + "' is not a size", "write for example 8 MiB"));
+                new InvalidConfigException("'" + text + "' is not a size", "write it like 8 MiB"));
   }
 
   /**
@@ -66,7 +65,7 @@ public final class Sizes {
    */
   public static Optional<String> remark(String text) {
     return plain(text).matches("[0-9.]+ ?[kmgt]b?")
-        ? parse(text).map(bytes -> "'" + text.strip() + "' is taken for " + bytes + " bytes")
+        ? parse(text).map(bytes -> "interpreting '" + text.strip() + "' as " + bytes + " bytes")
         : Optional.empty();
   }
 

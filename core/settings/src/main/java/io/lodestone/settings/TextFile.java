@@ -1,13 +1,13 @@
 package io.lodestone.settings;
 
+import io.lodestone.api.FailureText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /**
@@ -50,22 +50,19 @@ public final class TextFile {
           .orElseThrow(
               () ->
                   new InvalidConfigException(
-                      shown + " is empty", "write the secret into its first line"));
+                      shown + " is empty", "put the secret on its first line"));
     } catch (IOException e) {
       throw new InvalidConfigException(
           "cannot read " + shown + ": " + reason(e),
-          "write the whole path of a file that holds the secret, and check its permissions");
+          "use the full path of a file that contains the secret, and check its permissions");
     }
   }
 
   /** Why a file cannot be read, in words for people. */
   public static String reason(IOException failure) {
-    if (failure instanceof NoSuchFileException) {
-      return "there is no such file";
-    }
-    return failure instanceof AccessDeniedException
-        ? "permission denied"
-        : failure.getClass().getSimpleName();
+    return failure instanceof FileSystemException file
+        ? FailureText.problemOf(file)
+        : FailureText.reason(failure);
   }
 
   private static String decode(byte[] bytes, String shown) {
@@ -79,7 +76,7 @@ public final class TextFile {
               + " is not "
               + charset
               + (charset.equals(StandardCharsets.UTF_8) ? line(bytes) : ""),
-          "save it as UTF-8; 'iconv -f WINDOWS-1252 -t UTF-8' converts what Windows has saved",
+          "save it as UTF-8; 'iconv -f WINDOWS-1252 -t UTF-8' converts a file saved on Windows",
           e);
     }
   }

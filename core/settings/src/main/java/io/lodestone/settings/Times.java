@@ -69,9 +69,9 @@ public final class Times {
     return plain(Blanks.plain(text)).isPresent()
         ? Optional.empty()
         : Optional.of(
-            "'"
+            "interpreting '"
                 + text.strip()
-                + "' is taken for "
+                + "' as "
                 + parse(text).atZone(clock.getZone()).toOffsetDateTime());
   }
 
@@ -102,8 +102,8 @@ public final class Times {
   private static InvalidConfigException refused(String text, String why) {
     return new InvalidConfigException(
         "'" + text + "' is not a time" + (why.isEmpty() ? "" : ": " + why),
-        "write it with its zone: 2026-11-01T12:00:00Z or 2026-11-01 13:00 +01:00; or as"
-            + " '10 minutes ago' or 'yesterday 14:00'");
+        "include the time zone, as in 2026-11-01T12:00:00Z or 2026-11-01 13:00 +01:00;"
+            + " or write '10 minutes ago' or 'yesterday 14:00'");
   }
 
   /** Date, time and zone, in any order, each at most once. Confined to one thread. */
@@ -186,7 +186,7 @@ public final class Times {
       int first = Integer.parseInt(found.group(1));
       int second = Integer.parseInt(found.group(3));
       if (!found.group(2).equals(".") && first <= 12 && second <= 12 && first != second) {
-        throw refused(text, "which number is the month?");
+        throw refused(text, "day and month are ambiguous");
       }
       return second > 12
           ? date(found.group(4), found.group(1), found.group(3))
@@ -234,8 +234,8 @@ public final class Times {
         throw refused(
             text,
             offsets.isEmpty()
-                ? "the clocks of " + zone + " skipped it"
-                : "the clocks of " + zone + " showed it twice, with " + offsets);
+                ? "a clock change in " + zone + " skipped it"
+                : "it occurred twice in " + zone + ", at the offsets " + offsets);
       }
       return local.toInstant(offsets.get(0));
     }

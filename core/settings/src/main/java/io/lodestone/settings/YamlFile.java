@@ -69,7 +69,7 @@ public final class YamlFile {
     try {
       if (Files.size(path) > LARGEST) {
         throw new InvalidConfigException(
-            "config file " + path + " has more than 1 MiB", "is it the right file?");
+            "config file " + path + " is larger than 1 MiB", "is it the right file?");
       }
       LoadSettings settings = LoadSettings.builder().setLabel(path.toString()).build();
       return new Compose(settings).composeString(TextFile.read(path).replace(NO_BREAK_SPACE, ' '));
@@ -80,7 +80,7 @@ public final class YamlFile {
           e);
     } catch (YamlEngineException e) {
       throw new InvalidConfigException(
-          "config file " + path + " is not YAML: " + problem(e), "mend the line it names");
+          "config file " + path + " is not YAML: " + problem(e), "fix that line");
     }
   }
 
@@ -90,7 +90,7 @@ public final class YamlFile {
    */
   private static String problem(YamlEngineException failure) {
     if (!(failure instanceof MarkedYamlEngineException marked)) {
-      return failure.getClass().getSimpleName();
+      return "it cannot be parsed";
     }
     return marked.getProblem()
         + marked

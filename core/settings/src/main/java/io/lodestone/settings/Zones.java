@@ -43,6 +43,6 @@ public final class Zones {
         .orElseThrow(
             () ->
                 new InvalidConfigException(
-                    "'" + text + "' is not a time zone", "write for example UTC or Europe/Berlin"));
+                    "'" + text + "' is not a time zone", "write it like UTC or Europe/Berlin"));
   }
 }

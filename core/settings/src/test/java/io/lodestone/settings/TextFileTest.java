@@ -82,6 +82,6 @@ final class TextFileTest {
     Path empty = save("\n", StandardCharsets.UTF_8);
     assertThatThrownBy(() -> TextFile.secret(empty, "it")).hasMessage("it is empty");
     assertThatThrownBy(() -> TextFile.secret(folder.resolve("none"), "it"))
-        .hasMessage("cannot read it: there is no such file");
+        .hasMessage("cannot read it: no such file or directory");
   }
 }

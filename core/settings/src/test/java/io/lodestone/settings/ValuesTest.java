@@ -113,8 +113,8 @@ final class ValuesTest {
 
   @Test
   void aSizeThatMayMeanTwoIsExplained() {
-    assertThat(Sizes.remark("8 GB")).contains("'8 GB' is taken for 8000000000 bytes");
-    assertThat(Sizes.remark("8G")).contains("'8G' is taken for 8589934592 bytes");
+    assertThat(Sizes.remark("8 GB")).contains("interpreting '8 GB' as 8000000000 bytes");
+    assertThat(Sizes.remark("8G")).contains("interpreting '8G' as 8589934592 bytes");
     assertThat(Sizes.remark("8 GiB")).isEmpty();
     assertThat(Sizes.remark("1024")).isEmpty();
   }
@@ -196,7 +196,7 @@ final class ValuesTest {
   @Test
   void aTimeThatIsNotPlainIsExplained() {
     assertThat(times.remark("yesterday 14:00"))
-        .contains("'yesterday 14:00' is taken for 2026-12-23T14:00+01:00");
+        .contains("interpreting 'yesterday 14:00' as 2026-12-23T14:00+01:00");
     assertThat(times.remark("2026-11-01T12:00:00Z")).isEmpty();
   }
 
@@ -213,7 +213,7 @@ final class ValuesTest {
       try {
         assertThat(times.parse(scrap)).isNotNull();
       } catch (InvalidConfigException e) {
-        assertThat(e.hint()).startsWith("write it");
+        assertThat(e.hint()).startsWith("include the time zone");
       }
     }
   }

@@ -33,8 +33,8 @@ import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
  */
 public final class PemFiles {
   private static final String KEY_HINT =
-      "give an unencrypted PEM key: PKCS#8, PKCS#1 or SEC1; 'openssl pkey -in old -out new' makes"
-          + " one";
+      "provide an unencrypted PEM key: PKCS#8, PKCS#1 or SEC1; 'openssl pkey -in old"
+          + " -out new' converts one";
 
   private static final Pattern BLOCK =
       Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----", Pattern.DOTALL);
@@ -71,13 +71,13 @@ public final class PemFiles {
             .forEach(found::add);
       }
       if (found.isEmpty()) {
-        throw new CertificateException("there is none in it");
+        throw new CertificateException("it contains none");
       }
       return found;
     } catch (IOException | CertificateException | IllegalArgumentException e) {
       throw new LodestoneException(
           origin + " cannot be read: " + reason(e),
-          "give a readable PEM file with at least one certificate",
+          "provide a readable PEM file with at least one certificate",
           e);
     }
   }
@@ -128,7 +128,7 @@ public final class PemFiles {
       // Bouncy Castle throws the last of these if the content is not Base64.
       throw new LodestoneException(origin + " cannot be read: " + reason(e), KEY_HINT, e);
     }
-    throw new LodestoneException(origin + " holds no plain private key", KEY_HINT);
+    throw new LodestoneException(origin + " contains no unencrypted private key", KEY_HINT);
   }
 
   /** Reads one private key. Empty if it is encrypted. */
@@ -151,13 +151,13 @@ public final class PemFiles {
     try {
       List<ByteArrayInputStream> found = contents(file, REVOCATIONS);
       if (found.isEmpty()) {
-        throw new CRLException("there is none in it");
+        throw new CRLException("it contains none");
       }
       return (X509CRL) factory().generateCRL(found.get(0));
     } catch (IOException | CRLException | CertificateException | IllegalArgumentException e) {
       throw new LodestoneException(
-          "the list of revoked certificates " + file + " cannot be read: " + reason(e),
-          "give a readable list, as 'openssl ca -gencrl' writes it",
+          "the certificate revocation list " + file + " cannot be read: " + reason(e),
+          "provide a readable list, as written by 'openssl ca -gencrl'",
           e);
     }
   }

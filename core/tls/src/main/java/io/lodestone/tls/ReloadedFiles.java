@@ -77,7 +77,7 @@ public final class ReloadedFiles<T> {
     if (!versions.equals(read)) {
       value = reader.get();
       read = versions;
-      LOG.atInfo().addKeyValue("files", files).log("read anew");
+      LOG.atInfo().addKeyValue("files", files).log("reloaded files");
     }
     return value;
   }
@@ -90,7 +90,10 @@ public final class ReloadedFiles<T> {
       return current;
     } catch (LodestoneException e) {
       if (!unusable) {
-        LOG.atWarn().addKeyValue("files", files).setCause(e).log("unusable: what was read stays");
+        LOG.atWarn()
+            .addKeyValue("files", files)
+            .setCause(e)
+            .log("cannot reload files; keeping the previous contents");
       }
       unusable = true;
       return value;

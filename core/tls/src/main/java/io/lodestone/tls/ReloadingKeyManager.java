@@ -61,8 +61,8 @@ public final class ReloadingKeyManager extends X509ExtendedKeyManager {
     PrivateKey secret = PemFiles.privateKey(key);
     if (!belong(secret, chain.get(0))) {
       throw new LodestoneException(
-          "the key in " + key + " is not that of the certificate in " + certificate,
-          "give the key that the certificate was made for");
+          "the key in " + key + " does not match the certificate in " + certificate,
+          "provide the key that belongs to the certificate");
     }
     try {
       KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());

@@ -90,13 +90,13 @@ final class PemFilesTest {
     String key = Files.readString(identity.key());
     Path none = folder.resolve("none");
     assertThatThrownBy(() -> PemFiles.certificates(none))
-        .hasMessage("certificate file " + none + " cannot be read: there is no such file");
+        .hasMessage("certificate file " + none + " cannot be read: no such file or directory");
     assertThatThrownBy(() -> PemFiles.certificates(identity.key()))
         .isInstanceOf(LodestoneException.class)
-        .hasMessageContaining(identity.key() + " cannot be read: there is none in it");
+        .hasMessageContaining(identity.key() + " cannot be read: it contains none");
     assertThatThrownBy(() -> PemFiles.privateKey(identity.certificate()))
         .isInstanceOf(LodestoneException.class)
-        .hasMessageContaining("holds no plain private key");
+        .hasMessageContaining("contains no unencrypted private key");
     for (String broken : List.of("", "text", key.substring(0, 200), key.replace("M", "?"))) {
       Path file = save(broken, StandardCharsets.UTF_8);
       assertThatThrownBy(() -> PemFiles.certificates(file)).isInstanceOf(LodestoneException.class);

@@ -123,7 +123,7 @@ final class ReloadingTest {
       assertThatThrownBy(() -> new ReloadingKeyManager(shown.certificate(), other.key()))
           .isInstanceOf(LodestoneException.class)
           .hasMessage(
-              "the key in %s is not that of the certificate in %s",
+              "the key in %s does not match the certificate in %s",
               other.key(), shown.certificate());
     }
   }

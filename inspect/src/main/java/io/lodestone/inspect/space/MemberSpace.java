@@ -36,7 +36,7 @@ public record MemberSpace(
       if (member.quotaBytes().isEmpty()) {
         throw new LodestoneException(
                 "member " + member.name() + " reports no quota in its status or its metrics",
-                "name its quota")
+                "specify its quota")
             .remediedBy(ReclaimRemedy.NAME_QUOTA);
       }
     }

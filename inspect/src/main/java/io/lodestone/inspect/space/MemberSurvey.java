@@ -79,9 +79,10 @@ final class MemberSurvey {
       throw new LodestoneException(
               "member "
                   + name(member)
-                  + " does not report its status, so no other member may pause"
+                  + " does not report its status, so it is not safe to pause another member"
                   + reasons,
-              "start it or remove it from the cluster; if it runs, give the endpoints of all members, and a user with the role root")
+              "start it or remove it from the cluster; if it is running, provide the endpoints"
+                  + " of all members, and a user with the root role")
           .remediedBy(ReclaimRemedy.NAME_ENDPOINTS);
     }
   }

@@ -127,8 +127,8 @@ public final class Reclaim {
       List<MemberSpace> members = survey.all();
       if (!alarms(cluster, AlarmType.CORRUPT).isEmpty()) {
         throw new LodestoneException(
-            "the cluster has a CORRUPT alarm, and refuses a compaction",
-            "compare its members first; a migration also fences its source by this alarm");
+            "the cluster has a CORRUPT alarm, and refuses to compact",
+            "compare its members first; a migration also raises this alarm to fence its source");
       }
       Optional<Long> backedUp =
           backup.isPresent() ? Optional.of(backupEnd(cluster, backup.get())) : Optional.empty();
@@ -201,8 +201,9 @@ public final class Reclaim {
               tail.isEmpty()
                   ? "the repository has no backup of cluster "
                       + Long.toHexString(cluster.clusterId())
-                  : "the backup is ahead of the cluster, so it is of an earlier history",
-              "back the cluster up first, which works during the alarm; or go on without a repository")
+                  : "the backup is ahead of the cluster, so it belongs to an earlier history",
+              "back up the cluster first, which works during the alarm; or continue without a"
+                  + " repository")
           .remediedBy(ReclaimRemedy.BACK_UP);
     }
     return tail.get().revision();

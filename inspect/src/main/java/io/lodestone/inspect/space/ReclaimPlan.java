@@ -35,7 +35,8 @@ public record ReclaimPlan(
     return List.of(
         compaction(),
         defragmentation(),
-        "Last, disarm NOSPACE, if it is raised and every member is below its quota. No current key or value is deleted.");
+        "Finally, disarm NOSPACE if it is raised and every member is below its quota. No"
+            + " current key or value is deleted.");
   }
 
   /** What a person should know before agreeing, in sentences. */
@@ -43,7 +44,8 @@ public record ReclaimPlan(
     List<String> warnings = new ArrayList<>();
     if (compactAt.isPresent() && backupRevision.isEmpty()) {
       warnings.add(
-          "No backup of this cluster is known, so the compaction waits for none. A backup that lags gets a gap.");
+          "No backup of this cluster is known, so the compaction does not wait for one. A"
+              + " lagging backup will have a gap.");
     }
     if (isHeldBackByBackup()) {
       warnings.add(
@@ -51,7 +53,7 @@ public record ReclaimPlan(
               + backupRevision.orElseThrow()
               + " and the cluster is at "
               + revision
-              + ". The history in between stays.");
+              + ". The history in between is kept.");
     }
     members.stream()
         .filter(member -> member.quotaBytes().isEmpty())
@@ -89,9 +91,10 @@ public record ReclaimPlan(
             at ->
                 "First, compact at revision "
                     + at
-                    + ". The cluster forgets the history since revision "
+                    + ". The history from revision "
                     + compactedRevision
-                    + " for good, and clients that watch from there must list their keys again.")
+                    + " up to there is deleted for good, and clients that watch from there must list"
+                    + " their keys again.")
         .orElse(
             "Nothing is compacted: the history still begins at revision "
                 + compactedRevision
@@ -102,8 +105,8 @@ public record ReclaimPlan(
     return "Then defragment "
         + members.stream().map(MemberSpace::name).collect(Collectors.joining(", "))
         + (members.size() > 1
-            ? ". One member at a time answers no requests; the leader hands over before its turn."
-            : ". It answers no requests meanwhile.")
+            ? ". Members pause one at a time; the leader transfers leadership before its turn."
+            : ". It serves no requests meanwhile.")
         + " A member's disk needs room for a copy of the data in use.";
   }
 }

@@ -93,7 +93,7 @@ final class RollingDefragmentation {
   }
 
   private void handOver(MemberSpace leader, MemberSpace successor) throws InterruptedException {
-    progress.accept("moving the leadership from " + leader.name() + " to " + successor.name());
+    progress.accept("transferring leadership from " + leader.name() + " to " + successor.name());
     MoveLeaderRequest request = MoveLeaderRequest.newBuilder().setTargetID(successor.id()).build();
     try {
       MoveLeaderResponse unused =
@@ -111,8 +111,8 @@ final class RollingDefragmentation {
     StatusResponse status = cluster.status(member.endpoint());
     if (status.getHeader().getMemberId() != member.id()) {
       throw new LodestoneException(
-              member.endpoint() + " no longer leads to member " + member.name(),
-              "give the members' own endpoints, not that of a load balancer")
+              member.endpoint() + " no longer points to member " + member.name(),
+              "use the members' own endpoints, not a load balancer")
           .remediedBy(ReclaimRemedy.NAME_ENDPOINTS);
     }
     return member.with(status);
@@ -143,9 +143,9 @@ final class RollingDefragmentation {
       throw new LodestoneException(
           "member "
               + member.name()
-              + " is not well, so no other member may pause: "
+              + " is unhealthy, so it is not safe to pause another member: "
               + e.getMessage(),
-          "heal the cluster, then run this again",
+          "repair the cluster, then run this again",
           e);
     }
   }

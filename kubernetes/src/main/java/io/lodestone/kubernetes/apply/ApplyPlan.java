@@ -85,7 +85,7 @@ public final class ApplyPlan {
     ObjectNode manifest = Manifests.of(ref.type(), object.json(), statusIsData);
     List<String> notes = new ArrayList<>();
     if (actsOnce(object) && !manifest.has("status")) {
-      notes.add("it acts once, and will act again if it is created");
+      notes.add("it is a one-off object, and will run again if it is created");
     }
     if (object.json().path("metadata").has("deletionTimestamp")) {
       notes.add(deletionNote(object));
@@ -95,7 +95,8 @@ public final class ApplyPlan {
 
   private String deletionNote(KubernetesObject object) {
     String vague =
-        "it was being deleted at this point, so what belongs to it may be gone: try an earlier one";
+        "it was being deleted at this point, so its dependents may be gone: try an"
+            + " earlier point";
     if (historiesRead++ >= MAX_HISTORIES_READ) {
       return vague;
     }
@@ -106,7 +107,7 @@ public final class ApplyPlan {
               revision ->
                   "its deletion began at revision "
                       + revision
-                      + ", so what belongs to it may be gone: try revision "
+                      + ", so its dependents may be gone: try revision "
                       + (revision - 1))
           .orElse(vague);
     } catch (IOException | LodestoneException e) {
@@ -124,13 +125,14 @@ public final class ApplyPlan {
     ObjectRef ref = object.ref();
     String type = ref.type().qualifiedName();
     if (actsOnce(object)) {
-      return Optional.of("it acts once, and could act again: it comes only if you name it");
+      return Optional.of(
+          "it is a one-off object that could run again, so it is restored only if you name it");
     }
     List<OwnerReference> owners = object.owners();
     if (!owners.isEmpty()
         && owners.stream()
             .allMatch(owner -> OneTimeKinds.contains(owner.apiVersion(), owner.kind()))) {
-      return Optional.of("it belongs to " + owners.get(0) + ", which acts once");
+      return Optional.of("it belongs to " + owners.get(0) + ", a one-off object");
     }
     Optional<OwnerReference> maker = object.controller().filter(owner -> makes(owner, type));
     if (maker.isPresent()) {
@@ -144,7 +146,7 @@ public final class ApplyPlan {
         || isUnchangedDefaultAccount(object)
         || ref.typeAndName().equals("configmaps/kube-root-ca.crt")
         || object.json().at("/metadata/labels").has("kube-aggregator.kubernetes.io/automanaged")) {
-      return Optional.of("the cluster creates it by itself");
+      return Optional.of("the cluster creates it automatically");
     }
     return hasFinished(type, object.json().path("status"))
         ? Optional.of("it had finished, and would run again")

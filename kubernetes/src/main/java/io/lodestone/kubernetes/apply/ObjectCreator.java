@@ -101,7 +101,7 @@ final class ObjectCreator {
     if (refusal.contains("spec.clusterip")
         && !spec.path("clusterIP").asText("None").equals("None")) {
       notes.add(
-          "it gets another cluster IP, since "
+          "it gets a new cluster IP, since "
               + spec.get("clusterIP").asText()
               + " is not available");
       spec.remove(List.of("clusterIP", "clusterIPs"));
@@ -110,7 +110,7 @@ final class ObjectCreator {
     if (refusal.contains("nodeport")
         && (spec.has("healthCheckNodePort")
             || !spec.path("ports").findValues("nodePort").isEmpty())) {
-      notes.add("it gets other node ports, since the old ones are not available");
+      notes.add("it gets new node ports, since the old ones are not available");
       spec.remove("healthCheckNodePort");
       spec.path("ports")
           .findParents("nodePort")
@@ -134,7 +134,7 @@ final class ObjectCreator {
         + manifest.path("apiVersion").asText()
         + (ref.type().isCustom()
             ? ": restore crd/" + ref.type().qualifiedName() + " too"
-            : ": name a version that it has, as in cronjobs.v1.batch");
+            : ": specify a version that it serves, as in cronjobs.v1.batch");
   }
 
   /** What keeps a new claim from binding to its volume; empty if nothing does. */

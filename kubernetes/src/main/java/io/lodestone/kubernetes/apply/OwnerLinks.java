@@ -74,7 +74,7 @@ final class OwnerLinks {
   void reportUnlinked(Consumer<ObjectOutcome> outcomes) {
     dependents.forEach(
         dependent ->
-            outcomes.accept(dependent.outcome.withNote("it gets its owners in the next run")));
+            outcomes.accept(dependent.outcome.withNote("its owners will be set on the next run")));
   }
 
   private ObjectOutcome link(Dependent dependent) {
@@ -87,7 +87,7 @@ final class OwnerLinks {
       if (uid.isPresent()) {
         references.add(JsonTrees.objectAt(owner.json().deepCopy()).put("uid", uid.get()));
       } else if (!wouldExist.contains(owner.uid())) {
-        outcome = outcome.withNote("it loses its owner " + owner + ", which the cluster lacks");
+        outcome = outcome.withNote("it loses its owner " + owner + ", which is not in the cluster");
       }
     }
     if (references.isEmpty() || dryRun != DryRun.NONE) {

@@ -57,7 +57,8 @@ final class ObjectReader {
             .decode(row.getKey(), row.getValue(), discovery)
             .orElseGet(
                 () ->
-                    DecodedValue.damaged(JsonTrees.object(), "the value is no Kubernetes object"));
+                    DecodedValue.damaged(
+                        JsonTrees.object(), "the value is not a Kubernetes object"));
     DecodedValue served = withResourceVersion(convert(stored, ref, version, definitions), row);
     return new KubernetesObject(ref, row.getKey(), row.getModRevision(), served);
   }

@@ -57,7 +57,7 @@ final class ApiConnection {
     response.body().close();
     if (fresh) {
       throw new LodestoneException(
-          "the API server at " + kubeconfig.server() + " refuses the credentials",
+          "the API server at " + kubeconfig.server() + " rejected the credentials",
           kubeconfig.hint());
     }
     client = Optional.empty();
@@ -89,7 +89,8 @@ final class ApiConnection {
     KubeconfigEntry cluster = kubeconfig.cluster();
     if (cluster.text("insecure-skip-tls-verify").filter(Booleans::required).isPresent()) {
       LOG.atWarn()
-          .log("the kubeconfig has insecure-skip-tls-verify: anybody can pose as the API server");
+          .log(
+              "the kubeconfig sets insecure-skip-tls-verify: anyone can impersonate the API server");
       return new InsecureTrustManager();
     }
     ReloadingTrustManager authorities =

@@ -2,6 +2,7 @@ package io.lodestone.kubernetes.client;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.concurrent.Backoff;
 import io.lodestone.kubernetes.codec.JsonTrees;
@@ -12,7 +13,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -47,7 +47,7 @@ public final class ApiServerClient {
     ApiResponse versions = client.get("/api");
     if (!versions.body().has("versions")) {
       throw new LodestoneException(
-          kubeconfig.server() + " does not answer as an API server: " + versions.message(),
+          kubeconfig.server() + " does not respond like an API server: " + versions.message(),
           kubeconfig.hint());
     }
     return client;
@@ -123,11 +123,8 @@ public final class ApiServerClient {
   private LodestoneException unreachable(IOException cause) {
     Kubeconfig kubeconfig = connection.kubeconfig();
     return new LodestoneException(
-        "cannot reach the API server at "
-            + kubeconfig.server()
-            + ": "
-            + Objects.toString(cause.getMessage(), "no connection"),
-        kubeconfig.hint() + "; then run this again, which continues where it ended");
+        "cannot reach the API server at " + kubeconfig.server() + ": " + FailureText.reason(cause),
+        kubeconfig.hint() + "; then run this again to resume");
   }
 
   private static void pause(Duration time) {
@@ -140,6 +137,6 @@ public final class ApiServerClient {
 
   private static LodestoneException interrupted() {
     Thread.currentThread().interrupt();
-    return new LodestoneException("interrupted", "run this again, which continues where it ended");
+    return new LodestoneException("interrupted", "run this again to resume");
   }
 }

@@ -49,7 +49,7 @@ public final class Kubeconfig {
     List<Path> files = paths.stream().map(Path::of).filter(Files::exists).toList();
     if (files.isEmpty()) {
       throw new InvalidConfigException(
-              "there is no kubeconfig at " + String.join(" or ", paths), "name one")
+              "there is no kubeconfig at " + String.join(" or ", paths), "specify a kubeconfig")
           .remediedBy(ObjectRemedy.NAME_KUBECONFIG);
     }
     return files;
@@ -70,7 +70,7 @@ public final class Kubeconfig {
                 () ->
                     new InvalidConfigException(
                             files.get(0) + " has no current-context",
-                            "is it a kubeconfig? Then name a context")
+                            "is it a kubeconfig? If so, specify a context")
                         .remediedBy(ObjectRemedy.NAME_CONTEXT));
     KubeconfigEntry chosen = find(roots, "context", name);
     return new Kubeconfig(
@@ -132,7 +132,7 @@ public final class Kubeconfig {
 
   /** What to do if the server cannot be used. */
   String hint() {
-    return "see whether 'kubectl get namespaces' works with the context "
+    return "check that 'kubectl get namespaces' works with the context "
         + KeyText.visible(context)
         + " of "
         + cluster.file();

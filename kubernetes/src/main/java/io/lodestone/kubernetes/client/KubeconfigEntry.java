@@ -40,7 +40,8 @@ record KubeconfigEntry(Path file, JsonNode fields) {
           .or(() -> contentOf(name));
     } catch (IllegalArgumentException e) {
       throw new InvalidConfigException(
-          name + "-data of " + file + " is not Base64", "was the line cut when it was copied?");
+          name + "-data of " + file + " is not Base64",
+          "was the line truncated when it was copied?");
     }
   }
 

@@ -102,7 +102,7 @@ final class UserCredentials {
       process.getOutputStream().close();
       ByteString answer = ByteString.readFrom(process.getInputStream());
       if (process.waitFor() != 0) {
-        throw new IOException("it ended with exit code " + process.exitValue());
+        throw new IOException("it exited with code " + process.exitValue());
       }
       return JsonTrees.parse(answer).path("status");
     } catch (IOException e) {

@@ -21,7 +21,7 @@ public final class EncryptionConfiguration {
 
   private static final Logger LOG = LoggerFactory.getLogger(EncryptionConfiguration.class);
   private static final String HINT =
-      "name the file that kube-apiserver has as its --encryption-provider-config";
+      "provide the file that kube-apiserver uses as its --encryption-provider-config";
 
   private final List<ProviderKey> keys;
 
@@ -34,7 +34,7 @@ public final class EncryptionConfiguration {
   public static EncryptionConfiguration read(Path file) {
     JsonNode root = JsonTrees.read(file);
     if (!root.path("kind").asText().startsWith("EncryptionConfig")) {
-      throw new InvalidConfigException(file + " is no EncryptionConfiguration", HINT);
+      throw new InvalidConfigException(file + " is not an EncryptionConfiguration", HINT);
     }
     List<ProviderKey> keys = new ArrayList<>();
     for (EncryptionProvider provider : EncryptionProvider.values()) {

@@ -85,7 +85,7 @@ final class ProtobufEncoder {
     try {
       return field.scalar().get().encode(value);
     } catch (IllegalArgumentException | DateTimeException e) {
-      throw new IOException(field.name() + " has a value that is no " + field.type(), e);
+      throw new IOException(field.name() + " has a value that is not a " + field.type(), e);
     }
   }
 

@@ -22,7 +22,7 @@ import java.util.Optional;
  * the key's mod revision.
  */
 public final class StorageCodec {
-  private static final String UPDATE_HINT = "a newer Lodestone may know it";
+  private static final String UPDATE_HINT = "a newer Lodestone may support it";
   private static final ByteString PROTOBUF_MAGIC = ByteString.copyFromUtf8("k8s\0");
   private static final ByteString CBOR_MAGIC = ByteString.fromHex("d9d9f7");
   private static final List<ByteString> JSON_BEGINNINGS =
@@ -109,7 +109,7 @@ public final class StorageCodec {
                 DecodedValue.encrypted(
                     key.get(),
                     reason,
-                    "give the EncryptionConfiguration that the API server had at that time",
+                    "provide the EncryptionConfiguration that the API server used at that time",
                     ObjectRemedy.NAME_ENCRYPTION_CONFIG));
   }
 
@@ -150,7 +150,7 @@ public final class StorageCodec {
           .map(
               field ->
                   decoded.withProblem(
-                      field + " is unknown, and left out", UPDATE_HINT, ObjectRemedy.READ_RAW))
+                      field + " is unknown, and is omitted", UPDATE_HINT, ObjectRemedy.READ_RAW))
           .orElse(decoded);
     } catch (InvalidProtocolBufferException e) {
       return DecodedValue.damaged(
@@ -180,7 +180,7 @@ public final class StorageCodec {
   private static ObjectNode typeMeta(WireMessage envelope) throws IOException {
     WireMessage type = WireMessage.parse(envelope.bytes(1));
     if (type.text(2).isEmpty()) {
-      throw new IOException("it names no kind");
+      throw new IOException("it has no kind");
     }
     return JsonTrees.object().put("apiVersion", type.text(1)).put("kind", type.text(2));
   }

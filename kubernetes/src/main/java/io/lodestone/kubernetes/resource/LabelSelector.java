@@ -36,7 +36,7 @@ public final class LabelSelector {
     for (int at = 0; at < text.length(); at = matcher.end()) {
       if (!matcher.region(at, text.length()).lookingAt()) {
         throw new InvalidConfigException(
-            "'" + text.substring(at) + "' is no label selector",
+            "'" + text.substring(at) + "' is not a label selector",
             "write it as for kubectl: app=web, app!=web, 'tier in (a,b)', app or '!app', joined by commas");
       }
       requirements.add(requirement(matcher));

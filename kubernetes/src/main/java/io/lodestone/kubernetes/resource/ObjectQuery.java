@@ -29,7 +29,7 @@ public record ObjectQuery(
     arguments = List.copyOf(arguments);
     if (namespace.filter(name -> name.isBlank() || name.contains("/")).isPresent()) {
       throw new InvalidConfigException(
-          "'" + namespace.get() + "' is no namespace", "give its name alone: -n shop");
+          "'" + namespace.get() + "' is not a namespace", "pass only its name: -n shop");
     }
   }
 
@@ -69,7 +69,7 @@ public record ObjectQuery(
       throws IOException {
     if (!names.isEmpty() && !selector.isEverything() && !withContents) {
       throw new InvalidConfigException(
-          "objects are named, and selected by label too", "leave out the names, or -l");
+          "objects cannot be selected both by name and by label", "omit the names, or -l");
     }
     TypeName typeName = TypeName.parse(typed);
     List<ObjectPattern> patterns = new ArrayList<>();

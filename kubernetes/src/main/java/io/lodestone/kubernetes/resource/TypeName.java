@@ -52,7 +52,7 @@ record TypeName(String name, Optional<String> version, String group) {
     if (found.size() > 1) {
       throw new InvalidConfigException(
           "several resource types are called " + name,
-          "name one of them: "
+          "choose one of: "
               + String.join(", ", found.stream().map(ResourceType::qualifiedName).toList()));
     }
     if (found.isEmpty() && group.isEmpty()) {

@@ -85,7 +85,7 @@ final class LabelSelectorTest {
         assertThat(LabelSelector.parse(text.isBlank() ? text : text + "," + text).matches(OBJECT))
             .isEqualTo(once);
       } catch (InvalidConfigException e) {
-        assertThat(e).hasMessageContaining("is no label selector");
+        assertThat(e).hasMessageContaining("is not a label selector");
       }
     }
   }

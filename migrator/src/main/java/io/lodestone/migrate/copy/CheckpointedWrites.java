@@ -99,10 +99,10 @@ final class CheckpointedWrites {
       }
       if (there.map(KeyValue::getModRevision).orElse(0L) != modRevision) {
         throw new LodestoneException(
-                "another copy writes to the same place: it has taken "
+                "another copy is writing to the same place and has taken over "
                     + KeyText.of(key)
-                    + " over, and this one ends",
-                "run one copy for each place, or give each its own checkpoint key")
+                    + ", so this one stops",
+                "run one copy per destination prefix, or give each its own checkpoint key")
             .remediedBy(MigrationRemedy.CHECKPOINT_KEY);
       }
     }

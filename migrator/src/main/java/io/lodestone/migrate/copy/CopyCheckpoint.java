@@ -52,7 +52,7 @@ record CopyCheckpoint(
 
   private static LodestoneException notOne(String key, Throwable cause) {
     return new LodestoneException(
-            "the destination's key " + key + " holds something else than what a copy remembers",
+            "the destination's key " + key + " does not contain a copy checkpoint",
             "choose another key for the checkpoint",
             cause)
         .remediedBy(MigrationRemedy.CHECKPOINT_KEY);

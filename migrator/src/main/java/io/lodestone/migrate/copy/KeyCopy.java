@@ -2,8 +2,10 @@ package io.lodestone.migrate.copy;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.ErrorCode;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Quantities;
 import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.WatchResponse;
 import io.lodestone.client.Endpoint;
@@ -56,9 +58,10 @@ public final class KeyCopy {
   public KeyCopy(KeyCopyOptions options, Consumer<KeyCopyReport> progress) {
     if (options.maxTxnOps() < SMALLEST_TXN) {
       throw new LodestoneException(
-              "transactions of " + options.maxTxnOps() + " operations cannot copy anything",
-              "use the destination's limit of operations in a transaction, which is 128 unless"
-                  + " its members say otherwise")
+              "a limit of "
+                  + Quantities.count(options.maxTxnOps(), "operation")
+                  + " per transaction is too low to copy anything",
+              "use the destination's limit on operations per transaction, which is 128 by default")
           .remediedBy(MigrationRemedy.MAX_TXN_OPS);
     }
     this.options = options;
@@ -93,10 +96,10 @@ public final class KeyCopy {
 
   private static LodestoneException full(StoreException refused) {
     return new LodestoneException(
-        "the destination's quota is reached, and it takes nothing more",
-        "start its members with a larger --quota-backend-bytes, or compact and defragment them;"
-            + " disarm the NOSPACE alarm (etcdctl alarm disarm), then run the copy again, which"
-            + " goes on",
+        "the destination has reached its quota, and refuses writes",
+        "restart its members with a larger --quota-backend-bytes, or compact and"
+            + " defragment them; disarm the NOSPACE alarm (etcdctl alarm disarm), then run the"
+            + " copy again to resume",
         refused);
   }
 
@@ -116,8 +119,8 @@ public final class KeyCopy {
     if (source.clusterId() == destination.clusterId()
         && options.mapping().from().equals(options.mapping().to())) {
       throw new LodestoneException(
-              "source and destination are the same keys of the same cluster",
-              "name the endpoints of another cluster, or another prefix at the destination")
+              "source and destination are the same keys in the same cluster",
+              "use the endpoints of another cluster, or another prefix at the destination")
           .remediedBy(MigrationRemedy.DESTINATION_PREFIX);
     }
     requireApart();
@@ -135,7 +138,7 @@ public final class KeyCopy {
     if (source.clusterId() == destination.clusterId() && nested) {
       throw new LodestoneException(
               "within one cluster, a prefix cannot be copied into itself",
-              "choose two prefixes of which neither begins with the other")
+              "choose two prefixes that do not overlap")
           .remediedBy(MigrationRemedy.DESTINATION_PREFIX);
     }
   }
@@ -199,7 +202,7 @@ public final class KeyCopy {
           log.atWarn()
               .addKeyValue("revision", writes.checkpoint().revision())
               .addKeyValue("compactRevision", told.get().getCompactRevision())
-              .log("the source has compacted what was still to be copied; comparing both sides");
+              .log("the source compacted revisions before they were copied; comparing both sides");
           return true;
         }
         if (told.isPresent()) {
@@ -208,15 +211,15 @@ public final class KeyCopy {
         }
         progress.accept(report());
         if (leases.haveLapsed()) {
-          log.atWarn().log("leases ran out at the destination; comparing both sides");
+          log.atWarn().log("leases expired at the destination; comparing both sides");
           return true;
         }
       }
     } catch (UnavailableException e) {
       member++;
       log.atWarn()
-          .addKeyValue("reason", e.getMessage())
-          .log("the source's watch fails; trying another member");
+          .addKeyValue("reason", FailureText.reason(e))
+          .log("the watch on the source failed; trying another member");
       TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
     }
     return false;

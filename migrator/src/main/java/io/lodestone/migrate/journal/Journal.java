@@ -285,7 +285,7 @@ public final class Journal implements AutoCloseable {
                       + " "
                       + name
                       + ", which this build does not know",
-                  "continue with the version of lodestone that wrote it, or a later one");
+                  "resume with the release of Lodestone that wrote it, or a later one");
             }
           });
     }
@@ -293,8 +293,8 @@ public final class Journal implements AutoCloseable {
     private static CorruptDataException damaged(Path file, int number, Exception cause) {
       return new CorruptDataException(
           "line " + number + " of " + file + " is damaged",
-          "the disk is faulty: lift the fence of the source by hand if there is one (etcdctl alarm"
-              + " disarm), then begin again with another directory",
+          "the disk is faulty: if the source is fenced, lift the fence by hand (etcdctl"
+              + " alarm disarm), then start over with another directory",
           cause);
     }
 
@@ -302,7 +302,7 @@ public final class Journal implements AutoCloseable {
       if (!VERSION.equals(first.facts().get("version"))) {
         throw new UnsupportedFormatException(
             file + " is not a journal of version " + VERSION,
-            "continue with the version of lodestone that began this migration");
+            "resume with the release of Lodestone that started this migration");
       }
     }
   }

@@ -13,11 +13,11 @@ public final class DivergedException extends LodestoneException {
   DivergedException(ReplayDirection direction, String message) {
     super(
         message,
-        "keep every other client away from "
+        "keep all other clients away from "
             + direction.target()
             + ", then "
             + direction.lastResort()
-            + "; a revision that others used up cannot be taken back");
+            + "; a revision that another client has used cannot be undone");
     remediedBy(direction.lastResortRemedies());
   }
 }

@@ -287,7 +287,7 @@ final class HistorySynthesisPlan {
                 + KeyText.of(key)
                 + " was written at revision "
                 + revision
-                + ", which the destination has passed without it: it is at "
+                + ", which the destination has already passed without it: it is at "
                 + start);
       }
     }
@@ -297,11 +297,10 @@ final class HistorySynthesisPlan {
         throw new HistorySynthesisException(
             "the destination has key "
                 + KeyText.of(key.getKey())
-                + " of revision "
+                + " from revision "
                 + key.getModRevision()
-                + ", which the source does not have, and is at "
-                + start
-                + " already");
+                + ", which the source does not have, and is already at "
+                + start);
       }
       deletions.add(new Deletion(key.getKey(), deadline));
     }

@@ -1,8 +1,10 @@
 package io.lodestone.migrate.lockstep;
 
 import io.grpc.stub.StreamObserver;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Quantities;
 import io.lodestone.api.etcdserverpb.LeaseGrpc;
 import io.lodestone.api.etcdserverpb.LeaseKeepAliveRequest;
 import io.lodestone.api.etcdserverpb.LeaseKeepAliveResponse;
@@ -87,8 +89,8 @@ public final class LeaseKeepAlive implements AutoCloseable {
     requests.onCompleted();
     if (!inTime || answers.failed) {
       throw new LodestoneException(
-              "the cluster did not renew its " + leases.size() + " leases",
-              "check the member at " + endpoint + ", then continue the migration")
+              "the cluster did not renew its " + Quantities.count(leases.size(), "lease"),
+              "check the member at " + endpoint + ", then resume the migration")
           .remediedBy(MigrationRemedy.RUN);
     }
   }
@@ -215,8 +217,8 @@ public final class LeaseKeepAlive implements AutoCloseable {
       if (stopped.getCount() > 0) {
         renewals.replaceAll((lease, old) -> new Renewal(old.ttlSeconds(), System.nanoTime()));
         log.atWarn()
-            .addKeyValue("reason", failure.getMessage())
-            .log("renewing leases broke off; trying another member");
+            .addKeyValue("reason", FailureText.reason(failure))
+            .log("lease renewal was interrupted; trying another member");
       }
     }
 

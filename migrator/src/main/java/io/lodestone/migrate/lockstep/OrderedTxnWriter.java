@@ -1,6 +1,7 @@
 package io.lodestone.migrate.lockstep;
 
 import io.lodestone.api.ErrorCode;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.KVGrpc;
@@ -120,7 +121,7 @@ final class OrderedTxnWriter {
         }
       } catch (UnavailableException e) {
         log.atDebug()
-            .addKeyValue("reason", e.getMessage())
+            .addKeyValue("reason", FailureText.reason(e))
             .log("looking for the leader among the other members");
       }
     }
@@ -133,9 +134,9 @@ final class OrderedTxnWriter {
         direction.target()
             + " is at revision "
             + found
-            + " where the replay of revision "
+            + " after replaying revision "
             + awaited
-            + " was to take it there: somebody else wrote to it, or a lease expired on it");
+            + ": another client wrote to it, or a lease expired on it");
   }
 
   /** The failure of a refused request, with a hint about what to do. */
@@ -143,7 +144,7 @@ final class OrderedTxnWriter {
     if (failure instanceof DivergedException) {
       return failure;
     }
-    String what = "revision " + revision + " cannot be repeated: ";
+    String what = "revision " + revision + " cannot be replayed: ";
     if (failure instanceof StoreException refused && refused.code() == ErrorCode.NO_SPACE) {
       return new LodestoneException(
               what + direction.target() + "'s quota is reached",
@@ -153,14 +154,14 @@ final class OrderedTxnWriter {
     }
     if (failure instanceof StoreException refused && refused.code() == ErrorCode.LEASE_NOT_FOUND) {
       return new DivergedException(
-          direction, what + "a lease that it names has expired on " + direction.target());
+          direction, what + "a lease that it refers to has expired on " + direction.target());
     }
     if (isTooLarge(failure)) {
       return new LodestoneException(
-          what + "it is larger than " + direction.target() + " takes",
-          "start its members with "
+          what + "it is larger than " + direction.target() + " accepts",
+          "restart its members with "
               + direction.origin()
-              + "'s --max-request-bytes and --max-txn-ops, then go on",
+              + "'s --max-request-bytes and --max-txn-ops, then resume",
           failure);
     }
     return failure;

@@ -3,6 +3,7 @@ package io.lodestone.migrate.lockstep;
 import com.google.common.util.concurrent.FutureCallback;
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.MoreExecutors;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.TxnResponse;
 import io.lodestone.client.EtcdConnection;
@@ -122,8 +123,8 @@ final class PipelinedTxnWriter {
             @Override
             public void onFailure(Throwable failure) {
               log.atDebug()
-                  .addKeyValue("reason", failure.getMessage())
-                  .log("a request of several failed");
+                  .addKeyValue("reason", FailureText.reason(failure))
+                  .log("one of several pipelined requests failed");
               outcomes.add(new Outcome(request, Optional.empty()));
             }
           };

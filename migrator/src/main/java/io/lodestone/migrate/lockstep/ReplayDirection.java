@@ -9,14 +9,14 @@ enum ReplayDirection {
   FORWARD(
       "source",
       "destination",
-      "disarm the NOSPACE alarm, then go on",
+      "disarm the NOSPACE alarm, then resume",
       "seed the destination again"),
   /** From the destination back to the source. */
   ROLLBACK(
       "destination",
       "source",
       "keep clients away from it, and run etcdctl alarm disarm, which also lifts its"
-          + " fence; then continue the migration, and roll back again",
+          + " fence; then resume the migration, and roll back again",
       "roll back with a merge");
 
   private final String origin;

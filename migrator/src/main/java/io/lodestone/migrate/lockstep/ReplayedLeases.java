@@ -90,11 +90,11 @@ final class ReplayedLeases implements AutoCloseable {
       LOG.atWarn()
           .addKeyValue(
               "hint",
-              "restart its members with --experimental-enable-lease-checkpoint, from 3.7 on"
-                  + " --feature-gates=LeaseCheckpoint=true; that helps after the cutover too")
+              "restart its members with --experimental-enable-lease-checkpoint (from 3.7 on,"
+                  + " --feature-gates=LeaseCheckpoint=true), which also helps after the cutover")
           .log(
               direction.target()
-                  + " checkpoints no leases: those of clients that vanish would not end");
+                  + " does not checkpoint leases, so the leases of dead clients would never expire");
       return;
     }
     keptAlive.remove(lease);

@@ -197,15 +197,15 @@ public final class RevisionReplaySink implements RevisionSink {
                 () ->
                     new LodestoneException(
                             direction.origin()
-                                + " cannot be followed after revision "
+                                + " can no longer be followed after revision "
                                 + order.completeRevision()
-                                + " any more ("
+                                + " ("
                                 + start.reason()
                                 + "): a new base is needed",
                             "if "
                                 + direction.origin()
-                                + " has deleted very many keys at once, run it again with"
-                                + " a larger heap; otherwise "
+                                + " deleted a very large number of keys at once, run it again with a larger heap;"
+                                + " otherwise "
                                 + direction.lastResort())
                         .remediedBy(
                             ObjectArrays.concat(

@@ -242,7 +242,7 @@ public final class Membership {
    */
   public <T> T insist(String what, Supplier<Optional<T>> attempt) throws InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
-    String reason = "it has not happened";
+    String reason = "the leader has not changed yet";
     do {
       try {
         Optional<T> result = attempt.get();
@@ -265,8 +265,8 @@ public final class Membership {
       TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
     } while (System.nanoTime() - deadline < 0);
     throw new LodestoneException(
-            what + " has not succeeded within " + timeout.toSeconds() + " s: " + reason,
-            "see that every member runs, then continue the migration")
+            what + " did not succeed within " + timeout.toSeconds() + " s: " + reason,
+            "check that every member is running, then resume the migration")
         .remediedBy(MigrationRemedy.RUN);
   }
 

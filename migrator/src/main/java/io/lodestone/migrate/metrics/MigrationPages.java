@@ -44,7 +44,7 @@ public final class MigrationPages {
     log.atInfo()
         .addKeyValue("host", host)
         .addKeyValue("port", server.address().getPort())
-        .log("/metrics is served");
+        .log("serving /metrics");
     return server;
   }
 }

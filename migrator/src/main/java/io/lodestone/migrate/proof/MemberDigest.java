@@ -1,6 +1,7 @@
 package io.lodestone.migrate.proof;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.WatchResponse;
@@ -55,7 +56,7 @@ final class MemberDigest implements AutoCloseable {
     } catch (LodestoneException e) {
       LOG.atInfo()
           .addKeyValue("member", member)
-          .addKeyValue("reason", e.getMessage())
+          .addKeyValue("reason", FailureText.reason(e))
           .log("a running digest has ended");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

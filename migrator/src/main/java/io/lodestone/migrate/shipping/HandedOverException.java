@@ -9,6 +9,6 @@ final class HandedOverException extends LodestoneException {
   HandedOverException() {
     super(
         "the destination no longer accepts the migration as its leader",
-        "start its members on the directories that this migration has written");
+        "start its members on the directories that this migration wrote");
   }
 }

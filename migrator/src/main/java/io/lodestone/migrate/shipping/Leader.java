@@ -1,7 +1,7 @@
 package io.lodestone.migrate.shipping;
 
-import com.google.common.base.Throwables;
 import com.google.common.collect.Lists;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.raftpb.Entry;
@@ -148,7 +148,7 @@ public final class Leader implements AutoCloseable {
     long deadline = System.nanoTime() + timeout.toNanos();
     while (!probe(position).stream().allMatch(ProbeAnswer::matches)) {
       if (System.nanoTime() - deadline > 0) {
-        throw failure("a member of the destination has not taken the new snapshot");
+        throw failure("a member of the destination did not accept the new snapshot");
       }
       checkpoint.run();
       TimeUnit.MILLISECONDS.sleep(SLICE.toMillis());
@@ -162,7 +162,7 @@ public final class Leader implements AutoCloseable {
     try {
       network.link(snapshot.getTo()).sendSnapshot(snapshot, file);
     } catch (IOException e) {
-      throw failure(url(snapshot.getTo()) + " takes no snapshot: " + reason(e));
+      throw failure(url(snapshot.getTo()) + " did not accept the snapshot: " + reason(e));
     }
   }
 
@@ -277,7 +277,7 @@ public final class Leader implements AutoCloseable {
   }
 
   private static String reason(IOException failure) {
-    return String.valueOf(Throwables.getRootCause(failure).getMessage());
+    return FailureText.reason(failure);
   }
 
   private String url(long member) {
@@ -287,8 +287,8 @@ public final class Leader implements AutoCloseable {
   private static LodestoneException failure(String message) {
     return new LodestoneException(
             message,
-            "see that every member runs and that its peer URL can be reached from here, then"
-                + " continue the migration")
+            "check that every member is running and that its peer URL is reachable from"
+                + " here, then resume the migration")
         .remediedBy(MigrationRemedy.RUN);
   }
 

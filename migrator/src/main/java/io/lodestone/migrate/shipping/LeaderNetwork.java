@@ -78,7 +78,7 @@ final class LeaderNetwork implements AutoCloseable {
       link(message.getTo()).send(message);
       return true;
     } catch (IOException e) {
-      LOG.atDebug().setCause(e).log("a member of the destination takes no message");
+      LOG.atDebug().setCause(e).log("cannot send a message to a member of the destination");
       return false;
     }
   }

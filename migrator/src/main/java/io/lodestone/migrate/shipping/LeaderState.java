@@ -264,7 +264,7 @@ final class LeaderState {
                   "member "
                       + Long.toHexString(answer.getFrom())
                       + " of the destination has lost entries that it had stored",
-                  "check its disk, then continue the migration, which sends it a snapshot")
+                  "check its disk, then resume the migration, which sends it a snapshot")
               .remediedBy(MigrationRemedy.RUN));
     }
     resend(answer.getFrom());
@@ -276,7 +276,7 @@ final class LeaderState {
       fail(
           new LodestoneException(
                   "the destination has reached its quota",
-                  "restart its members with a larger --quota-backend-bytes, then continue the migration")
+                  "restart its members with a larger --quota-backend-bytes, then resume the migration")
               .remediedBy(MigrationRemedy.RUN));
     } else if (kind == ProposalKind.HARMLESS && leading) {
       append(List.of(entry));

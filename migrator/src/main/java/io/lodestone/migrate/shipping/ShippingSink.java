@@ -101,7 +101,8 @@ public final class ShippingSink implements AutoCloseable {
       revision = calls.insist(destination::revision);
       leases.reset(calls.insist(destination::leases));
     } else {
-      LOG.atWarn().log("a member of the destination has lost data; all get a new snapshot");
+      LOG.atWarn()
+          .log("a member of the destination has lost data; sending all members a new snapshot");
       installNewBase();
     }
   }
@@ -281,7 +282,7 @@ public final class ShippingSink implements AutoCloseable {
                       + " has not applied revision "
                       + target
                       + " in time",
-                  "read its log, then continue the migration")
+                  "check its log, then resume the migration")
               .remediedBy(MigrationRemedy.RUN);
         }
         TimeUnit.MILLISECONDS.sleep(2);

@@ -16,7 +16,8 @@ import java.util.Optional;
 public record V2Mapping(String path, ByteString prefix, boolean keepDirectories) {
   public V2Mapping {
     if (!path.isEmpty() && (!path.startsWith("/") || path.endsWith("/"))) {
-      throw new IllegalArgumentException(path + " has to begin with a slash, and not to end so");
+      throw new IllegalArgumentException(
+          path + " must begin with a slash, and must not end with one");
     }
   }
 

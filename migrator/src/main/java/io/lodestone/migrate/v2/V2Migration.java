@@ -4,6 +4,7 @@ import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Quantities;
 import io.lodestone.api.etcdserverpb.DeleteRangeRequest;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.LeaseGrantRequest;
@@ -60,12 +61,11 @@ public final class V2Migration {
     Map<ByteString, KeyValue> present = present();
     if (!again && !present.isEmpty()) {
       throw new LodestoneException(
-              "the destination has "
-                  + present.size()
-                  + " keys below "
-                  + KeyText.of(mapping.range().start())
-                  + " already",
-              "choose another prefix, or let them be replaced")
+              "the destination already has "
+                  + Quantities.count(present.size(), "key")
+                  + " under "
+                  + KeyText.of(mapping.range().start()),
+              "choose another prefix, or allow them to be replaced")
           .remediedBy(MigrationRemedy.DESTINATION_PREFIX, MigrationRemedy.V2_AGAIN);
     }
     List<RequestOp> operations = new ArrayList<>();
@@ -160,11 +160,11 @@ public final class V2Migration {
     long index = source.read(mapping.path()).index();
     if (index != tree.index()) {
       throw new LodestoneException(
-              "v2 was written to meanwhile, or a key expired: its index went from "
+              "v2 was written to during the copy, or a key expired: its index went from "
                   + tree.index()
                   + " to "
                   + index,
-              "stop the writers, then take the keys over again")
+              "stop the writers, then copy the keys again")
           .remediedBy(MigrationRemedy.V2_AGAIN);
     }
   }

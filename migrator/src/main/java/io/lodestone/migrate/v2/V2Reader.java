@@ -44,7 +44,7 @@ final class V2Reader {
    * responds.
    */
   V2Tree read(String path) throws InterruptedException {
-    IOException last = new IOException("no endpoint was named");
+    IOException last = new IOException("no endpoint was given");
     for (URI member : members) {
       try {
         return read(member, path);
@@ -53,8 +53,8 @@ final class V2Reader {
       }
     }
     throw new LodestoneException(
-        "no member could be asked for its v2 keys: " + last,
-        "name client URLs of members that run, as http://10.0.0.1:2379",
+        "cannot read v2 keys from any member: " + last,
+        "use the client URLs of running members, such as http://10.0.0.1:2379",
         last);
   }
 
@@ -64,8 +64,14 @@ final class V2Reader {
     Optional<String> index = answer.headers().firstValue(INDEX);
     if (answer.statusCode() != FOUND || index.isEmpty()) {
       throw new LodestoneException(
-          member + " answers " + answer.statusCode() + " to " + path + ": " + answer.body().strip(),
-          "serve v2 keys with etcd --enable-v2, and name a directory that exists");
+          member
+              + " responded with "
+              + answer.statusCode()
+              + " to "
+              + path
+              + ": "
+              + answer.body().strip(),
+          "start etcd with --enable-v2, and specify a directory that exists");
     }
     List<V2Entry> entries = new ArrayList<>();
     addBelow(json.readTree(answer.body()).path("node"), OptionalLong.empty(), entries);
@@ -84,7 +90,7 @@ final class V2Reader {
           "recursive=true&sorted=true&quorum=true",
           null);
     } catch (URISyntaxException e) {
-      throw new LodestoneException("not a path of v2 keys: " + path, "begin it with a slash", e);
+      throw new LodestoneException("not a v2 key path: " + path, "begin it with a slash", e);
     }
   }
 

@@ -153,7 +153,7 @@ final class HistorySynthesizerTest {
       try (RevisionReplaySink sink = sink(destination, at -> writeOnce(destination, at, when))) {
         assertThatThrownBy(() -> Destination.replay(sink, base.items()))
             .isInstanceOf(DivergedException.class)
-            .hasMessageContaining("somebody else wrote");
+            .hasMessageContaining("another client wrote");
       }
     }
   }

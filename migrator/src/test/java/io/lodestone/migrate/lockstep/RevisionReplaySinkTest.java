@@ -220,7 +220,7 @@ final class RevisionReplaySinkTest {
       assertThatThrownBy(() -> Destination.replay(sink, next))
           .isInstanceOf(DivergedException.class)
           .hasMessageContaining("is at revision 4")
-          .hasMessageContaining("somebody else wrote");
+          .hasMessageContaining("another client wrote");
     }
   }
 
@@ -237,7 +237,7 @@ final class RevisionReplaySinkTest {
       }
       assertThatThrownBy(() -> Destination.replay(sink, next))
           .isInstanceOf(DivergedException.class)
-          .hasMessageContaining("somebody else wrote");
+          .hasMessageContaining("another client wrote");
     }
   }
 

@@ -150,7 +150,7 @@ final class V2MigrationTest {
     migration("/app", "", false).run(false);
     assertThat(moved()).hasSize(250);
     assertThatThrownBy(() -> migration("/app", "", false).run(false))
-        .hasMessageContaining("has 250 keys below /app/ already");
+        .hasMessageContaining("already has 250 keys under /app/");
     put("/app/k7", "changed");
     remove("/app/k8");
     V2Report report = migration("/app", "", false).run(true);

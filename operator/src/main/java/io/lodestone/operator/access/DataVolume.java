@@ -49,7 +49,7 @@ public record DataVolume(MemberPods pods, Container container, VolumeMount mount
             + " has "
             + given.orElse("a --data-dir or ETCD_DATA_DIR")
             + " in one of its volumeClaimTemplates",
-        "keep the data in a claim, and name their directory");
+        "keep the data in a volume claim, and specify its directory");
   }
 
   private static Optional<PersistentVolumeClaim> template(MemberPods pods, VolumeMount mount) {
@@ -99,8 +99,8 @@ public record DataVolume(MemberPods pods, Container container, VolumeMount mount
     if (path.contains("$") || mount.getSubPathExpr() != null) {
       throw new ConditionException(
           "NoDataVolume",
-          "the data directory " + path + " or its mount has a variable of unknown value",
-          "name the directory in volumes.dataDir, and mount it without subPathExpr");
+          "the data directory " + path + " or its mount uses a variable whose value is unknown",
+          "set the directory in volumes.dataDir, and mount it without subPathExpr");
     }
     return Path.of(mount.getMountPath()).relativize(Path.of(path).normalize());
   }

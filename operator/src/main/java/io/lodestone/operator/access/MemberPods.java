@@ -49,10 +49,8 @@ public record MemberPods(StatefulSet set, EtcdClusterSpec.StatefulSetMembers spe
     String service = set.getSpec().getServiceName();
     if (service == null || service.isEmpty()) {
       throw new InvalidConfigException(
-          "the StatefulSet "
-              + spec.name()
-              + " has no serviceName, so its pods have no names in DNS",
-          "give the members by service or endpoints");
+          "the StatefulSet " + spec.name() + " has no serviceName, so its pods have no DNS names",
+          "specify the members with service or endpoints");
     }
     return template
         .replace("{pod}", name(ordinal))
@@ -92,7 +90,7 @@ public record MemberPods(StatefulSet set, EtcdClusterSpec.StatefulSetMembers spe
     return Optional.of(
         "there is no pod "
             + String.join(", ", missing)
-            + " yet; if that lasts, "
+            + " yet; if that persists, "
             + (startInOrder() && !pods.isEmpty()
                 ? "the podManagementPolicy OrderedReady waits for a pod that needs a quorum; "
                     + parallelHint()

@@ -45,7 +45,7 @@ public final class PodProblems {
                             state.getReason()
                                 + ": "
                                 + container.getName()
-                                + " has ended with "
+                                + " exited with "
                                 + state.getExitCode()));
   }
 }

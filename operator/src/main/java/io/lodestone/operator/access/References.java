@@ -118,8 +118,8 @@ public final class References {
   public AccessSettings repository(RepositorySpec spec) throws IOException {
     if (!ObjectStores.isRemote(spec.address()) || OWN_AUTHORITY.matcher(spec.address()).find()) {
       throw new InvalidConfigException(
-          "the repository's address names a file of the operator",
-          "use s3:// or minio://, and put an authority into the credentials' Secret as ca.crt");
+          "the repository's address refers to a file in the operator's pod",
+          "use s3:// or minio://, and put the CA into the credentials Secret as ca.crt");
     }
     Map<String, SecretEntry> files = new HashMap<>();
     if (spec.credentialsSecret().isPresent()) {
@@ -130,7 +130,7 @@ public final class References {
           .find(credentials, "ca.crt")
           .ifPresent(entry -> files.put(AccessSettings.AUTHORITY, entry));
     } else {
-      identity.require(namespace, "the repository has no credentialsSecret", "name a Secret");
+      identity.require(namespace, "the repository has no credentialsSecret", "specify a Secret");
     }
     if (spec.keysetSecret().isPresent()) {
       files.put("keyset", keyset(require(Secret.class, spec.keysetSecret().get())));

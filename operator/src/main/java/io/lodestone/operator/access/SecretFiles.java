@@ -53,7 +53,7 @@ public final class SecretFiles {
                 new ConditionException(
                     "SecretIncomplete",
                     "the Secret " + secret.getMetadata().getName() + " has no " + key,
-                    "add it; the keys there are " + new TreeSet<>(secret.getData().keySet())));
+                    "add it; its keys are " + new TreeSet<>(secret.getData().keySet())));
   }
 
   /** A hash that changes with the secrets of these settings. It must not be shown. */

@@ -28,7 +28,8 @@ public record WorkloadIdentity(
     jobAccountAnnotations = Map.copyOf(jobAccountAnnotations);
     if (jobAccount.isPresent() && !jobAccountAnnotations.isEmpty()) {
       throw new InvalidConfigException(
-          "Jobs have both a named service account and annotations for their own",
+          "Jobs are configured with both an existing service account and annotations for a"
+              + " new one",
           "keep one of them");
     }
   }

@@ -106,9 +106,10 @@ public final class BackupReconciler extends ResourceReconciler<BackupResource> {
 
   private static Assessment notWriting(ClusterMetrics state) {
     return switch (state.state()) {
-      case STARTING, WRITING -> Assessment.no("Starting", "connects to cluster and repository");
+      case STARTING, WRITING ->
+          Assessment.no("Starting", "connecting to the cluster and the repository");
       case STANDBY ->
-          Assessment.no("Standby", "waits for another writer to end: " + state.reason());
+          Assessment.no("Standby", "waiting for another writer to stop: " + state.reason());
       case FAILING -> Assessment.no("Failing", state.reason());
     };
   }
@@ -121,7 +122,7 @@ public final class BackupReconciler extends ResourceReconciler<BackupResource> {
     long revision = state.durableRevision();
     Assessment ready =
         durableAt.isEmpty()
-            ? Assessment.no("Starting", "stores its first changes, or a base")
+            ? Assessment.no("Starting", "storing its first changes, or a base")
             : problem(state).orElseGet(() -> freshness(resource, backup, durableAt.get()));
     boolean due =
         !isObservedWithin(status, STEADY.dividedBy(2))
@@ -215,7 +216,7 @@ public final class BackupReconciler extends ResourceReconciler<BackupResource> {
         .plus(backup.settings().flush().interval())
         .plus(PATIENCE)
         .isAfter(Instant.now())) {
-      return Assessment.yes("Writing", "stores every change");
+      return Assessment.yes("Writing", "storing every change");
     }
     String cause =
         operator
@@ -224,9 +225,9 @@ public final class BackupReconciler extends ResourceReconciler<BackupResource> {
             .flatMap(cluster -> cluster.condition(ResourceStatus.READY))
             .filter(ready -> !ready.getStatus().equals("True"))
             .map(Condition::getMessage)
-            .orElse("a base is under way, or the repository is slow or silent");
+            .orElse("a base is in progress, or the repository is slow or not responding");
     return Assessment.no(
-        "Behind", "nothing was stored since " + ResourceStatus.time(durableAt) + ": " + cause);
+        "Behind", "nothing has been stored since " + ResourceStatus.time(durableAt) + ": " + cause);
   }
 
   private static Assessment tasks(ClusterMetrics state) {

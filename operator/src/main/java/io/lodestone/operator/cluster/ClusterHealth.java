@@ -68,12 +68,12 @@ record ClusterHealth(
     if (!alarms.isEmpty()) {
       return Assessment.no(
           "Alarm",
-          "the cluster refuses writes under "
+          "the cluster refuses writes because of "
               + alarms
               + "; a migration raises CORRUPT on the side that it has left");
     }
     return failures.isEmpty()
-        ? Assessment.yes("Healthy", "all endpoints answer")
+        ? Assessment.yes("Healthy", "all endpoints respond")
         : Assessment.no("Degraded", silent);
   }
 

@@ -106,7 +106,7 @@ public final class ClusterReconciler extends ResourceReconciler<ClusterResource>
     return reply
         .value()
         .or(reply::failure)
-        .orElseGet(() -> Assessment.no("Scaling", "looks at the members"));
+        .orElseGet(() -> Assessment.no("Scaling", "checking the members"));
   }
 
   private static Duration membershipPause(Assessment scaled) {

@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Quantities;
 import io.lodestone.api.etcdserverpb.ClusterGrpc;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.etcdserverpb.MemberAddRequest;
@@ -56,11 +57,11 @@ final class StoreMembership {
         .noneMatch(one -> one.getName().equals(StorePod.PROBE))) {
       throw new ConditionException(
           "InvalidSpec",
-          "the StatefulSet " + pods.spec().name() + " is not the store of Lodestone's chart",
-          "leave members out");
+          "the StatefulSet " + pods.spec().name() + " is not the store from Lodestone's chart",
+          "omit members");
     }
     if (wanted == 0) {
-      return pods.replicas() == 0 ? Assessment.yes("Stopped", "no pod runs") : scaleTo(0);
+      return pods.replicas() == 0 ? Assessment.yes("Stopped", "no pod is running") : scaleTo(0);
     }
     if (pods.replicas() == 0) {
       return scaleTo(Math.max(1, claimedOrdinals()));
@@ -68,7 +69,7 @@ final class StoreMembership {
     Optional<StorePod> founder = pod(0).filter(StorePod::awaitsAdmission);
     if (founder.isPresent() && pods.replicas() == 1 && claimedOrdinals() <= 1) {
       founder.get().admit("new", List.of(entry(0)));
-      return scaling(pods.name(0) + " begins a new cluster");
+      return scaling(pods.name(0) + " is starting a new cluster");
     }
     Optional<PersistentVolumeClaim> spare = claim(pods.replicas());
     try (EtcdConnection cluster = EtcdConnection.open(references.connection(resource))) {
@@ -130,7 +131,7 @@ final class StoreMembership {
             .lockResourceVersion(spare.get().getMetadata().getResourceVersion())
             .delete();
       }
-      return scaling("deletes the claim of the removed member " + pods.name(replicas));
+      return scaling("deleting the claim of the removed member " + pods.name(replicas));
     }
     Optional<Member> last = member(members, replicas - 1);
     if (last.isEmpty()
@@ -147,7 +148,7 @@ final class StoreMembership {
     }
     return replicas < wanted
         ? scaleTo(replicas + 1)
-        : Assessment.yes("Scaled", "has " + wanted + " members");
+        : Assessment.yes("Scaled", "has " + Quantities.count(wanted, "member"));
   }
 
   /** Brings the first {@code count} pods closer to being voters; empty if they all are. */
@@ -162,7 +163,7 @@ final class StoreMembership {
         remove(cluster, started.get());
         return Optional.of(
             Assessment.no(
-                "VolumeLost", "replaces " + pods.name(ordinal) + ", whose volume is empty"));
+                "VolumeLost", "replacing " + pods.name(ordinal) + ", whose volume is empty"));
       }
       all.get(ordinal).ifPresent(StorePod::withdrawFlags);
     }
@@ -194,15 +195,16 @@ final class StoreMembership {
                   .filter(one -> one == ordinal || member(members, one).isPresent())
                   .mapToObj(this::entry)
                   .toList());
-      return scaling(name + " joins as a learner");
+      return scaling(name + " is joining as a learner");
     }
     if (learner.isEmpty() && pod.filter(StorePod::hasData).isPresent()) {
       return Assessment.no(
           "MemberRemoved",
-          name + " has data, but is no member; delete its claim and the pod, and it joins again");
+          name
+              + " has data, but is not a member; delete its claim and the pod, and it will rejoin");
     }
     if (learner.filter(member -> member.getClientURLsCount() > 0).isEmpty()) {
-      return scaling("waits for the pod " + name + " to start");
+      return scaling("waiting for the pod " + name + " to start");
     }
     cluster.write(
         ClusterGrpc.getMemberPromoteMethod(),
@@ -245,7 +247,7 @@ final class StoreMembership {
 
   private Assessment scaleTo(int replicas) {
     pods.scale(client, replicas);
-    return scaling("runs " + replicas + " pods, on the way to " + wanted);
+    return scaling("running " + Quantities.count(replicas, "pod") + ", scaling to " + wanted);
   }
 
   private static Assessment scaling(String message) {

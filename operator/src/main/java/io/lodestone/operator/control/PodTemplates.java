@@ -45,13 +45,14 @@ public final class PodTemplates {
   public static PodTemplates read(Path file) {
     Object values = new YamlFile(file).values();
     String hint =
-        "write a pod's template, at least: spec: {containers: [{name: lodestone, image: IMAGE}]}";
+        "write a pod template with at least: spec: {containers: [{name: lodestone,"
+            + " image: IMAGE}]}";
     PodTemplateSpec template;
     try {
       template = ResourceJson.mapper().convertValue(values, PodTemplateSpec.class);
     } catch (IllegalArgumentException e) {
       throw new InvalidConfigException(
-          file + " is no template of a pod: " + e.getMessage().lines().findFirst().orElse(""),
+          file + " is not a pod template: " + e.getMessage().lines().findFirst().orElse(""),
           hint,
           e);
     }

@@ -11,6 +11,7 @@ import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import io.javaoperatorsdk.operator.processing.event.source.inbound.SimpleInboundEventSource;
 import io.javaoperatorsdk.operator.processing.event.source.informer.InformerEventSource;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.operator.crd.Assessment;
 import io.lodestone.operator.crd.ClusterResource;
@@ -130,8 +131,8 @@ public abstract class ResourceReconciler<R extends LodestoneResource<?, ?>>
       }
       LOG.atWarn()
           .addKeyValue("resource", resource.key())
-          .addKeyValue("reason", e.getMessage())
-          .log("the API server does not answer; what runs goes on");
+          .addKeyValue("reason", FailureText.reason(e))
+          .log("the API server is not responding; running work continues");
       return AFTER_FAILURE;
     }
   }

@@ -61,10 +61,11 @@ public final class TemplateSecrets {
   public Assessment checkIn(References namespace) {
     List<String> problems = uses.stream().flatMap(use -> use.problem(namespace).stream()).toList();
     return problems.isEmpty()
-        ? Assessment.yes("JobSecretsFound", "this namespace lacks no Secret of the Jobs' template")
+        ? Assessment.yes(
+            "JobSecretsFound", "this namespace has every Secret that the Job template needs")
         : Assessment.no(
             "JobSecretMissing",
-            "the Job of a restore may not start in this namespace: "
+            "a restore Job might not start in this namespace: "
                 + String.join(", and ", problems)
                 + "; copy what is missing from the operator's namespace");
   }

@@ -1,6 +1,7 @@
 package io.lodestone.operator.crd;
 
 import com.google.common.base.Ascii;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 
 /**
@@ -30,6 +31,6 @@ public record Assessment(boolean holds, String reason, String message) {
         failure instanceof ConditionException known ? known.reason() : reason,
         failure instanceof LodestoneException known
             ? known.getMessage() + "; " + known.hint()
-            : failure.toString());
+            : FailureText.of(failure));
   }
 }

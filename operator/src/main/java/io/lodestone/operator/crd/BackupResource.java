@@ -17,8 +17,8 @@ import io.fabric8.kubernetes.model.annotation.Version;
 @Categories(LodestoneResource.CATEGORY)
 @ValidationRule(value = "has(self.spec)", message = "spec is missing")
 @JsonClassDescription(
-    "A continuous backup: one snapshot, then every change, about a second behind. Deleting the"
-        + " resource stops it, and deletes nothing in the repository.")
+    "A continuous backup: one snapshot, then every change, about a second behind."
+        + " Deleting the resource stops the backup, and deletes nothing in the repository.")
 @AdditionalPrinterColumn(name = "Cluster", jsonPath = ".spec.cluster")
 @AdditionalPrinterColumn(
     name = "Revision",

@@ -17,8 +17,9 @@ import io.fabric8.kubernetes.model.annotation.Version;
 @Categories(LodestoneResource.CATEGORY)
 @ValidationRule(value = "has(self.spec)", message = "spec is missing")
 @JsonClassDescription(
-    "An etcd cluster, or one of lodestone store, that the other resources of its namespace refer"
-        + " to. The operator watches its health. Deleting the resource leaves the cluster alone.")
+    "An etcd or lodestone store cluster that other resources in its namespace refer"
+        + " to. The operator monitors its health. Deleting the resource does not affect"
+        + " the cluster.")
 @AdditionalPrinterColumn(name = "Members", jsonPath = ".status.readyMembers")
 @AdditionalPrinterColumn(name = "Leader", jsonPath = ".status.leader")
 @AdditionalPrinterColumn(name = "Version", jsonPath = ".status.version")

@@ -7,20 +7,21 @@ import java.util.Optional;
 
 /** What a backup has stored. */
 @JsonClassDescription(
-    "What the backup has stored, as of observedTime. The condition Accepted says whether the"
-        + " present spec is in effect; if it is not, the backup goes on as before. TasksSucceeded"
-        + " says whether all scheduled tasks succeeded when they last ran. JobsCanStart says"
-        + " whether this namespace has the Secrets that the Job of a restore needs to start.")
+    "What the backup has stored, as of observedTime. The condition Accepted says"
+        + " whether the current spec is in effect; if not, the backup continues with the"
+        + " previous one. TasksSucceeded says whether all scheduled tasks succeeded when"
+        + " they last ran. JobsCanStart says whether this namespace has the Secrets that a"
+        + " restore Job needs.")
 public final class EtcdBackupStatus extends ResourceStatus {
   @JsonPropertyDescription("When the writer last reported, which it does every ten seconds.")
   public Optional<String> observedTime = Optional.empty();
 
-  @JsonPropertyDescription("The pod of the operator that has written last.")
+  @JsonPropertyDescription("The operator pod that wrote last.")
   public Optional<String> writer = Optional.empty();
 
   @JsonPropertyDescription(
-      "The history that is written, as 'lodestone backup list' names it. A cluster that was"
-          + " restored or replaced begins a new one.")
+      "The lineage being written, as shown by 'lodestone backup list'. A cluster that"
+          + " was restored or replaced starts a new one.")
   public Optional<String> lineage = Optional.empty();
 
   @JsonPropertyDescription("The last revision in the repository.")
@@ -39,14 +40,14 @@ public final class EtcdBackupStatus extends ResourceStatus {
   public Optional<Point> restorableTo = Optional.empty();
 
   @JsonPropertyDescription(
-      "How many stretches between the two were compacted before they were read.")
+      "The number of gaps between the two points: ranges that were compacted before"
+          + " they were backed up.")
   public Optional<Integer> gaps = Optional.empty();
 
   @JsonPropertyDescription("The newest base.")
   public Optional<Point> lastBase = Optional.empty();
 
-  @JsonPropertyDescription(
-      "The revision that the last drill has restored, and the time of that drill.")
+  @JsonPropertyDescription("The revision that the last drill restored, and when that drill ran.")
   public Optional<Point> lastProof = Optional.empty();
 
   /** A revision with a time. */

@@ -18,12 +18,12 @@ import java.util.Optional;
     value =
         "[has(self.endpoints), has(self.service), has(self.statefulSet),"
             + " self.kubeadm].exists_one(given, given)",
-    message = "give one of endpoints, service, statefulSet and kubeadm")
+    message = "set exactly one of endpoints, service, statefulSet and kubeadm")
 @ValidationRule(value = "!self.kubeadm || has(self.tls)", message = "kubeadm's etcd needs tls")
 public record EtcdClusterSpec(
     @JsonPropertyDescription(
-            "The client address of every member, as host:port or URL. Names must have their"
-                + " namespace: etcd-0.etcd.shop.svc:2379.")
+            "The client address of every member, as host:port or URL. Host names must"
+                + " include their namespace: etcd-0.etcd.shop.svc:2379.")
         @Size(min = 1, max = 16)
         List<String> endpoints,
     @JsonPropertyDescription("The members are the endpoints of this Service.")
@@ -34,15 +34,15 @@ public record EtcdClusterSpec(
             "The members are kubeadm's static pods. The resource must then be in kube-system.")
         @Default("false")
         boolean kubeadm,
-    @JsonPropertyDescription("Speak TLS to the members.") Optional<Tls> tls,
+    @JsonPropertyDescription("Connect to the members over TLS.") Optional<Tls> tls,
     @JsonPropertyDescription(
-            "A Secret with username and password, if authentication is on. Most jobs need the root"
-                + " role.")
+            "A Secret with username and password, if authentication is enabled. Most jobs"
+                + " need the root role.")
         @Pattern(LodestoneResource.OBJECT_NAME)
         Optional<String> loginSecret,
-    @JsonPropertyDescription("How long a member may take to answer one call.") @Default("5s")
+    @JsonPropertyDescription("The timeout for each call to a member.") @Default("5s")
         String commandTimeout,
-    @JsonPropertyDescription("What 'lodestone inspect' does, by a schedule.") @Default("{}")
+    @JsonPropertyDescription("Runs 'lodestone inspect' on a schedule.") @Default("{}")
         Inspections inspections) {
 
   /** A Service in front of the members. */
@@ -51,7 +51,7 @@ public record EtcdClusterSpec(
           @Required
           @Pattern(LodestoneResource.OBJECT_NAME)
           String name,
-      @JsonPropertyDescription("The port at which its pods serve clients.")
+      @JsonPropertyDescription("The port on which its pods serve clients.")
           @Default("2379")
           @Min(1)
           @Max(65535)
@@ -65,35 +65,34 @@ public record EtcdClusterSpec(
           @Required
           @Pattern(LodestoneResource.OBJECT_NAME)
           String name,
-      @JsonPropertyDescription("The port at which its pods serve clients.")
+      @JsonPropertyDescription("The port on which its pods serve clients.")
           @Default("2379")
           @Min(1)
           @Max(65535)
           int port,
       @JsonPropertyDescription(
-              "What a member has as --initial-advertise-peer-urls, letter by letter. Restores into"
-                  + " volumes and new members need it.")
+              "A member's exact --initial-advertise-peer-urls. Needed for restores into"
+                  + " volumes and for new members.")
           @Default("http://{pod}.{service}.{namespace}.svc:2380")
           @Pattern("^https?://[-a-z0-9.{}]*\\{pod\\}[-a-z0-9.{}]*:[0-9]+$")
           String peerUrl,
       @JsonPropertyDescription(
-              "Only for the store of Lodestone's chart: the operator scales it to so many members,"
-                  + " one at a time, and replaces members that have lost their volume. It deletes"
-                  + " the claims of removed members. 0 stops all pods and keeps their data.")
+              "Only for the store from Lodestone's chart: the operator scales it to this many"
+                  + " members, one at a time, and replaces members that have lost their volume. It"
+                  + " deletes the claims of removed members. 0 stops all pods and keeps their data.")
           @ValidationRule(value = "self in [0, 1, 3, 5, 7]", message = "must be 0, 1, 3, 5 or 7")
           Optional<Integer> members) {}
 
   /** The client's side of TLS. */
   public record Tls(
       @JsonPropertyDescription(
-              "A Secret with ca.crt, and with tls.crt and tls.key if the members ask for a client"
-                  + " certificate. Without ca.crt, public authorities are trusted.")
+              "A Secret with ca.crt, and with tls.crt and tls.key if the members require a"
+                  + " client certificate. Without ca.crt, public CAs are trusted.")
           @Required
           @Pattern(LodestoneResource.OBJECT_NAME)
           String secret,
       @JsonPropertyDescription(
-              "The name to expect in the members' certificates, if it is not that of their"
-                  + " address.")
+              "The name to expect in the members' certificates, if it differs from their address.")
           Optional<String> serverName) {}
 
   /** The schedule of inspections. */
@@ -102,10 +101,10 @@ public record EtcdClusterSpec(
               "A cron expression with seconds first, or never. Health and alarms are inspected.")
           @Default("0 0 * * * ?")
           String schedule,
-      @JsonPropertyDescription("The zone of the schedule.") @Default("UTC") String timeZone,
+      @JsonPropertyDescription("The time zone of the schedule.") @Default("UTC") String timeZone,
       @JsonPropertyDescription(
-              "Also compare the members by HashKV, if they hold less than 256 MiB. A member of etcd"
-                  + " answers no writes meanwhile.")
+              "Also compare the members by HashKV, if they hold less than 256 MiB. An etcd"
+                  + " member blocks writes meanwhile.")
           @Default("false")
           boolean consistency,
       @JsonPropertyDescription("The members' --quota-backend-bytes, to warn before it is reached.")

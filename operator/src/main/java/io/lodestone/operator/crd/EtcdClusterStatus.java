@@ -6,18 +6,18 @@ import java.util.List;
 import java.util.Optional;
 
 /** What the members of a cluster have last answered. */
-@JsonClassDescription("What the members have last answered.")
+@JsonClassDescription("What the members last reported.")
 public final class EtcdClusterStatus extends RenewedStatus {
-  @JsonPropertyDescription("The cluster's id, in hexadecimal digits.")
+  @JsonPropertyDescription("The cluster ID, in hexadecimal.")
   public Optional<String> clusterId = Optional.empty();
 
-  @JsonPropertyDescription("How many members answer, of how many: 2/3.")
+  @JsonPropertyDescription("How many members respond, out of the total: 2/3.")
   public Optional<String> readyMembers = Optional.empty();
 
   @JsonPropertyDescription("The name of the leader.")
   public Optional<String> leader = Optional.empty();
 
-  @JsonPropertyDescription("The versions of the members that answer.")
+  @JsonPropertyDescription("The versions of the members that respond.")
   public Optional<String> version = Optional.empty();
 
   @JsonPropertyDescription("The newest revision.")
@@ -37,15 +37,15 @@ public final class EtcdClusterStatus extends RenewedStatus {
 
   /** One member. */
   public record MemberEntry(
-      @JsonPropertyDescription("Its name; empty if it has never started.") String name,
-      @JsonPropertyDescription("Its id, in hexadecimal digits.") String id,
-      @JsonPropertyDescription("Whether it has no vote.") boolean learner,
-      @JsonPropertyDescription("Whether it answers at one of the endpoints.") boolean ready) {}
+      @JsonPropertyDescription("The member's name; empty if it has never started.") String name,
+      @JsonPropertyDescription("The member ID, in hexadecimal.") String id,
+      @JsonPropertyDescription("Whether it is a non-voting member.") boolean learner,
+      @JsonPropertyDescription("Whether it responds at one of the endpoints.") boolean ready) {}
 
   /** One run of the inspections. */
   public record LastInspection(
-      @JsonPropertyDescription("When it ended.") String time,
-      @JsonPropertyDescription("What does not work, each with what to do.") List<String> problems,
-      @JsonPropertyDescription("What will not work for ever, each with what to do.")
+      @JsonPropertyDescription("When the inspection finished.") String time,
+      @JsonPropertyDescription("Problems found, each with a suggested fix.") List<String> problems,
+      @JsonPropertyDescription("Things that will become problems, each with a suggested fix.")
           List<String> warnings) {}
 }

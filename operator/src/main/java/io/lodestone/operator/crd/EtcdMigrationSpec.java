@@ -10,8 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Both sides of a migration, and the steps that were asked for. */
-@JsonClassDescription(
-    "Both sides, and the steps that are asked for: cutover, then finish or rollback.")
+@JsonClassDescription("Both clusters, and the requested steps: cutover, then finish or rollback.")
 @ValidationRule(
     value = "self.source != self.destination",
     message = "source and destination must differ")
@@ -19,8 +18,8 @@ import java.util.Optional;
 @ValidationRule(value = "!self.finish || self.cutover", message = "finish comes after cutover")
 @ValidationRule(
     value = "!(self.finish && self.rollback)",
-    message = "finish and rollback exclude each other")
-@ValidationRule(value = "!self.merge || self.rollback", message = "merge goes with rollback")
+    message = "finish and rollback cannot both be set")
+@ValidationRule(value = "!self.merge || self.rollback", message = "merge requires rollback")
 @ValidationRule(
     value =
         "has(self.service) == has(oldSelf.service) && has(self.cutoverJob) =="
@@ -33,49 +32,51 @@ public record EtcdMigrationSpec(
         @ValidationRule(value = "self == oldSelf", message = "cannot be changed")
         String source,
     @JsonPropertyDescription(
-            "The EtcdCluster that takes its place. It must run and be empty, and nobody else may"
-                + " write to it. Users and roles are moved only with copyUsers.")
+            "The EtcdCluster that replaces it. It must be running and empty, and no other"
+                + " client may write to it. Users and roles are migrated only with copyUsers.")
         @Required
         @Pattern(LodestoneResource.OBJECT_NAME)
         @ValidationRule(value = "self == oldSelf", message = "cannot be changed")
         String destination,
-    @JsonPropertyDescription("Only check whether the move can succeed. Set it to false to begin.")
+    @JsonPropertyDescription(
+            "Only check whether the migration can succeed. Set it to false to start.")
         @Default("false")
         @ValidationRule(value = "oldSelf || !self", message = "the migration has begun")
         boolean dryRun,
     @JsonPropertyDescription(
-            "Once the destination has caught up: stop writes, prove both sides equal, and move the"
-                + " clients.")
+            "Once the destination has caught up: stop writes, verify that both sides are"
+                + " equal, and switch the clients.")
         @Default("false")
-        @ValidationRule(value = "self || !oldSelf", message = "cannot be taken back: set rollback")
+        @ValidationRule(value = "self || !oldSelf", message = "cannot be unset: set rollback")
         boolean cutover,
     @JsonPropertyDescription(
-            "Go back to the source, with all that was written to the destination. Before the"
-                + " cutover, give the move up.")
+            "Go back to the source, keeping everything written to the destination. Before"
+                + " the cutover, abort the migration.")
         @Default("false")
         boolean rollback,
     @JsonPropertyDescription(
-            "If the source cannot repeat the destination's revisions, roll back key by key.")
+            "If the source cannot replay the destination's revisions, roll back key by key.")
         @Default("false")
         boolean merge,
     @JsonPropertyDescription(
-            "Stay with the destination, and give up the way back. The source stays fenced.")
+            "Stay on the destination, and end the option to roll back. The source stays fenced.")
         @Default("false")
         boolean finish,
     @JsonPropertyDescription(
-            "How writes on the source are stopped: alarm (a CORRUPT alarm), auth (roles lose their"
-                + " permissions to write), or none (you have stopped the writers).")
+            "How writes on the source are stopped: alarm (a CORRUPT alarm), auth (roles lose"
+                + " their write permissions), or none (you stop the writers yourself).")
         @Default("alarm")
         @Pattern("^(alarm|auth|none)$")
         @ValidationRule(value = "self == oldSelf", message = "cannot be changed")
         String fence,
     @JsonPropertyDescription(
-            "Replace the destination's users, roles and passwords by the source's before the cutover. Its EtcdCluster then needs a login that the source has too.")
+            "Replace the destination's users, roles and passwords with the source's before"
+                + " the cutover. Its EtcdCluster then needs a login that also exists on the source.")
         @Default("false")
         boolean copyUsers,
     @JsonPropertyDescription(
-            "After the cutover, how long leases are kept for clients on their way. Rollback and"
-                + " finish wait for its end.")
+            "How long after the cutover leases are kept alive for clients that are still"
+                + " switching. Rollback and finish wait until this has passed.")
         @Default("30s")
         @ValidationRule(value = "self == oldSelf", message = "cannot be changed")
         String leaseGrace,
@@ -84,8 +85,8 @@ public record EtcdMigrationSpec(
         @ValidationRule(value = "self == oldSelf", message = "cannot be changed")
         Optional<ClientService> service,
     @JsonPropertyDescription(
-            "A Job of yours with suspend: true. The cutover starts it after the Service is changed,"
-                + " and waits until it is complete.")
+            "Your own Job with suspend: true. The cutover starts it after changing the"
+                + " Service, and waits for it to complete.")
         @Pattern(LodestoneResource.OBJECT_NAME)
         @ValidationRule(value = "self == oldSelf", message = "cannot be changed")
         Optional<String> cutoverJob,
@@ -94,8 +95,8 @@ public record EtcdMigrationSpec(
         @ValidationRule(value = "self == oldSelf", message = "cannot be changed")
         Optional<String> rollbackJob,
     @JsonPropertyDescription(
-            "The volume for the journal, with room for the database twice and for changes that"
-                + " wait.")
+            "The volume for the journal, with room for two copies of the database and for"
+                + " buffered changes.")
         @Default("{}")
         @ValidationRule(value = "self == oldSelf", message = "cannot be changed")
         StorageSpec storage) {
@@ -110,9 +111,9 @@ public record EtcdMigrationSpec(
               "The labels of the destination's pods. Default: the selector of its StatefulSet.")
           Map<String, String> selector,
       @JsonPropertyDescription(
-              "A selector moves only new connections. With this, the pods of the side that is left"
-                  + " are restarted, so that all clients connect again. Both sides must be"
-                  + " StatefulSets with their data in volume claims.")
+              "A new selector affects only new connections. This restarts the pods of the side"
+                  + " being left, so that all clients reconnect. Both sides must be StatefulSets"
+                  + " with their data in volume claims.")
           @Default("false")
           boolean disconnectClients) {}
 }

@@ -8,39 +8,38 @@ import java.util.Optional;
 
 /** How far a migration is. */
 @JsonClassDescription(
-    "How far the migration is. It is Ready whenever it has done all that the spec asks for. The"
-        + " condition SwitchIsSafe warns of what could leave the clients without a cluster after the"
-        + " cutover.")
+    "The migration's progress. It is Ready whenever it has done everything that the"
+        + " spec requests. The condition SwitchIsSafe warns of anything that could leave"
+        + " the clients without a cluster after the cutover.")
 public final class EtcdMigrationStatus extends RenewedStatus {
-  @JsonPropertyDescription("What the migration has last reported.")
+  @JsonPropertyDescription("What the migration last reported.")
   public Optional<MoveProgress> progress = Optional.empty();
 
-  @JsonPropertyDescription("Whether it is over: finished, rolled back or given up.")
+  @JsonPropertyDescription("Whether it is over: finished, rolled back or aborted.")
   public boolean ended;
 
-  @JsonPropertyDescription(
-      "What the checks have found before it began, with an estimate of its time.")
+  @JsonPropertyDescription("The results of the preflight checks, with a time estimate.")
   public List<String> plan = List.of();
 
-  @JsonPropertyDescription("The selector that the Service had, and gets again at a rollback.")
+  @JsonPropertyDescription("The Service's original selector, which a rollback restores.")
   public Map<String, String> sourceSelector = Map.of();
 
   /** The facts of {@code migrate status}. */
   public record MoveProgress(
       @JsonPropertyDescription(
-              "The phase as 'lodestone migrate status' names it, or how it has ended: DONE,"
+              "The phase as shown by 'lodestone migrate status', or the outcome: DONE,"
                   + " ABORTED, ROLLED_BACK.")
           String phase,
-      @JsonPropertyDescription("Whether the source is kept from writes.") boolean sourceFenced,
+      @JsonPropertyDescription("Whether the source is fenced against writes.") boolean sourceFenced,
       @JsonPropertyDescription("How many revisions the destination is behind.")
           Optional<Long> lagRevisions,
       @JsonPropertyDescription(
-              "When it will have caught up at the present rates. Absent if the source is faster.")
+              "The time to catch up at the current rates. Absent if the source is faster.")
           Optional<Long> secondsToCatchUp,
       @JsonPropertyDescription("The source's last revision, at which both sides were compared.")
           Optional<Long> finalRevision,
       @JsonPropertyDescription(
-              "From the fence until the Service was changed and cutoverJob was complete. The nodes"
-                  + " then need a moment to follow the Service.")
+              "The time from the fence until the Service was changed and cutoverJob completed."
+                  + " Nodes then need a moment to pick up the change.")
           Optional<Long> writersWaitedMillis) {}
 }

@@ -16,8 +16,9 @@ import java.util.Optional;
 
 /** What to restore, and into what. */
 @JsonClassDescription(
-    "What to restore, and into what. Without volumes and keys, the cluster must run and be empty:"
-        + " it gets every revision through its API, but no users and roles.")
+    "What to restore, and where. Without volumes or keys, the cluster must be"
+        + " running and empty: every revision is replayed through its API, without users"
+        + " and roles.")
 @ValidationRule(
     value =
         "self.cluster == oldSelf.cluster"
@@ -31,40 +32,41 @@ import java.util.Optional;
     message = EtcdRestoreSpec.UNCHANGEABLE)
 @ValidationRule(
     value = "has(self.backup) != has(self.repository)",
-    message = "give one of backup and repository")
+    message = "set exactly one of backup and repository")
 @ValidationRule(
     value = "!(has(self.toRevision) && has(self.toTime))",
-    message = "toRevision and toTime exclude each other")
+    message = "toRevision and toTime cannot both be set")
 @ValidationRule(
     value = "!(has(self.volumes) && has(self.keys))",
-    message = "volumes and keys exclude each other")
+    message = "volumes and keys cannot both be set")
 public record EtcdRestoreSpec(
-    @JsonPropertyDescription("The EtcdCluster that is written to.")
+    @JsonPropertyDescription("The EtcdCluster to restore into.")
         @Required
         @Pattern(LodestoneResource.OBJECT_NAME)
         String cluster,
-    @JsonPropertyDescription("The EtcdBackup whose repository is read.")
+    @JsonPropertyDescription("The EtcdBackup to restore from.")
         @Pattern(LodestoneResource.OBJECT_NAME)
         Optional<String> backup,
-    @JsonPropertyDescription("The repository that is read, if there is no EtcdBackup.")
+    @JsonPropertyDescription("The repository to restore from, if there is no EtcdBackup.")
         Optional<RepositorySpec> repository,
     @JsonPropertyDescription(
-            "Which history of the repository. Needed only if several have the point; the condition"
-                + " then lists them.")
+            "The lineage to restore from. Needed only if several contain the point; the"
+                + " condition then lists them.")
         Optional<String> lineage,
-    @JsonPropertyDescription("The state at this revision. Without it and toTime, the newest.")
+    @JsonPropertyDescription(
+            "The state at this revision. If neither this nor toTime is set, the newest.")
         @Min(1)
         Optional<Long> toRevision,
     @JsonPropertyDescription(
-            "The state at this time: 2026-11-01T12:00:00Z, or '10 minutes ago', counted from the"
-                + " creation of this resource. Without a zone, UTC.")
+            "The state at this time: 2026-11-01T12:00:00Z, or '10 minutes ago', counted from"
+                + " the creation of this resource. The default time zone is UTC.")
         Optional<String> toTime,
     @JsonPropertyDescription(
-            "Write the volumes of the cluster's StatefulSet, with users and roles, and then start"
-                + " it. Without volumes.replace, it must be scaled to 0, and its claims be deleted"
-                + " or empty.")
+            "Write the volumes of the cluster's StatefulSet, including users and roles, and"
+                + " then start it. Without volumes.replace, it must be scaled to 0, and its claims"
+                + " must be deleted or empty.")
         Optional<IntoVolumes> volumes,
-    @JsonPropertyDescription("Put selected keys back into the cluster while it is in use.")
+    @JsonPropertyDescription("Restore selected keys into the cluster while it is in use.")
         Optional<IntoKeys> keys) {
   static final String UNCHANGEABLE =
       "a restore cannot be changed, except keys.dryRun to false: delete it, and create another one";
@@ -88,45 +90,44 @@ public record EtcdRestoreSpec(
   /** Where the members keep their data. The chart's store needs none of this. */
   public record IntoVolumes(
       @JsonPropertyDescription(
-              "How many members are written and started. The chart's store gets one, and grows from"
-                  + " there.")
+              "How many members to write and start. The chart's store starts with one, and"
+                  + " grows from there.")
           @Default("3")
           @Min(1)
           @Max(7)
           int members,
       @JsonPropertyDescription(
-              "The program in the pods: stock etcd, or lodestone store. The chart's store is"
-                  + " recognized.")
+              "The program in the pods: stock etcd or lodestone store. The chart's store is"
+                  + " detected automatically.")
           @Default("\"etcd\"")
           DataFormat format,
       @JsonPropertyDescription(
-              "The members' --data-dir. Default: what the pods have as that flag, or as"
-                  + " ETCD_DATA_DIR.")
+              "The members' --data-dir. Default: the pods' value of that flag, or of ETCD_DATA_DIR.")
           @Pattern("^/")
           Optional<String> dataDir,
-      @JsonPropertyDescription("The members' --initial-cluster-token. Default: what the pods have.")
+      @JsonPropertyDescription("The members' --initial-cluster-token. Default: the pods' value.")
           Optional<String> initialClusterToken,
       @JsonPropertyDescription(
-              "Continue a million revisions above the last one of the backup, and mark all below as"
-                  + " compacted. For clients that saw later revisions and live on, such as API"
-                  + " servers.")
+              "Continue a million revisions above the backup's last one, and mark everything"
+                  + " below as compacted. Needed if clients that saw later revisions are still"
+                  + " running, such as API servers.")
           @Default("false")
           boolean bumpRevision,
       @JsonPropertyDescription(
-              "The user that the files belong to. Default: the members' runAsUser. Needed if only"
-                  + " their image names their user, unless that is root with its capabilities.")
+              "The user that owns the files. Default: the members' runAsUser. Needed if their"
+                  + " user is set only in their image, unless it is root with its capabilities.")
           @Min(0)
           Optional<Long> runAsUser,
       @JsonPropertyDescription(
-              "Stop the members, and replace their data, which are kept in a folder of each volume."
-                  + " With ifLost, the restore fails if the cluster has a quorum and the revision of"
-                  + " the point. With always, it goes on.")
+              "Stop the members and replace their data; the old data is kept in a folder on"
+                  + " each volume. With ifLost, the restore fails if the cluster has a quorum and"
+                  + " has reached the point's revision. With always, it proceeds regardless.")
           Optional<ReplacePolicy> replace) {}
 
   /** The options of {@code restore keys}. */
   @ValidationRule(
       value = "has(self.names) || has(self.prefixes)",
-      message = "give names or prefixes")
+      message = "set names or prefixes")
   @ValidationRule(
       value =
           "(has(self.names) ? has(oldSelf.names) && self.names == oldSelf.names : !has(oldSelf.names))"
@@ -139,14 +140,15 @@ public record EtcdRestoreSpec(
       message = UNCHANGEABLE)
   public record IntoKeys(
       @JsonPropertyDescription("Single keys; \\xHH is a byte.") @Size(min = 1) List<String> names,
-      @JsonPropertyDescription("All keys below these.") @Size(min = 1) List<String> prefixes,
-      @JsonPropertyDescription(
-              "Keys that begin with a name of this map begin with its value in the cluster.")
+      @JsonPropertyDescription("All keys with these prefixes.") @Size(min = 1)
+          List<String> prefixes,
+      @JsonPropertyDescription("Maps a prefix in the backup to the prefix to use in the cluster.")
           Map<String, String> rename,
-      @JsonPropertyDescription("Also put back keys that have another value now.") @Default("false")
+      @JsonPropertyDescription("Also restore keys that have a different value now.")
+          @Default("false")
           boolean overwrite,
       @JsonPropertyDescription(
-              "Also delete keys below the prefixes that did not exist at that point.")
+              "Also delete keys under the prefixes that did not exist at that point.")
           @Default("false")
           boolean deleteExtra,
       @JsonPropertyDescription("Also restore keys that had a lease, on new leases.")

@@ -7,23 +7,23 @@ import java.util.List;
 import java.util.Optional;
 
 /** How far a restore is. */
-@JsonClassDescription("How far the restore is. It is Ready once it is complete.")
+@JsonClassDescription("The restore's progress. It is Ready once it is complete.")
 public final class EtcdRestoreStatus extends ResourceStatus {
   @JsonPropertyDescription(
-      "Pending until the point is found and the target may be written, then Restoring; Starting"
-          + " while members start on restored volumes; Completed. Failed if the point lacks the"
-          + " selected keys, or a cluster is not lost.")
+      "Pending until the point is found and the target can be written, then Restoring;"
+          + " Starting while members start on restored volumes; Completed. Failed if the"
+          + " point lacks the selected keys, or if the cluster is not lost.")
   public RestorePhase phase = RestorePhase.PENDING;
 
   @JsonPropertyDescription(
-      "The point that is restored. It is chosen once, before anything is written.")
+      "The point being restored. It is chosen once, before anything is written.")
   public Optional<RestorePoint> point = Optional.empty();
 
   @JsonPropertyDescription(
-      "Whether the restore keeps the members stopped, until their volumes are written.")
+      "Whether the restore is keeping the members stopped until their volumes are written.")
   public Optional<Boolean> stopsMembers = Optional.empty();
 
-  @JsonPropertyDescription("Where the replaced data are, relative to each data directory.")
+  @JsonPropertyDescription("Where the replaced data is, relative to each data directory.")
   public Optional<String> oldData = Optional.empty();
 
   @JsonPropertyDescription("How much is done.")
@@ -32,21 +32,21 @@ public final class EtcdRestoreStatus extends ResourceStatus {
   @JsonPropertyDescription("The revision that the target has reached.")
   public Optional<Long> reachedRevision = Optional.empty();
 
-  @JsonPropertyDescription("The HashKV that the backup's rows have, for a restore into volumes.")
+  @JsonPropertyDescription("The HashKV of the backup's data, for a restore into volumes.")
   public Optional<ExpectedHash> hashKv = Optional.empty();
 
   @JsonPropertyDescription(
-      "Whether every member has answered with the HashKV of the backup's rows. Absent for keys, and"
-          + " if the members compacted before they were asked.")
+      "Whether every member returned the HashKV of the backup's data. Absent for keys,"
+          + " and if the members compacted before they were asked.")
   public Optional<Boolean> hashKvEqual = Optional.empty();
 
   @JsonPropertyDescription("What was done with the selected keys.")
   public Optional<KeyCounts> keys = Optional.empty();
 
-  @JsonPropertyDescription("Names up to " + KeyNames.MAX + " of these keys for each result.")
+  @JsonPropertyDescription("Lists up to " + KeyNames.MAX + " keys for each result.")
   public Optional<KeyNames> keyNames = Optional.empty();
 
-  @JsonPropertyDescription("Whether keys and keyNames only tell what would be done.")
+  @JsonPropertyDescription("Whether keys and keyNames only show what would be done.")
   public Optional<Boolean> dryRun = Optional.empty();
 
   /** The steps of a restore, in their order. */
@@ -65,9 +65,9 @@ public final class EtcdRestoreStatus extends ResourceStatus {
 
   /** A point of a repository that stays the same while the backup grows. */
   public record RestorePoint(
-      @JsonPropertyDescription("The history that has it.") String lineage,
+      @JsonPropertyDescription("The lineage that contains the point.") String lineage,
       @JsonPropertyDescription("Its revision.") long revision,
-      @JsonPropertyDescription("How many later revisions that history had.")
+      @JsonPropertyDescription("How many later revisions that lineage had.")
           long leftOutRevisions) {}
 
   /** What members must answer to HashKV. */
@@ -80,23 +80,24 @@ public final class EtcdRestoreStatus extends ResourceStatus {
 
   /** The result of a restore of keys. */
   public record KeyCounts(
-      @JsonPropertyDescription("Keys that were as in the backup.") long same,
+      @JsonPropertyDescription("Keys that already matched the backup.") long same,
       @JsonPropertyDescription("Keys that were missing.") long created,
-      @JsonPropertyDescription("Keys that got their old value.") long overwritten,
-      @JsonPropertyDescription("Keys that the backup has not.") long deleted,
-      @JsonPropertyDescription("Keys that keep another value.") long keptNewer,
-      @JsonPropertyDescription("Keys that were left out, since they had a lease.")
+      @JsonPropertyDescription("Keys that were set back to their old value.") long overwritten,
+      @JsonPropertyDescription("Keys that are not in the backup.") long deleted,
+      @JsonPropertyDescription("Keys that keep their different value.") long keptNewer,
+      @JsonPropertyDescription("Keys that were skipped because they had a lease.")
           long leftOutForLease,
-      @JsonPropertyDescription("Keys that were left alone, since somebody changed them meanwhile.")
+      @JsonPropertyDescription("Keys that were skipped because they changed during the restore.")
           long changedMeanwhile) {}
 
   /** Some of the keys that differed from the backup, by what was to be done with them. */
   public record KeyNames(
       @JsonPropertyDescription("Keys that were missing.") List<String> created,
-      @JsonPropertyDescription("Keys that got their old value.") List<String> overwritten,
-      @JsonPropertyDescription("Keys that the backup has not.") List<String> deleted,
-      @JsonPropertyDescription("Keys that keep another value.") List<String> keptNewer,
-      @JsonPropertyDescription("Keys that were left out, since they had a lease.")
+      @JsonPropertyDescription("Keys that were set back to their old value.")
+          List<String> overwritten,
+      @JsonPropertyDescription("Keys that are not in the backup.") List<String> deleted,
+      @JsonPropertyDescription("Keys that keep their different value.") List<String> keptNewer,
+      @JsonPropertyDescription("Keys that were skipped because they had a lease.")
           List<String> leftOutForLease) {
     /** The most keys in each list. */
     public static final int MAX = 20;

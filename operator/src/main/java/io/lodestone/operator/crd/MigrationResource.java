@@ -20,8 +20,9 @@ import io.fabric8.kubernetes.model.annotation.Version;
     value = LodestoneResource.SHORT_NAME,
     message = LodestoneResource.SHORT_NAME_MESSAGE)
 @JsonClassDescription(
-    "A move to another cluster while clients write, with every revision kept. Deleting the resource"
-        + " gives the move up before the cutover, and finishes it afterwards.")
+    "A migration to another cluster while clients keep writing, with every revision"
+        + " kept. Deleting the resource aborts the migration before the cutover, and"
+        + " finishes it after.")
 @AdditionalPrinterColumn(name = "Source", jsonPath = ".spec.source")
 @AdditionalPrinterColumn(name = "Destination", jsonPath = ".spec.destination")
 @AdditionalPrinterColumn(name = "Phase", jsonPath = ".status.progress.phase")

@@ -20,8 +20,9 @@ import io.fabric8.kubernetes.model.annotation.Version;
     value = LodestoneResource.SHORT_NAME,
     message = LodestoneResource.SHORT_NAME_MESSAGE)
 @JsonClassDescription(
-    "One restore of any revision or time. It is tried until it has succeeded or cannot succeed, and"
-        + " never again after that. Deleting the resource stops it; what it has written stays.")
+    "A one-time restore of any revision or time. It is retried until it succeeds or"
+        + " cannot succeed, and never runs again. Deleting the resource stops it; what it"
+        + " has written remains.")
 @AdditionalPrinterColumn(name = "Cluster", jsonPath = ".spec.cluster")
 @AdditionalPrinterColumn(
     name = "Revision",

@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.lodestone.api.FailureText;
 import io.lodestone.operator.crd.LodestoneResource;
 import io.lodestone.settings.InvalidConfigException;
 import java.util.Map;
@@ -46,7 +47,9 @@ public record JobChannel(KubernetesClient client, String namespace, String name)
       report(report);
       return true;
     } catch (KubernetesClientException e) {
-      LOG.atWarn().addKeyValue("reason", e.getMessage()).log("cannot report to the operator now");
+      LOG.atWarn()
+          .addKeyValue("reason", FailureText.reason(e))
+          .log("cannot report to the operator now");
       return false;
     }
   }

@@ -88,7 +88,7 @@ public final class WorkerJob {
                     .allMatch(pods -> pods == null || pods == 0))
         .map(JobStatus::getStartTime)
         .filter(start -> Instant.parse(start).plus(POD_CREATION).isBefore(Instant.now()))
-        .map(start -> "the Job " + name + " gets no pod; kubectl describe job says why");
+        .map(start -> "the Job " + name + " has no pod; kubectl describe job says why");
   }
 
   /** Whether the Job, which exists, was created before another object. */

@@ -120,7 +120,7 @@ public final class MigrationReconciler extends ResourceReconciler<MigrationResou
         operator.references(resource).require(Service.class, service).getSpec().getSelector();
     if (selector.isEmpty()) {
       throw new InvalidConfigException(
-          "the Service " + service + " has no selector", "move its clients by a cutoverJob");
+          "the Service " + service + " has no selector", "switch its clients with a cutoverJob");
     }
     return selector;
   }
@@ -131,7 +131,8 @@ public final class MigrationReconciler extends ResourceReconciler<MigrationResou
     if (report.isEmpty()) {
       resource.setReady(
           job.problem()
-              .orElseGet(() -> Assessment.no("Starting", "the Job " + job.name() + " starts")));
+              .orElseGet(
+                  () -> Assessment.no("Starting", "the Job " + job.name() + " is starting")));
       return;
     }
     WorkerReport last = report.get();
@@ -212,10 +213,10 @@ public final class MigrationReconciler extends ResourceReconciler<MigrationResou
       throw new InvalidConfigException(
           "the members of "
               + name
-              + " are found by the Service "
+              + " are found through the Service "
               + service.name()
               + ", whose selector would change",
-          "give the clients a Service of their own");
+          "give the clients their own Service");
     }
     Map<String, String> labels =
         selector.isEmpty()
@@ -224,7 +225,7 @@ public final class MigrationReconciler extends ResourceReconciler<MigrationResou
     if (labels.isEmpty() || (service.disconnectClients() && pods.isEmpty())) {
       throw new InvalidConfigException(
           "the pods of the EtcdCluster " + name + " are not known",
-          "let it name a statefulSet, or give service.selector and leave out disconnectClients");
+          "set its statefulSet, or set service.selector and omit disconnectClients");
     }
     // Only pods that keep their data in claims may be restarted.
     return new Side(

@@ -56,22 +56,23 @@ record MigrationView(
   /** The condition of a migration that runs. */
   Assessment running() {
     if (asksFor(MigrationRequest.ROLLBACK) || asksFor(MigrationRequest.ABORT)) {
-      return Assessment.no("RollingBack", "goes back to the source");
+      return Assessment.no("RollingBack", "rolling back to the source");
     }
     if (asksFor(MigrationRequest.FINISH)) {
-      return Assessment.no("Finishing", "waits for the end of leaseGrace");
+      return Assessment.no("Finishing", "waiting for leaseGrace to pass");
     }
     if (journal.writersWaitedMillis().isPresent()) {
       return Assessment.yes(
           "CutOver", "the destination is in use; set finish to stay, or rollback to go back");
     }
     if (state().phase().filter(phase -> phase.compareTo(Phase.STEADY) >= 0).isEmpty()) {
-      return Assessment.no("Copying", "the destination catches up");
+      return Assessment.no("Copying", "the destination is catching up");
     }
     return resource.getSpec().cutover()
-        ? Assessment.no("CuttingOver", "compares both sides, and moves the clients")
+        ? Assessment.no("CuttingOver", "comparing both sides, and switching the clients")
         : Assessment.yes(
-            "Following", "the destination follows the source; set cutover to move the clients");
+            "Following",
+            "the destination is following the source; set cutover to switch the clients");
   }
 
   /** The condition of a migration that is over. */
@@ -81,7 +82,8 @@ record MigrationView(
       case ROLLED_BACK ->
           Assessment.yes("RolledBack", "the source is in use again; the destination stays fenced");
       case ABORTED ->
-          Assessment.yes("Aborted", "the source is in use; the destination keeps what it has got");
+          Assessment.yes(
+              "Aborted", "the source is in use; the destination keeps the data that it received");
     };
   }
 

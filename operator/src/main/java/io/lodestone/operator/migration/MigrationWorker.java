@@ -1,6 +1,7 @@
 package io.lodestone.operator.migration;
 
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.concurrent.Backoff;
 import io.lodestone.migrate.MigrationDirectory;
@@ -84,7 +85,9 @@ public final class MigrationWorker {
           return true;
         }
       } catch (KubernetesClientException e) {
-        LOG.atWarn().addKeyValue("reason", e.getMessage()).log("the API server does not answer");
+        LOG.atWarn()
+            .addKeyValue("reason", FailureText.reason(e))
+            .log("the API server is not responding");
       }
     } while (!stopped.await(TICK_MILLIS, TimeUnit.MILLISECONDS));
     if (run.isPresent()) {
@@ -151,7 +154,7 @@ public final class MigrationWorker {
       ended = finished.over().get();
       result =
           Optional.of(
-              Assessment.yes("Planned", "the move can succeed; set dryRun to false to begin"));
+              Assessment.yes("Planned", "the migration can succeed; set dryRun to false to start"));
     } catch (ExecutionException e) {
       MigrationState state = MigrationState.of(directory.entriesIfBegun());
       ended = state.outcome().equals(Optional.of(MigrationOutcome.ABORTED));
@@ -164,7 +167,8 @@ public final class MigrationWorker {
             Optional.of(
                 Assessment.no(
                     "RollbackFailed",
-                    "set rollback to false to stay or before another try, or merge to go back key by key: "
+                    "set rollback to false to stay or before retrying, or set merge to roll back key"
+                        + " by key: "
                         + e.getCause().getMessage()));
       }
     }

@@ -40,7 +40,7 @@ record ServiceSwitch(KubernetesClient client, EtcdMigrationSpec spec, MigrationT
             name -> {
               throw new ConditionException(
                   "JobNotSuspended",
-                  "the Job " + name + " has run already",
+                  "the Job " + name + " has already run",
                   "create it again with suspend: true");
             });
   }
@@ -85,7 +85,7 @@ record ServiceSwitch(KubernetesClient client, EtcdMigrationSpec spec, MigrationT
         throw new ConditionException(
             "JobFailed",
             "the Job " + name + " has failed",
-            "delete it, and create one that works under the same name");
+            "delete it, and create a working one with the same name");
       }
       if (Boolean.TRUE.equals(job.getSpec().getSuspend())) {
         client

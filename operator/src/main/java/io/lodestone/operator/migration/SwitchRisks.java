@@ -33,7 +33,7 @@ record SwitchRisks(OperatorContext operator, MigrationResource resource) {
             .flatMap(Optional::stream)
             .toList();
     return risks.isEmpty()
-        ? Assessment.yes("NoRiskFound", "nothing is known that would leave the clients behind")
+        ? Assessment.yes("NoRiskFound", "no known risk of leaving the clients behind")
         : Assessment.no("RiskFound", String.join("; ", risks));
   }
 
@@ -52,9 +52,8 @@ record SwitchRisks(OperatorContext operator, MigrationResource resource) {
                                 + service.getName()
                                 + " is managed by something else ("
                                 + manager
-                                + "), whose next upgrade can put the old selector back, and whose"
-                                + " removal deletes it: change the selector there too, or give the"
-                                + " clients a Service of their own"));
+                                + "), whose next upgrade can restore the old selector, and whose removal deletes"
+                                + " it: change the selector there too, or give the clients their own Service"));
   }
 
   private static Optional<String> manager(ObjectMeta service) {

@@ -69,7 +69,7 @@ record QuorumCheck(Optional<Long> revision, Map<Integer, String> silent) {
     if (2 * reasons.size() > members.replicas()) {
       throw new ConditionException(
           "MembersUnreachable",
-          "most pods are ready, but do not answer the operator, so they may have a quorum: "
+          "most pods are ready but do not respond to the operator, so they may have a quorum: "
               + reasons.get(0),
           "let the operator reach them, or create this restore again with volumes.replace: always");
     }

@@ -119,7 +119,8 @@ final class RestoreAttempt {
       throw new ConditionException(
           RestoreProgress.VOLUME_NOT_EMPTY,
           "the volume of " + volume.member() + " has data",
-          "if they may go, delete the claims, and the restore goes on; else delete this restore");
+          "if you no longer need it, delete the claims and the restore will continue;"
+              + " otherwise delete this restore");
     }
     claim(volume.member());
     long rows = read(volume);

@@ -35,7 +35,7 @@ record RestorePoints(Optional<String> lineage, Optional<Long> revision, Optional
 
     Assessment certainty() {
       return warnings.isEmpty()
-          ? Assessment.yes("AsAsked", "the repository has the point that was asked for")
+          ? Assessment.yes("AsAsked", "the repository has the requested point")
           : Assessment.no("Warning", String.join("; ", warnings));
     }
   }
@@ -93,7 +93,7 @@ record RestorePoints(Optional<String> lineage, Optional<Long> revision, Optional
 
   private static String inSpec(LodestoneException failure) {
     return failure.remedies().contains(RepositoryRemedy.NAME_LINEAGE)
-        ? failure.hint() + "; choose by creating the restore again with its toTime or lineage"
+        ? failure.hint() + "; to choose one, create the restore again with toTime or lineage"
         : failure.hint();
   }
 }

@@ -87,7 +87,9 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
       var reply = quorums.latest(resource, options, check -> SOON, () -> QuorumCheck.of(options));
       if (reply.value().isEmpty()) {
         resource.setReady(
-            reply.failure().orElse(Assessment.no("Planning", "asks the members for their quorum")));
+            reply
+                .failure()
+                .orElse(Assessment.no("Planning", "checking whether the members have a quorum")));
         return SOON;
       }
       QuorumCheck check = reply.value().get();
@@ -98,7 +100,7 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
                 "ClusterHasQuorum",
                 "the cluster has a quorum, at revision "
                     + check.revision().orElseThrow()
-                    + "; nothing was changed. To take it back to "
+                    + "; nothing was changed. To roll it back to "
                     + describe(resource)
                     + ", create a restore with volumes.replace: always"));
         return AT_ONCE;
@@ -107,7 +109,7 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
     }
     status.stopsMembers = Optional.of(true);
     status.oldData = Optional.of(DataReplacement.oldData(volumes.replacementName()).toString());
-    resource.setReady(Assessment.no("Stopping", "stops the members for " + describe(resource)));
+    resource.setReady(Assessment.no("Stopping", "stopping the members for " + describe(resource)));
     return AT_ONCE;
   }
 
@@ -127,7 +129,7 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
     resource.setReady(
         reply
             .failure()
-            .orElseGet(() -> Assessment.no("Planning", "looks for the point in the repository")));
+            .orElseGet(() -> Assessment.no("Planning", "looking for the point in the repository")));
     if (reply.value().isEmpty()) {
       return STEADY.dividedBy(2);
     }
@@ -152,7 +154,7 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
     status.dryRun = Optional.empty();
     status.keys = Optional.empty();
     status.keyNames = Optional.empty();
-    resource.setReady(Assessment.no("Restoring", "puts back the keys of " + describe(resource)));
+    resource.setReady(Assessment.no("Restoring", "restoring the keys of " + describe(resource)));
     return AT_ONCE;
   }
 
@@ -192,7 +194,7 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
                 () ->
                     Assessment.no(
                         "Restoring",
-                        "the Job " + jobs.get(0).name() + " restores " + describe(resource))));
+                        "the Job " + jobs.get(0).name() + " is restoring " + describe(resource))));
     return SOON;
   }
 
@@ -208,7 +210,7 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
         cause ->
             report.refusesVolume()
                 ? cause
-                : withSequel(report, "the Job tries again until you delete this restore"));
+                : withSequel(report, "the Job keeps retrying until you delete this restore"));
   }
 
   private static Assessment withSequel(RestoreProgress report, String sequel) {
@@ -245,9 +247,7 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
       status.dryRun = Optional.of(isDryRun(resource));
       complete(
           resource,
-          isDryRun(resource)
-              ? "a dry run has compared the keys with "
-              : "has put back the keys of ");
+          isDryRun(resource) ? "a dry run compared the keys with " : "restored the keys of ");
     } else {
       proved(resource); // such a worker succeeds only once it has compared every member
     }
@@ -259,7 +259,8 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
     MemberPods pods = volumes.volume().pods();
     if (pods.replicas() == 0) {
       if (volumes.growsByItself() && pods.spec().members().orElseThrow() > 0) {
-        resource.setReady(Assessment.no("Starting", "the first volume is restored; it starts"));
+        resource.setReady(
+            Assessment.no("Starting", "the first volume is restored; its member is starting"));
       } else if (volumes.growsByItself()) {
         resource.setReady(
             Assessment.no(
@@ -267,7 +268,8 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
                 "the first volume is restored; set the store's members above 0"));
       } else {
         pods.scale(operator.client(), volumes.members());
-        resource.setReady(Assessment.no("Starting", "the volumes are restored; the members start"));
+        resource.setReady(
+            Assessment.no("Starting", "the volumes are restored; the members are starting"));
       }
       return SOON;
     }
@@ -289,8 +291,8 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
                 Assessment.no(
                     "MembersNotRunning",
                     problem
-                        + "; see kubectl describe and kubectl logs. If the member may not read its"
-                        + " data, restore again with its user in volumes.runAsUser"))
+                        + "; see kubectl describe and kubectl logs. If the member cannot read its data,"
+                        + " restore again with its user in volumes.runAsUser"))
         .or(() -> members.missingAmong(pods).map(text -> Assessment.no("Starting", text)));
   }
 

@@ -89,9 +89,9 @@ public record RestoreWorker(JobChannel job) {
                     RestoreProgress.VOLUME_NOT_ACCESSIBLE,
                     "the Job's user has no access to /"
                         + PodTemplates.DATA.relativize(file)
-                        + " in its volume; if that is another user's data and may go, delete the"
-                        + " claims, and the restore goes on. New volumes that only root may write"
-                        + " need an fsGroup in the members' pods"))
+                        + " in its volume; if that is another user's data and you no longer need it,"
+                        + " delete the claims and the restore will continue. New volumes that only root"
+                        + " can write need an fsGroup in the members' pods"))
         .orElseGet(() -> Assessment.failure("RestoreFailed", failure));
   }
 }

@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.PodAntiAffinity;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.WeightedPodAffinityTerm;
+import io.lodestone.api.Quantities;
 import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.operator.access.AccessSettings;
@@ -51,13 +52,13 @@ record VolumeJobs(
             .orElseThrow(
                 () ->
                     new InvalidConfigException(
-                        "the EtcdCluster " + cluster.name() + " names no statefulSet",
+                        "the EtcdCluster " + cluster.name() + " has no statefulSet",
                         "only a StatefulSet's volumes can be restored"));
     DataVolume volume = DataVolume.of(pods, spec.dataDir());
     if (volume.flag("wal-dir").isPresent()) {
       throw new InvalidConfigException(
-          "the members keep their logs apart, by --wal-dir",
-          "take that flag out, or restore into the running cluster");
+          "the members keep their WAL in a separate --wal-dir",
+          "remove that flag, or restore into the running cluster");
     }
     return new VolumeJobs(operator, resource, spec, volume);
   }
@@ -97,7 +98,10 @@ record VolumeJobs(
     if (!growsByItself() && running > 0 && running != members()) {
       throw new ConditionException(
           "MemberCountDiffers",
-          "the StatefulSet has " + running + " members, and the restore would write " + members(),
+          "the StatefulSet has "
+              + Quantities.count(running, "member")
+              + ", but the restore would write "
+              + members(),
           "create it again with volumes.members: " + running + ", or scale the StatefulSet to 0");
     }
     new StartOrder(volume).requireNoDeadlock(members());
@@ -177,18 +181,18 @@ record VolumeJobs(
       }
       throw new ConditionException(
           "Stopping",
-          "waits for the pods of the StatefulSet " + pods.spec().name() + " to end",
-          "the pod of a node that is lost ends once you delete the node");
+          "waiting for the pods of the StatefulSet " + pods.spec().name() + " to terminate",
+          "a pod on a lost node terminates once you delete the node");
     }
     throw new ConditionException(
         "MembersRunning",
         "the StatefulSet " + pods.spec().name() + " has pods",
-        "create this restore again with volumes.replace: ifLost, which stops them and keeps their"
-            + " data. Or "
+        "create this restore again with volumes.replace: ifLost, which stops them and"
+            + " keeps their data. Or "
             + (growsByItself()
                 ? "set its members to 0"
                 : "kubectl scale statefulset " + pods.spec().name() + " --replicas 0")
-            + ", and delete its claims if their data may go");
+            + ", and delete its claims if you no longer need their data");
   }
 
   private void requireNoOldClaim() {
@@ -215,7 +219,7 @@ record VolumeJobs(
       throw new ConditionException(
           "OldClaim",
           "the claim " + volume.claimName(ordinal) + " is being deleted",
-          "that ends once no pod uses it");
+          "that completes once no pod uses it");
     }
   }
 

@@ -64,7 +64,7 @@ record VolumeOwner(Optional<Long> user, Optional<Long> fsGroup, boolean readsAny
           "UserUnknown",
           "the pods of the StatefulSet "
               + volume.pods().spec().name()
-              + " name no runAsUser, and could not read the files of another user, since they "
+              + " set no runAsUser, and could not read another user's files, since they "
               + (nonRoot ? "do not run as root" : "drop the capability DAC_OVERRIDE"),
           "give them the runAsUser of their image, or create this restore again with"
               + " volumes.runAsUser; etcd's own image has 0");

@@ -1,6 +1,7 @@
 package io.lodestone.proxy.admin;
 
 import io.grpc.Status;
+import io.lodestone.api.FailureText;
 import io.lodestone.client.Endpoint;
 import io.lodestone.proxy.call.ProxyThread;
 import io.lodestone.proxy.upstream.Upstream;
@@ -75,7 +76,8 @@ public final class ClusterSwitch {
       file.write(endpoints);
     } catch (IOException e) {
       throw Status.FAILED_PRECONDITION
-          .withDescription("cannot record the switch in --data-dir " + file.dataDir() + ": " + e)
+          .withDescription(
+              "cannot record the switch in --data-dir " + file.dataDir() + ": " + FailureText.of(e))
           .asRuntimeException();
     }
   }

@@ -66,7 +66,7 @@ public record SwitchFile(Path dataDir, List<Endpoint> configured) {
     try (InputStream in = Files.newInputStream(file())) {
       text = new String(in.readNBytes(LARGEST_BYTES), UTF_8).replace("\r\n", "\n");
     }
-    String hint = "name the cluster that is in use now with --endpoints, and delete the file";
+    String hint = "pass the current cluster with --endpoints, and delete the file";
     if (text.matches("(?s)" + MAGIC + "(?!" + VERSION + "\n)[0-9]+\n.*")) {
       throw new LodestoneException(file() + " was written by a newer build", hint);
     }

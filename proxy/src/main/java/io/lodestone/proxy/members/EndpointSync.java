@@ -1,5 +1,6 @@
 package io.lodestone.proxy.members;
 
+import io.lodestone.api.FailureText;
 import io.lodestone.api.etcdserverpb.ClusterGrpc;
 import io.lodestone.api.etcdserverpb.MemberListRequest;
 import io.lodestone.api.etcdserverpb.MemberListResponse;
@@ -34,7 +35,7 @@ public final class EndpointSync {
             .exceptionally(
                 failure -> {
                   LOG.atWarn()
-                      .addKeyValue("reason", failure.getMessage())
+                      .addKeyValue("reason", FailureText.reason(failure))
                       .log("cannot sync the endpoints; keeping them");
                   return null;
                 });

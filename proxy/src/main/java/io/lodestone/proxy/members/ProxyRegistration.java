@@ -64,7 +64,7 @@ public final class ProxyRegistration {
       LOG.atWarn()
           .addKeyValue("reason", Status.fromThrowable(failure.get()).getDescription())
           .addKeyValue(
-              "hint", "with authentication, name a --user who may write below --resolver-prefix")
+              "hint", "with authentication, pass a --user that can write under --resolver-prefix")
           .log("cannot register the proxy; trying again");
     }
     failing = failure.isPresent();

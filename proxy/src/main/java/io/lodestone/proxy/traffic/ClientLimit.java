@@ -44,8 +44,8 @@ public record ClientLimit(long fallback, Map<String, Long> byClient) {
   private static String client(String name) {
     if (!CLIENT.matcher(name).matches()) {
       throw new InvalidConfigException(
-          "'" + KeyText.visible(name) + "' names no client",
-          "write cert:NAME, user:NAME or addr:IP, as lodestone inspect requests shows it");
+          "'" + KeyText.visible(name) + "' does not identify a client",
+          "write cert:NAME, user:NAME or addr:IP, as shown by 'lodestone inspect requests'");
     }
     return name;
   }

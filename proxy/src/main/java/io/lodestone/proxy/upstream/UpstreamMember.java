@@ -1,6 +1,5 @@
 package io.lodestone.proxy.upstream;
 
-import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -9,6 +8,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.lodestone.api.ErrorCode;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.api.etcdserverpb.RangeResponse;
@@ -110,9 +110,7 @@ final class UpstreamMember {
   }
 
   private static String describe(Status status) {
-    return status.getCause() == null
-        ? String.valueOf(status.getDescription())
-        : String.valueOf(Throwables.getRootCause(status.getCause()).getMessage());
+    return FailureText.reason(status);
   }
 
   /** Tries to connect now; gRPC itself would wait up to two minutes. */

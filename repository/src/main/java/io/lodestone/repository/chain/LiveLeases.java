@@ -59,7 +59,7 @@ public final class LiveLeases {
         header
             .leases()
             .table()
-            .orElseThrow(() -> entry.badHeader("it must hold the table of leases and does not"));
+            .orElseThrow(() -> entry.badHeader("it should contain the lease table, but does not"));
     table.forEach(lease -> take(state(lease)));
     return header.span().isPresent() ? replay(log, entry) : header.seq();
   }

@@ -216,7 +216,7 @@ final class LogCopy {
     listener.found(
         from,
         List.of(damage),
-        "the copy goes on with the base at revision " + base.get().state().revision());
+        "the copy continues with the base at revision " + base.get().state().revision());
     if (previous.isPresent()) {
       EntryHeader gone =
           ExpiredSpan.header(
@@ -374,17 +374,22 @@ final class LogCopy {
             + to.names().lineage()
             + " at "
             + to.store().location()
-            + " is no copy of the one at "
+            + " is not a copy of the one at "
             + from.store().location()
             + ": its entry "
             + seq
-            + " is another one",
-        "an agent has written there, or the repository went back: copy to an empty place");
+            + " differs",
+        "an agent has written there, or the repository was rolled back: copy to an empty"
+            + " location");
   }
 
   private LodestoneException overtaken() {
     return new LodestoneException(
-        "somebody else writes lineage " + to.names().lineage() + " at " + to.store().location(),
-        "let one copy at a time run, and no agent write to the copy; then copy again");
+        "another process is writing lineage "
+            + to.names().lineage()
+            + " at "
+            + to.store().location(),
+        "run only one copy at a time, and do not let an agent write to the copy; then"
+            + " copy again");
   }
 }

@@ -114,7 +114,7 @@ final class ObjectCopier {
       try {
         Long unused = one.get();
       } catch (CancellationException | ExecutionException e) {
-        LOG.atDebug().setCause(e).log("an object was not copied, as another one before it");
+        LOG.atDebug().setCause(e).log("skipped an object because an earlier one was not copied");
       }
     }
   }
@@ -122,7 +122,8 @@ final class ObjectCopier {
   private long create(String name, ByteString content) throws IOException {
     ObjectStore store = to.store();
     if (!IdempotentCreate.create(store, name, content)) {
-      throw new IOException("object " + name + " exists already in the copy with other bytes");
+      throw new IOException(
+          "object " + name + " already exists in the copy with different contents");
     }
     return content.size();
   }

@@ -246,7 +246,7 @@ final class SpanEndCopier {
         EntryContentStream copies = new EntryContentStream(to, opened)) {
       for (Optional<StreamItem> i = items.next(); i.isPresent(); i = items.next()) {
         if (!copies.next().equals(i)) {
-          throw opened.badHeader("copying has not kept " + i.get());
+          throw opened.badHeader("copying did not preserve " + i.get());
         }
       }
       if (copies.next().isPresent()) {

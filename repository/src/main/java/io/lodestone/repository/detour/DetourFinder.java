@@ -86,7 +86,7 @@ final class DetourFinder {
       if (range.firstRevision() <= revision && revision < range.base().state().revision()) {
         LogWalk walk = new LogWalk(index, range.base(), damage);
         if (walk.readBase()) {
-          walk.caveats().add("leases, users and roles are those of that later base");
+          walk.caveats().add("leases, users and roles come from that later base");
           return Optional.of(take(walk, range.base(), revision));
         }
       }
@@ -110,7 +110,7 @@ final class DetourFinder {
                 + revision
                 + " is read from lineage "
                 + log.names().lineage()
-                + " instead. Its keys are exact; leases, users and roles may be those of a later time");
+                + " instead. Its keys are exact; leases, users and roles may be from a later time");
         return route;
       }
       nearest = nearest.or(() -> other.nearest);

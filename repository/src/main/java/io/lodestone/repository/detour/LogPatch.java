@@ -43,7 +43,7 @@ import java.util.stream.Stream;
 record LogPatch(long lastSeq, List<StreamItem> items, List<String> caveats) {
 
   private static final String LEASES = "leases that began or ended there may differ";
-  private static final String USERS = "users and roles are those of the older base";
+  private static final String USERS = "users and roles come from the older base";
 
   LogPatch {
     items = List.copyOf(items);

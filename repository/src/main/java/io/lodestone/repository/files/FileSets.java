@@ -42,8 +42,8 @@ public final class FileSets {
   public void requireKeyset() {
     if (cipher.newest().isEmpty()) {
       throw new InvalidConfigException(
-              "files are kept only in an encrypted backup, since they have private keys",
-              "make a keyset, and give it to the backup")
+              "files can be kept only in an encrypted backup, because they contain private keys",
+              "create a keyset, and configure the backup with it")
           .remediedBy(RepositoryRemedy.MAKE_KEYSET);
     }
   }

@@ -30,7 +30,7 @@ public interface ContentCipher {
             String object, Encryption encryption, ByteString sealed, ByteString head) {
           throw new LodestoneException(
                   "object " + object + " is encrypted with key " + encryption.keyId(),
-                  "give the keyset that has this key")
+                  "provide the keyset that has this key")
               .remediedBy(RepositoryRemedy.NAME_KEYSET);
         }
       };

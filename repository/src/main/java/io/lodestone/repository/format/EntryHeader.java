@@ -65,7 +65,7 @@ public record EntryHeader(
             && (span.isEmpty() ? kind != Kind.EXPIRED : canSpan(kind, span.get(), seq));
     if (!fits) {
       throw new IllegalArgumentException(
-          "a " + kind + " with seq " + seq + " and epoch " + epoch + " lacks what it must have");
+          "a " + kind + " with seq " + seq + " and epoch " + epoch + " lacks required fields");
     }
   }
 

@@ -80,9 +80,9 @@ public final class FrameReader implements AutoCloseable {
     try {
       return Optional.of(item(plain[cursor++]));
     } catch (ArrayIndexOutOfBoundsException | IllegalArgumentException e) {
-      throw corrupt("an item is cut off or has an impossible value", e);
+      throw corrupt("an item is truncated or has an invalid value", e);
     } catch (InvalidProtocolBufferException e) {
-      throw corrupt("an item does not hold the message it says", e);
+      throw corrupt("an item does not contain the expected message", e);
     }
   }
 

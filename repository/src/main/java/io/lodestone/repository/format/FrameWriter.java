@@ -147,7 +147,7 @@ public final class FrameWriter implements AutoCloseable {
       throw new LodestoneException(
           "an item of "
               + variableBytes
-              + " bytes is too long for the repository, which takes "
+              + " bytes is too large for the repository, whose limit is "
               + (CompressedFrames.MAX_PLAIN_BYTES - MAX_OVERHEAD),
           "find the key with this value and split it; etcd's own default limit is 1.5 MiB");
     }

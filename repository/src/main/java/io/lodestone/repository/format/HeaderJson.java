@@ -42,7 +42,7 @@ public final class HeaderJson {
       }
       return document;
     } catch (IOException | RuntimeException e) {
-      throw CorruptionErrors.corrupt(object, from, "its header is not what it must be", e);
+      throw CorruptionErrors.corrupt(object, from, "its header is invalid", e);
     }
   }
 

@@ -35,7 +35,7 @@ public final class KeyIndexSlice {
     int length = header.sliceBytes() - SealedObject.CHECKSUM_LENGTH;
     CRC32C crc = new CRC32C();
     if (bytes.length - offset < header.sliceBytes()) {
-      throw CorruptionErrors.truncated(object, offset, "a slice of its filters is cut off");
+      throw CorruptionErrors.truncated(object, offset, "a slice of its filters is truncated");
     }
     crc.update(bytes, offset, length);
     if (ByteBuffer.wrap(bytes).getInt(offset + length) != (int) crc.getValue()) {

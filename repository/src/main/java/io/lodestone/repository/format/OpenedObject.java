@@ -122,7 +122,7 @@ public final class OpenedObject<H extends ObjectHeader> {
     byte[] rest = in.readNBytes(SealedObject.MAX_BYTES - head.length + 1);
     long size = (long) head.length + rest.length;
     if (size > SealedObject.MAX_BYTES) {
-      throw CorruptionErrors.corrupt(name, size, "it is longer than an object may be");
+      throw CorruptionErrors.corrupt(name, size, "it exceeds the maximum object size");
     }
     if (rest.length < Sha256.LENGTH) {
       throw CorruptionErrors.truncated(name, size, "it ends here, before its hash");
@@ -214,9 +214,9 @@ public final class OpenedObject<H extends ObjectHeader> {
               + name
               + " has format version "
               + Integer.toUnsignedString(version)
-              + "; this program knows versions up to "
+              + "; this release supports versions up to "
               + SealedObject.NEWEST_VERSION,
-          "use the program that wrote it, or a newer one");
+          "use the release that wrote it, or a newer one");
     }
     int length = numbers.getInt();
     if (length <= 0 || length > SealedObject.MAX_HEADER_BYTES) {

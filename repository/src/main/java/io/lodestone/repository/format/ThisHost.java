@@ -23,7 +23,7 @@ public final class ThisHost {
           : InetAddress.getLocalHost().getHostName();
     } catch (IOException e) {
       throw new LodestoneException(
-          "this host does not know its own name: " + e.getMessage(), "enter it in /etc/hosts", e);
+          "cannot determine this host's name: " + e.getMessage(), "add it to /etc/hosts", e);
     }
   }
 }

@@ -79,14 +79,15 @@ record AwsKmsKey(String arn, String region) implements WrappingKey {
       return request.apply(kms).asByteArray();
     } catch (AwsServiceException e) {
       throw new LodestoneException(
-          "AWS refuses " + action + " with " + arn + ": " + e.getMessage(),
+          "AWS refused " + action + " with " + arn + ": " + e.getMessage(),
           "check that the key exists and is enabled, and that its policy allows this user "
               + action,
           e);
     } catch (SdkException e) {
       throw new LodestoneException(
-          "cannot ask AWS KMS for " + action + " with " + arn + ": " + e.getMessage(),
-          "check the network, and give credentials by the AWS variables, a profile or a role",
+          "cannot call AWS KMS for " + action + " with " + arn + ": " + e.getMessage(),
+          "check the network, and provide credentials through the AWS variables, a profile"
+              + " or a role",
           e);
     }
   }

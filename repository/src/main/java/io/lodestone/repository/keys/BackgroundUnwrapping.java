@@ -63,7 +63,7 @@ final class BackgroundUnwrapping<T> {
   private static LodestoneException pending(Exception cause) {
     return new LodestoneException(
         "the key service has not unwrapped the changed keyset yet",
-        "it is asked again until it does",
+        "the request is retried until it succeeds",
         cause);
   }
 }

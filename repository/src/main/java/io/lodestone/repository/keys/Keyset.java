@@ -39,7 +39,7 @@ import java.util.function.UnaryOperator;
  */
 public final class Keyset implements ContentCipher {
   private static final String HINT =
-      "give a keyset as it was made: JSON in Tink's own format, with streaming AEAD keys";
+      "provide an unmodified keyset: JSON in Tink's format, with streaming AEAD keys";
 
   private static final ObjectMapper JSON =
       JsonMappers.builder().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).build();
@@ -170,8 +170,7 @@ public final class Keyset implements ContentCipher {
       throw e;
     } catch (GeneralSecurityException | RuntimeException e) {
       // Tink does not catch the exceptions of its JSON parser.
-      throw new LodestoneException(
-              "what " + origin + " holds is not a keyset that encrypts contents", HINT, e)
+      throw new LodestoneException(origin + " does not contain an encryption keyset", HINT, e)
           .remediedBy(RepositoryRemedy.MAKE_KEYSET);
     }
   }
@@ -182,7 +181,7 @@ public final class Keyset implements ContentCipher {
    */
   private static JsonNode requireJson(String json, String origin) {
     if (json.isBlank()) {
-      throw new LodestoneException(origin + " is empty, and no keyset", HINT)
+      throw new LodestoneException(origin + " is empty, so it is not a keyset", HINT)
           .remediedBy(RepositoryRemedy.MAKE_KEYSET);
     }
     try {
@@ -259,9 +258,10 @@ public final class Keyset implements ContentCipher {
               + object
               + " is encrypted with key "
               + encryption.keyId()
-              + ", and the keyset has "
+              + ", but the keyset has "
               + keys.ids(),
-          "give the keyset that has this key: keys that have encrypted something must stay in it");
+          "provide the keyset that has this key: a key must stay in the keyset as long as"
+              + " data is encrypted with it");
     }
     try (var plain = keys.aead().newDecryptingStream(sealed.newInput(), head.toByteArray())) {
       return plain.readAllBytes();
@@ -269,9 +269,9 @@ public final class Keyset implements ContentCipher {
       throw CorruptionErrors.corrupt(
           object,
           head.size(),
-          "it cannot be decrypted: it was changed, or key "
+          "it cannot be decrypted: it was modified, or key "
               + encryption.keyId()
-              + " of the keyset is another one of the same number",
+              + " in the keyset is a different key with the same ID",
           e);
     }
   }

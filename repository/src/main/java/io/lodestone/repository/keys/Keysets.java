@@ -31,13 +31,13 @@ public final class Keysets {
   public static Keyset open(String address, UnaryOperator<String> environment) throws IOException {
     if (address.contains("{")) {
       throw new InvalidConfigException(
-          "a keyset stands where its address belongs",
-          "name the file that holds it, or the variable: env:NAME");
+          "a keyset was given instead of its address",
+          "specify the file that contains it, or the variable as env:NAME");
     }
     if (address.startsWith("aws-kms:") || address.startsWith("hcvault:")) {
       throw new InvalidConfigException(
-          "a wrapping key stands where the keyset belongs",
-          "name the file with the keyset that this key has wrapped");
+          "a wrapping key was given instead of the keyset",
+          "specify the file with the keyset that this key wrapped");
     }
     int colon = address.indexOf(':');
     String scheme = colon > 0 ? address.substring(0, colon) : "file";
@@ -54,7 +54,7 @@ public final class Keysets {
       known.add(provider.scheme());
     }
     throw new InvalidConfigException(
-        "no kind of keyset has the address '" + address + "'", "known are " + known);
+        "'" + address + "' is not a keyset address", "the supported forms are " + known);
   }
 
   /**
@@ -101,7 +101,7 @@ public final class Keysets {
         return TextFile.read(file(reference));
       } catch (NoSuchFileException e) {
         throw new LodestoneException(
-                "there is no keyset file " + reference, "check the path, or make a keyset", e)
+                "there is no keyset file " + reference, "check the path, or create a keyset", e)
             .remediedBy(RepositoryRemedy.MAKE_KEYSET);
       }
     }
@@ -125,7 +125,7 @@ public final class Keysets {
       if (value == null || value.isBlank()) {
         throw new LodestoneException(
                 "the variable " + reference + " is not set",
-                "put the keyset's JSON into it, or name a file")
+                "put the keyset's JSON in it, or specify a file")
             .remediedBy(RepositoryRemedy.NAME_KEYSET_FILE);
       }
       return value;

@@ -127,13 +127,13 @@ final class VaultTransitKey implements WrappingKey {
             "...");
     throw new LodestoneException(
         server
-            + " answers "
+            + " responded to "
             + path
             + " with HTTP "
             + response.statusCode()
             + (reason.isEmpty() ? "" : ": " + KeyText.visible(reason)),
         response.statusCode() == FORBIDDEN
-            ? "give a token that has not expired, and whose policy allows update on " + path
+            ? "use a token that has not expired, and whose policy allows update on " + path
             : "check that this is Vault or OpenBao, that it is unsealed, and that it still has this version of the key");
   }
 
@@ -175,10 +175,10 @@ final class VaultTransitKey implements WrappingKey {
     } catch (ExecutionException | TimeoutException e) {
       throw new LodestoneException(
           "cannot reach the key service at " + server + ": " + reason(e),
-          "check that it runs; if it has a private authority, name that in VAULT_CACERT");
+          "check that it is running; if it uses a private CA, set VAULT_CACERT");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new LodestoneException("asking " + server + " was interrupted", "try again", e);
+      throw new LodestoneException("the request to " + server + " was interrupted", "try again", e);
     } finally {
       response.cancel(true);
     }
@@ -188,7 +188,7 @@ final class VaultTransitKey implements WrappingKey {
   private static String reason(Exception failure) {
     Optional<String> message = Optional.ofNullable(Throwables.getRootCause(failure).getMessage());
     return failure instanceof TimeoutException
-        ? "no answer within " + TIMEOUT.toSeconds() + " s"
+        ? "no response within " + TIMEOUT.toSeconds() + " s"
         : message.orElse("no connection");
   }
 
@@ -210,7 +210,7 @@ final class VaultTransitKey implements WrappingKey {
   private static String headerValue(String what, String value) {
     if (!HEADER_VALUE.matcher(value.strip()).matches()) {
       throw new LodestoneException(
-          "the " + what + " for the key service has blanks or other characters than ASCII",
+          "the " + what + " for the key service contains whitespace or non-ASCII characters",
           "correct it");
     }
     return value.strip();

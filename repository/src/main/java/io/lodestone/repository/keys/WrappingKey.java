@@ -26,7 +26,7 @@ interface WrappingKey {
       return VaultTransitKey.parse(address, environment);
     }
     throw new InvalidConfigException(
-        "the address of the wrapping key names no known key service",
+        "the address of the wrapping key does not refer to a supported key service",
         "write aws-kms://arn:aws:kms:REGION:ACCOUNT:key/ID, or hcvault://HOST:8200/transit/keys/NAME for Vault and OpenBao");
   }
 }

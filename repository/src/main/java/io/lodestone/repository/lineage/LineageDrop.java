@@ -33,13 +33,13 @@ public final class LineageDrop {
     if (writer.isPresent()) {
       throw new LodestoneException(
           "lineage " + lineage + " is being written by " + writer.get().holder(),
-          "only a history that has ended can be dropped: check the name, or stop that agent");
+          "only a lineage that has ended can be dropped: check the name, or stop that agent");
     }
     List<Long> marks = new Marks(log).list().stream().map(Mark::revision).toList();
     if (!marks.isEmpty()) {
       throw new LodestoneException(
-              "lineage " + lineage + " has revisions that are marked to be kept: " + marks,
-              "if they may go, remove their marks")
+              "lineage " + lineage + " has marked revisions: " + marks,
+              "if you no longer need them, remove their marks")
           .remediedBy(new LineageRemedy(LineageRemedy.Action.UNMARK, lineage.toString()));
     }
   }

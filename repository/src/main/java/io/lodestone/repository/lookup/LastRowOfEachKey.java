@@ -63,8 +63,8 @@ final class LastRowOfEachKey implements AutoCloseable {
   void add(ByteString key, boolean live) throws IOException {
     if (count == Integer.MAX_VALUE) {
       throw new LodestoneException(
-          "more than " + count + " rows cannot be looked through at once",
-          "ask for fewer keys, or for a point nearer to a base");
+          "cannot scan more than " + count + " rows at once",
+          "ask for fewer keys, or for a point closer to a base");
     }
     if (inMemory == runRows) {
       spill();
@@ -156,7 +156,7 @@ final class LastRowOfEachKey implements AutoCloseable {
     while (piece.hasRemaining()) {
       int read = spool.read(piece, position);
       if (read < 0) {
-        throw new IOException("the temporary file in " + directory + " has been cut off");
+        throw new IOException("the temporary file in " + directory + " was truncated");
       }
       position += read;
     }

@@ -131,7 +131,7 @@ public final class SelectedRows implements AutoCloseable {
     OpenedObject<EntryHeader> opened = log.read(seq);
     if (opened.header().kind() == Kind.EXPIRED) {
       throw new LodestoneException(
-          "entry " + seq + " of lineage " + log.names().lineage() + " has expired meanwhile",
+          "entry " + seq + " of lineage " + log.names().lineage() + " expired in the meantime",
           "choose a point that is still kept; describe lists them");
     }
     entry = Optional.of(opened);

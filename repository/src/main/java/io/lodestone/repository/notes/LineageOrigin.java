@@ -56,12 +56,12 @@ public record LineageOrigin(
       String how =
           revisionAfter < revisionBefore
               ? "its revision fell from " + revisionBefore + " to " + revisionAfter
-              : "it came back with other data than it had at revision " + revisionBefore;
+              : "it came back with different data than it had at revision " + revisionBefore;
       return "the cluster has lost data: "
           + how
           + " at "
           + at.truncatedTo(ChronoUnit.SECONDS)
-          + ". The data from before are in lineage "
+          + ". The earlier data is in lineage "
           + lineage;
     }
   }

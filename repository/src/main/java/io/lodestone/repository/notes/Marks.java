@@ -85,7 +85,7 @@ public final class Marks {
     if (log.store().size(name).isEmpty()) {
       throw new LodestoneException(
           "revision " + revision + " of lineage " + log.names().lineage() + " is not marked",
-          "marked are the revisions " + list().stream().map(Mark::revision).toList());
+          "the marked revisions are " + list().stream().map(Mark::revision).toList());
     }
     log.store().delete(name);
   }

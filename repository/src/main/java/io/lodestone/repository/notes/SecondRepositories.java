@@ -95,7 +95,7 @@ public final class SecondRepositories implements AutoCloseable {
               listener.found(
                   log,
                   List.of(damage),
-                  "reading what is damaged from the second repository " + copy.store().location());
+                  "reading damaged objects from the second repository " + copy.store().location());
             }
           }
         });
@@ -133,7 +133,7 @@ public final class SecondRepositories implements AutoCloseable {
         && ObjectStores.isRemote(address)
         && (!server(address).equals(server(here))
             || ObjectStores.namesOtherAccount(address, here))) {
-      throw new LodestoneException("it is on another server", "name it");
+      throw new LodestoneException("it is on another server", "specify it explicitly");
     }
     return opened.computeIfAbsent(address, ObjectStores::open);
   }
@@ -167,7 +167,7 @@ public final class SecondRepositories implements AutoCloseable {
               + address
               + ": "
               + e.getMessage()
-              + "; give its address as the second repository, or restore from it");
+              + "; pass its address as the second repository, or restore from it");
     }
   }
 

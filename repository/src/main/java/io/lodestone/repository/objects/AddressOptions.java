@@ -37,14 +37,13 @@ final class AddressOptions {
       String name = parts[0].strip();
       if (!known.contains(name)) {
         throw new LodestoneException(
-            "the repository address has an option "
-                + (name.matches("[A-Za-z_-]+") ? name : "***")
-                + ", which is not known",
+            "the repository address has an unknown option "
+                + (name.matches("[A-Za-z_-]+") ? name : "***"),
             "the options are " + String.join(", ", known.stream().sorted().toList()));
       }
       String value = parts.length == 1 ? "" : decoder.apply(parts[1]).strip();
       if (values.putIfAbsent(name, value) != null) {
-        throw unusable(name, "stands there twice", "keep one of them");
+        throw unusable(name, "appears twice", "keep one of them");
       }
     }
     return new AddressOptions(values);
@@ -54,7 +53,7 @@ final class AddressOptions {
   Optional<String> text(String name) {
     Optional<String> value = Optional.ofNullable(values.get(name));
     if (value.filter(String::isEmpty).isPresent()) {
-      throw unusable(name, "has no value", "write " + name + "=..., or leave it out");
+      throw unusable(name, "has no value", "write " + name + "=..., or omit it");
     }
     return value;
   }
@@ -69,12 +68,12 @@ final class AddressOptions {
     try {
       time = text(name).map(value -> OffsetDateTime.parse(value).toInstant());
     } catch (DateTimeParseException e) {
-      throw unusable(name, "is no time", "write it like 2026-03-02T06:00:00Z");
+      throw unusable(name, "is not a time", "write it like 2026-03-02T06:00:00Z");
     }
     if (time.filter(Instant.now()::isBefore).isPresent()) {
       throw new LodestoneException(
           "cannot read the bucket as it was at " + time.get() + ", which is in the future",
-          "give a time before the damage, and check its time zone");
+          "use a time before the damage, and check its time zone");
     }
     return time;
   }

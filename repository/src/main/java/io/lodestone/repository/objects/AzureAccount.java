@@ -99,8 +99,8 @@ record AzureAccount(String name, String endpoint, ReloadingSecret secret) {
         .filter(name -> !AzureAddress.ACCOUNT.matcher(name).matches())
         .isPresent()) {
       throw unusable(
-          "the account in the credentials is not 3 to 24 small letters and digits",
-          "give the account's name as access key, and its key or a signature as secret key");
+          "the account in the credentials is not 3 to 24 lowercase letters and digits",
+          "use the account name as the access key, and its key or a signature as the secret key");
     }
     String name =
         address
@@ -109,11 +109,14 @@ record AzureAccount(String name, String endpoint, ReloadingSecret secret) {
             .orElseThrow(
                 () ->
                     unusable(
-                        "no account is named",
+                        "no account is specified",
                         "add account=NAME to the address, or " + SET_VARIABLES));
     if (!source.account().orElse(name).equals(name)) {
       throw unusable(
-          "the address names the account " + name + ", the credentials " + source.account().get(),
+          "the address is for the account "
+              + name
+              + ", but the credentials are for "
+              + source.account().get(),
           "correct one of them");
     }
     return name;

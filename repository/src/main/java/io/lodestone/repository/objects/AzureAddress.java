@@ -33,11 +33,11 @@ record AzureAddress(
     Parts parts = Parts.of(text);
     AddressOptions options = BucketAddress.options(text, parts, OPTIONS);
     if (!CONTAINER.matcher(parts.authority()).matches()) {
-      throw bad(text, "a container's name has 3 to 63 small letters, digits and hyphens");
+      throw bad(text, "a container name must be 3 to 63 lowercase letters, digits and hyphens");
     }
     Optional<String> account = options.text("account");
     if (account.isPresent() && !ACCOUNT.matcher(account.get()).matches()) {
-      throw bad(text, "an account's name has 3 to 24 small letters and digits");
+      throw bad(text, "an account name must be 3 to 24 lowercase letters and digits");
     }
     Optional<URI> endpoint = options.text("endpoint").map(url -> BucketAddress.endpoint(text, url));
     if (endpoint.filter(url -> url.getRawQuery() != null || url.getHost() == null).isPresent()) {
@@ -53,8 +53,8 @@ record AzureAddress(
 
   static LodestoneException bad(String text, String reason) {
     return new LodestoneException(
-        "cannot read the repository address " + RedactedAddresses.address(text) + ": " + reason,
-        "use azure://container/prefix?account=NAME; the key or signature stands in"
+        "invalid repository address " + RedactedAddresses.address(text) + ": " + reason,
+        "use azure://container/prefix?account=NAME; the key or signature belongs in"
             + " AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN, never in the address");
   }
 }

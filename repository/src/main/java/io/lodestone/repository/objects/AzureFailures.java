@@ -49,7 +49,7 @@ final class AzureFailures {
           "the blob was moved to the archive tier: rehydrate it, and exempt this prefix from the"
               + " account's lifecycle rule";
       case "BlobImmutableDueToPolicy", "BlobImmutableDueToLegalHold" ->
-          "the container forbids changes; use immutability of versions instead";
+          "the container is immutable; use version-level immutability instead";
       default ->
           status == 401 || status == 403
               ? "check the account, its key and this machine's clock; a signature must not have"

@@ -88,7 +88,7 @@ public final class BallotStore extends ForwardingStore {
       pause(backoff.next());
     }
     throw new UnreachableStoreException(
-        "cannot create " + name + " in " + location() + ": other writers keep trying the same",
+        "cannot create " + name + " in " + location() + ": other writers keep competing for it",
         "wait, and try again",
         null);
   }
@@ -175,7 +175,7 @@ public final class BallotStore extends ForwardingStore {
     }
     throw new RefusedStoreException(
         "cannot delete " + name + " in " + location() + ": a writer has not finished with it",
-        "run this again later; the ballots of a writer that has died are given up after a day",
+        "run this again later; the ballots of a dead writer expire after a day",
         null);
   }
 }

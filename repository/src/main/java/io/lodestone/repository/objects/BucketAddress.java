@@ -82,16 +82,16 @@ record BucketAddress(
     Parts parts = Parts.of(text);
     AddressOptions options = options(text, parts, S3_OPTIONS);
     if (parts.authority.isEmpty()) {
-      throw bad(text, "it names no bucket");
+      throw bad(text, "it has no bucket");
     }
     if (!BUCKET.matcher(parts.authority).matches()) {
-      throw bad(text, "its bucket cannot have such a name");
+      throw bad(text, "its bucket name is invalid");
     }
     Optional<URI> endpoint = options.text("endpoint").map(value -> endpoint(text, value));
     if (parts.authority.endsWith(DIRECTORY_BUCKET)) {
       throw new LodestoneException(
-          parts.authority + " is a directory bucket, which lists its objects in no order",
-          "use a general purpose bucket: a repository's log is found by its order");
+          parts.authority + " is a directory bucket, which does not list objects in order",
+          "use a general purpose bucket: a repository depends on ordered listings");
     }
     S3Dialect dialect = S3Dialect.of(endpoint, options.text("dialect"));
     boolean inHost = dialect.wantsBucketInHost() && endpoint.filter(dialect::isAt).isPresent();
@@ -119,16 +119,16 @@ record BucketAddress(
     int slash = path.indexOf('/');
     String bucket = slash < 0 ? path : path.substring(0, slash);
     if (parts.authority.isEmpty() || bucket.isEmpty()) {
-      throw bad(text, "it must name a host and a bucket");
+      throw bad(text, "it must have a host and a bucket");
     }
     if (!BUCKET.matcher(bucket).matches()) {
-      throw bad(text, "its bucket cannot have such a name");
+      throw bad(text, "its bucket name is invalid");
     }
     String scheme = options.isOn("tls", true) ? "https://" : "http://";
     URI endpoint = endpoint(text, scheme + parts.authority);
     S3Dialect dialect = S3Dialect.of(Optional.of(endpoint), options.text("dialect"));
     if (dialect == S3Dialect.GCS) {
-      throw bad(text, "Google Cloud Storage is reached by s3://, not by minio://");
+      throw bad(text, "Google Cloud Storage needs s3://, not minio://");
     }
     return new BucketAddress(
         bucket,
@@ -201,7 +201,7 @@ record BucketAddress(
       try {
         return URLDecoder.decode(part.replace("+", "%2B"), UTF_8);
       } catch (IllegalArgumentException e) {
-        throw bad(text, "it has a '%' that begins no character; write %25 if a name has one");
+        throw bad(text, "it has a '%' that does not start an escape; write %25 if a name has one");
       }
     }
   }
@@ -224,9 +224,9 @@ record BucketAddress(
       return AzureAddress.bad(text, reason);
     }
     return new LodestoneException(
-        "cannot read the repository address " + RedactedAddresses.address(text) + ": " + reason,
+        "invalid repository address " + RedactedAddresses.address(text) + ": " + reason,
         "use /path, s3://bucket/prefix?endpoint=https://host:port or"
-            + " minio://host:port/bucket/prefix; keys stand in AWS_ACCESS_KEY_ID and"
+            + " minio://host:port/bucket/prefix; keys belong in AWS_ACCESS_KEY_ID and"
             + " AWS_SECRET_ACCESS_KEY, never in the address");
   }
 }

@@ -39,7 +39,7 @@ final class CompleteResponseBody extends FilterInputStream {
 
   private void count(int arrived) throws IOException {
     if (arrived < 0 && remaining > 0) {
-      throw new EOFException("the connection ended before the answer did");
+      throw new EOFException("the connection closed before the response was complete");
     }
     remaining -= Math.max(arrived, 0);
   }

@@ -68,7 +68,7 @@ final class DefaultAwsCredentials implements AwsCredentialsProvider, SdkAutoClos
     return singleSignOn
         ? "the profile "
             + name
-            + " needs a session of IAM Identity Center: run 'aws sso login --profile "
+            + " needs an IAM Identity Center session: run 'aws sso login --profile "
             + name
             + "'"
         : S3Failures.SET_KEYS + ", or use a profile or role";

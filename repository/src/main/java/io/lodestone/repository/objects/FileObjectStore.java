@@ -202,7 +202,7 @@ public final class FileObjectStore implements ObjectStore {
     if (wasThere && !directory.endsWith(TEMPORARY)) {
       throw new LodestoneException(
           directory + " is gone: the repository was deleted, moved or unmounted",
-          "put it back, or let a new backup begin there");
+          "put it back, or start a new backup there");
     }
     Path parent = directory.getParent();
     if (parent != null) {
@@ -217,7 +217,7 @@ public final class FileObjectStore implements ObjectStore {
     } catch (FileAlreadyExistsException e) {
       if (!Files.isDirectory(directory)) {
         throw new LodestoneException(
-            directory + " is not a directory", "choose another place for the repository", e);
+            directory + " is not a directory", "choose another location for the repository", e);
       }
     }
     if (parent != null) {
@@ -235,7 +235,9 @@ public final class FileObjectStore implements ObjectStore {
 
   private LodestoneException noLinks(UnsupportedOperationException e) {
     return new LodestoneException(
-        "the file system of " + root + " has no hard links, so it cannot keep two writers apart",
+        "the file system of "
+            + root
+            + " does not support hard links, so it cannot prevent concurrent writers",
         "use a local file system (ext4, xfs, ...) or an S3 bucket",
         e);
   }

@@ -311,7 +311,7 @@ public final class MinioObjectStore implements ObjectStore {
   public Optional<BucketProtection> protection() throws IOException {
     State versions = versions();
     try {
-      return Optional.of(attempt("read the lock's settings", () -> withLock(versions)));
+      return Optional.of(attempt("read the object lock settings", () -> withLock(versions)));
     } catch (RefusedStoreException e) {
       return Optional.of(new BucketProtection(versions, State.UNKNOWN, Optional.empty()));
     }
@@ -322,7 +322,9 @@ public final class MinioObjectStore implements ObjectStore {
         GetBucketVersioningArgs.builder().bucket(address.bucket()).build();
     try {
       return State.ofVersioning(
-          attempt("ask for versioning", () -> client.getBucketVersioning(request)).status().name());
+          attempt("read the versioning status", () -> client.getBucketVersioning(request))
+              .status()
+              .name());
     } catch (RefusedStoreException e) {
       return State.UNKNOWN;
     }

@@ -32,7 +32,7 @@ public record ObjectAddress(String folder, String name) {
         .orElseThrow(
             () ->
                 new LodestoneException(
-                    RedactedAddresses.address(address) + " names no object that can be read",
+                    RedactedAddresses.address(address) + " is not the address of a readable object",
                     "end the path with the object's name, which may have letters, digits and"
                         + " . _ - : + only"));
   }

@@ -65,7 +65,7 @@ public final class ObjectStores {
         || (address.contains("://") && !address.startsWith(FILE + "///"))
         || ALMOST_REMOTE.matcher(address).lookingAt()) {
       throw new LodestoneException(
-          "no kind of repository has the address '" + RedactedAddresses.address(address) + "'",
+          "'" + RedactedAddresses.address(address) + "' is not a repository address",
           hint(address));
     } else {
       Path unused = localPath(address);
@@ -91,7 +91,7 @@ public final class ObjectStores {
     if (!address.startsWith(S3) && !address.startsWith(MINIO)) {
       throw new LodestoneException(
           RedactedAddresses.address(address) + " cannot be read as it was at another time",
-          "that takes an S3 bucket with versions; bring other stores back by their own tools");
+          "that needs a versioned S3 bucket; roll back other stores with their own tools");
     }
     String past = address + (address.contains("?") ? "&" : "?") + "as-of=" + time;
     check(past);

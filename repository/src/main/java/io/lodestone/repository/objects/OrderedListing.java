@@ -36,8 +36,14 @@ final class OrderedListing implements Iterator<StoredObject> {
             || byFolders(object.name()).compareTo(byFolders(last)) > 0;
     if (!follows) {
       throw new RefusedStoreException(
-          location + " lists " + object.name() + " behind " + last + ": its listings have no order",
-          "use another store or another kind of bucket: a repository's log is found by its order",
+          location
+              + " lists "
+              + object.name()
+              + " after "
+              + last
+              + ": its listings are not ordered",
+          "use another store or another kind of bucket: a repository depends on ordered"
+              + " listings",
           null);
     }
     last = object.name();

@@ -103,8 +103,9 @@ final class PastBucket implements ObjectStore {
     }
     if (S3Protection.versions(bucket, address.bucket()) == State.OFF) {
       throw new RefusedStoreException(
-          "cannot read " + location() + ": the bucket keeps no versions",
-          "read it as it is now, or use a second repository; versions help only if they were on before the damage",
+          "cannot read " + location() + ": the bucket is not versioned",
+          "read it as it is now, or use a second repository; versioning helps only if it"
+              + " was enabled before the damage",
           null);
     }
     checked = true;
@@ -133,7 +134,7 @@ final class PastBucket implements ObjectStore {
   private RefusedStoreException readOnly() {
     return new RefusedStoreException(
         "the bucket as it was at " + time + " cannot be changed",
-        "to go on with these backups, copy them into a new repository",
+        "to continue these backups, copy them into a new repository",
         null);
   }
 

@@ -90,7 +90,7 @@ public final class ResumingStore extends ForwardingStore {
             .addKeyValue("object", name)
             .addKeyValue("offset", offset)
             .addKeyValue("reason", last.toString())
-            .log("a read was broken off; going on");
+            .log("a read was interrupted; resuming");
         pause();
         try {
           InputStream next = open(name, offset, end - offset);

@@ -53,7 +53,7 @@ enum S3Dialect {
           .orElseThrow(
               () ->
                   new LodestoneException(
-                      "option dialect of the repository address is not known",
+                      "the repository address has an unknown dialect",
                       "use s3, oss (Alibaba), cos (Tencent) or gcs (Google)"));
     }
     return Arrays.stream(values())

@@ -120,7 +120,7 @@ final class S3Failures {
   static LodestoneException otherRegion(String action, String region, Exception cause) {
     return new RefusedStoreException(
         "cannot " + action + ": the bucket is in the region " + region,
-        "correct region=NAME in the address, or leave it out",
+        "correct region=NAME in the address, or omit it",
         cause);
   }
 
@@ -143,9 +143,8 @@ final class S3Failures {
     return new UnreachableStoreException(
         "cannot " + action + ": the server does not answer (" + cause.getMessage() + ")",
         causes.stream().anyMatch(CertificateException.class::isInstance)
-            ? "check the server's certificate; a CA of your own is named by cacert=FILE in the"
-                + " address"
-            : "check the endpoint, the network and whether the server runs with TLS or without",
+            ? "check the server's certificate; for a private CA, add cacert=FILE to the address"
+            : "check the endpoint, the network, and whether the server uses TLS",
         cause);
   }
 
@@ -160,8 +159,8 @@ final class S3Failures {
   private static String hintToWait(String code) {
     return switch (code) {
       case "RequestTimeTooSkewed", "RequestExpired", "RequestInTheFuture" ->
-          "set this machine's clock";
-      case "XMinioStorageFull" -> "free space in the store, then try again";
+          "correct this machine's clock";
+      case "XMinioStorageFull" -> "free up space in the store, then try again";
       default -> "wait, and try again";
     };
   }
@@ -172,22 +171,22 @@ final class S3Failures {
       case "InvalidAccessKeyId", "SignatureDoesNotMatch", "InvalidSecurity" ->
           "check the access key and the secret key";
       case "ExpiredToken", "TokenRefreshRequired" ->
-          "these credentials have expired: get new ones, and have them read again";
+          "these credentials have expired: get new ones, and reload them";
       case "AccessDenied" ->
-          "check the keys, and that they may list, read, write and delete in this bucket";
+          "check the keys, and that they can list, read, write and delete in this bucket";
       case "PermanentRedirect", OTHER_REGION, "IllegalLocationConstraintException" ->
-          "name the bucket's region in the address: region=NAME";
+          "add the bucket's region to the address: region=NAME";
       case "InvalidObjectState" ->
-          "the object was moved to an archive: have it restored there, and exempt this prefix from"
-              + " the bucket's lifecycle rule";
+          "the object was moved to an archive tier: restore it there, and exempt this"
+              + " prefix from the bucket's lifecycle rule";
       case "NotImplemented" ->
-          "this server lacks conditional writes (If-None-Match), which keep two writers apart;"
-              + " add conditional-writes=false to the address to use ballots instead, or dialect=oss"
-              + " if it is Alibaba's under another name. With sse in the address, it may"
-              + " lack a key service instead";
+          "this server lacks conditional writes (If-None-Match), which prevent concurrent"
+              + " writers; add conditional-writes=false to the address to use ballots instead,"
+              + " or dialect=oss if it is Alibaba OSS under another name. If the address has"
+              + " sse, the server may lack a key service instead";
       default ->
           status == 403
-              ? "check the keys, and that they may list, read, write and delete in this bucket"
+              ? "check the keys, and that they can list, read, write and delete in this bucket"
               : "look the code up in the server's documentation";
     };
   }

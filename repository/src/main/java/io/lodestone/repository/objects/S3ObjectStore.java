@@ -266,7 +266,7 @@ public final class S3ObjectStore implements ObjectStore {
           inItsRegion(s3 -> s3.headObject(r -> r.bucket(address.bucket()).key(key(name))));
       if (answer.contentLength() == null) {
         throw new UnreachableStoreException(
-            "cannot look for " + name + " in " + location() + ": the answer broke off",
+            "cannot look for " + name + " in " + location() + ": the response was interrupted",
             "wait, and try again",
             null);
       }

@@ -18,7 +18,7 @@ final class S3Protection {
     State versions = versions(store, bucket);
     try {
       Optional<ObjectLockConfiguration> lock =
-          store.call("read the lock's settings", s3 -> lock(s3, bucket));
+          store.call("read the object lock settings", s3 -> lock(s3, bucket));
       return new BucketProtection(
           versions,
           lock.isPresent() ? State.ON : State.OFF,
@@ -35,7 +35,9 @@ final class S3Protection {
       return State.ofVersioning(
           Objects.toString(
               store
-                  .call("ask for versioning", s3 -> s3.getBucketVersioning(r -> r.bucket(bucket)))
+                  .call(
+                      "read the versioning status",
+                      s3 -> s3.getBucketVersioning(r -> r.bucket(bucket)))
                   .statusAsString(),
               ""));
     } catch (RefusedStoreException e) {

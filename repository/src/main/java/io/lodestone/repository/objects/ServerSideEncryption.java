@@ -22,13 +22,13 @@ record ServerSideEncryption(String algorithm, Optional<String> kmsKeyId) {
         options.text("sse").map(ServerSideEncryption::algorithm).or(() -> key.map(any -> KMS));
     if (key.isPresent() && !algorithm.orElseThrow().equals(KMS)) {
       throw new LodestoneException(
-          "option sse-kms-key-id of the repository address does not go with sse=s3",
-          "write sse=kms, or leave the key out");
+          "option sse-kms-key-id of the repository address cannot be used with sse=s3",
+          "write sse=kms, or omit the key");
     }
     if (key.filter(id -> !id.matches("[!-~]+")).isPresent()) {
       throw new LodestoneException(
-          "option sse-kms-key-id of the repository address has a character that no key has",
-          "give the key's id, alias or ARN");
+          "option sse-kms-key-id of the repository address contains an invalid character",
+          "use the key's ID, alias or ARN");
     }
     return algorithm.map(named -> new ServerSideEncryption(named, key));
   }
@@ -39,7 +39,7 @@ record ServerSideEncryption(String algorithm, Optional<String> kmsKeyId) {
       case "kms", KMS -> KMS;
       default ->
           throw new LodestoneException(
-              "option sse of the repository address is not known", "use s3 or kms");
+              "option sse of the repository address has an unknown value", "use s3 or kms");
     };
   }
 

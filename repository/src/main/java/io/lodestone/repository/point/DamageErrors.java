@@ -17,8 +17,8 @@ public final class DamageErrors {
   public static LodestoneException nothingIntact(String message) {
     return new CorruptDataException(
             message,
-            "restore from a second repository or another lineage, or bring the object back from an"
-                + " older version in the bucket")
+            "restore from a second repository or another lineage, or recover the object from"
+                + " an older version in the bucket")
         .remediedBy(RepositoryRemedy.LIST_LINEAGES);
   }
 

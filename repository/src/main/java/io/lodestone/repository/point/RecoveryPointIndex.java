@@ -97,10 +97,10 @@ public final class RecoveryPointIndex {
         throw new LodestoneException(
             "lineage "
                 + base.lineage()
-                + " holds the keys that begin with '"
+                + " contains only the keys that begin with '"
                 + KeyText.of(prefix())
-                + "' only, and not all that is asked for",
-            "ask for keys below that prefix");
+                + "', which does not cover the request",
+            "ask for keys under that prefix");
       }
     }
 
@@ -441,10 +441,10 @@ public final class RecoveryPointIndex {
    */
   LodestoneException uncertain(Instant time, long first, long last) {
     return new LodestoneException(
-            "what there was at "
+            "the state at "
                 + time
-                + " cannot be told for certain: an agent's clock was wrong or was changed around that"
-                + " time. It was a revision from "
+                + " is ambiguous: an agent's clock was wrong or was changed around that time. It"
+                + " was a revision from "
                 + first
                 + " to "
                 + last
@@ -488,8 +488,8 @@ public final class RecoveryPointIndex {
     return new LodestoneException(
         what + " is not in lineage " + log.names().lineage(),
         recoverable.isEmpty()
-            ? "no base was finished yet: let the agent run until one is"
-            : "what it has, by revision and time: " + ranges);
+            ? "no base has been completed yet: keep the agent running until one is"
+            : "available revisions and times: " + ranges);
   }
 
   public LodestoneException empty() {
@@ -499,6 +499,6 @@ public final class RecoveryPointIndex {
     }
     return new LodestoneException(
         "lineage " + log.names().lineage() + " has no base to restore from",
-        "no base was finished yet: let the agent run until one is");
+        "no base has been completed yet: keep the agent running until one is");
   }
 }

@@ -116,7 +116,7 @@ public final class CompactionNotice implements AutoCloseable {
     } catch (UnreachableStoreException e) {
       throw e;
     } catch (LodestoneException e) {
-      LOG.atInfo().addKeyValue("object", notice).setCause(e).log("a notice must stay for a while");
+      LOG.atInfo().addKeyValue("object", notice).setCause(e).log("cannot remove a notice yet");
     }
   }
 

@@ -65,7 +65,7 @@ public final class Expiry {
     OutdatedPlanException(Lineage lineage) {
       super(
           "lineage " + lineage + " has changed since its expiry was planned",
-          "somebody marked, compacted or expired something at the same time: plan again");
+          "something was marked, compacted or expired concurrently: plan again");
     }
   }
 

@@ -61,7 +61,7 @@ public final class ExpiryPlanner {
                   + lineage
                   + " is damaged: "
                   + atEnd.get().message(),
-              "take a new base, which begins a new lineage")
+              "take a new base, which starts a new lineage")
           .remediedBy(RepositoryRemedy.TAKE_BASE);
     }
     Instant end = newest.end().at();

@@ -185,7 +185,7 @@ public final class SpanMerge {
       StreamItem item = items.next();
       while (!(item instanceof End) && !items.isBeyond()) {
         if (!copies.next().equals(Optional.of(item))) {
-          throw opened.badHeader("merging has not kept " + item);
+          throw opened.badHeader("merging did not preserve " + item);
         }
         item = items.next();
       }
@@ -255,7 +255,8 @@ public final class SpanMerge {
     if (!notice.isAlone()) {
       LOG.atInfo()
           .addKeyValue("span", names.span(name))
-          .log("what was merged stays for now: another compaction is under way, or died of late");
+          .log(
+              "keeping the merged entries for now: another compaction is running, or died recently");
     } else if (log.allSpans().contains(name)) {
       for (String object : leftover) {
         delete(log.store(), object);

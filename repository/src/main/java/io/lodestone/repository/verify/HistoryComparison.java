@@ -61,13 +61,13 @@ final class HistoryComparison {
       boolean inSnapshot = isNext(witnessed, logged);
       RevisionRecord row = (inLog ? logged : witnessed).orElseThrow();
       if (inLog && inSnapshot && !logged.equals(witnessed)) {
-        return Optional.of("a change of revision " + row.main() + " is not the same in both");
+        return Optional.of("a change at revision " + row.main() + " differs between the two");
       }
       if (inLog != inSnapshot && row.main() > compactRevision) {
         return Optional.of(
             "only "
                 + (inLog ? Side.LOG : Side.SNAPSHOT).text
-                + " has a change of revision "
+                + " has a change at revision "
                 + row.main());
       }
       if (inLog) {
@@ -119,7 +119,7 @@ final class HistoryComparison {
                 + compactRevision
                 + ", only "
                 + side.text
-                + " has a key with its value of revision "
+                + " has a key with its value from revision "
                 + RevisionRecord.ofRow(rowKey, ByteString.EMPTY).main());
       }
     }

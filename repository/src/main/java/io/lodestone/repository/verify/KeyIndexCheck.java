@@ -67,7 +67,7 @@ final class KeyIndexCheck {
             && row.main() >= keys.firstRevision()
             && row.main() <= keys.lastRevision();
     if (!reported) {
-      String what = "it denies a key that part " + keys.number() + " has at " + row.main();
+      String what = "it omits a key that part " + keys.number() + " has at " + row.main();
       problems.add(new Problem(opened.name(), what));
       knows = false;
     }

@@ -70,7 +70,8 @@ public final class VerdictReader {
       add(
           Kind.SOURCE_FENCED,
           "the cluster refuses writes because of a CORRUPT alarm, as the source of a migration does after the cutover",
-          "if its clients have moved, back up the new cluster: this backup gets none of their writes. Otherwise inspect it",
+          "if its clients have moved, back up the new cluster, since this backup gets none"
+              + " of their writes. Otherwise inspect it",
           RepositoryRemedy.INSPECT);
     }
     return new BackupVerdict(
@@ -91,8 +92,8 @@ public final class VerdictReader {
     if (damage.isEmpty() && newest.isEmpty()) {
       add(
           Kind.NO_BASE,
-          "nothing can be restored: no base was finished",
-          "let an agent run until it has taken one");
+          "nothing can be restored: no base has been completed",
+          "keep an agent running until it has taken one");
     } else if (newest
         .filter(
             range ->
@@ -102,13 +103,14 @@ public final class VerdictReader {
       add(
           Kind.NEWEST_DAMAGED,
           "the newest point needs a damaged object: " + newestOf(damage).message(),
-          "a running agent takes a new base by itself; otherwise take one. Check the bucket's lifecycle rules",
+          "a running agent takes a new base automatically; otherwise take one. Check the"
+              + " bucket's lifecycle rules",
           RepositoryRemedy.TAKE_BASE);
       newest = RecoveryPointIndex.read(log).without(damage).newest();
     } else if (!damage.isEmpty()) {
       add(
           Kind.HISTORY_DAMAGED,
-          "a check has failed, though the newest point needs no damaged object: "
+          "a check failed, but the newest point needs no damaged object: "
               + newestOf(damage).message(),
           "a verification clears this finding once the objects are back or have expired",
           RepositoryRemedy.VERIFY);
@@ -128,7 +130,7 @@ public final class VerdictReader {
             why ->
                 add(
                     Kind.DRILL_FAILED,
-                    "the drill of revision " + drill.revision() + " has failed: " + why,
+                    "the drill of revision " + drill.revision() + " failed: " + why,
                     "take a new base, then repeat the drill",
                     RepositoryRemedy.TAKE_BASE,
                     RepositoryRemedy.RUN_DRILL));
@@ -143,7 +145,8 @@ public final class VerdictReader {
             + comparison.revision()
             + " differs from the snapshot after it: "
             + comparison.difference().orElse(""),
-        "compare the cluster's members, since one of them may have other data. Restore a later point if you can; then accept the difference",
+        "compare the cluster's members, since one of them may have different data."
+            + " Restore a later point if you can; then accept the difference",
         RepositoryRemedy.INSPECT,
         RepositoryRemedy.ACCEPT);
   }
@@ -160,7 +163,7 @@ public final class VerdictReader {
           loss.describe(),
           "restore lineage "
               + loss.lineage()
-              + ". If the cluster is as it should be, accept the loss",
+              + ". If the cluster's current state is intended, accept the loss",
           new LineageRemedy(LineageRemedy.Action.RESTORE, loss.lineage().toString()),
           RepositoryRemedy.ACCEPT);
     }
@@ -173,9 +176,9 @@ public final class VerdictReader {
           Kind.RESTARTED,
           "lineage "
               + damaged.get()
-              + " was found damaged; the backup began again at "
+              + " was found damaged; the backup started over at "
               + origin.get().beganAt().truncatedTo(ChronoUnit.SECONDS),
-          "find out what has damaged it. Then accept the damage, or drop that lineage",
+          "find out what damaged it. Then accept the damage, or drop that lineage",
           RepositoryRemedy.ACCEPT,
           new LineageRemedy(LineageRemedy.Action.DROP, damaged.get().toString()));
     }

@@ -121,9 +121,7 @@ public final class BaseSynthesis {
         KeyspaceDigest.of(visitor -> scan(made, compact, visitor), -1, state.revision()).total();
     if (!found.equals(expected)) {
       throw CorruptionErrors.corrupt(
-          made.name(),
-          0,
-          "the base that was made has the digest " + found + ", the log behind " + expected);
+          made.name(), 0, "the new base has the digest " + found + ", but the log has " + expected);
     }
   }
 

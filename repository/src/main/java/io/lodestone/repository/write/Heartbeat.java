@@ -63,7 +63,9 @@ public final class Heartbeat {
             new WriterStatus(holder, now.epoch, clock.instant(), now.lastSeq, released));
       }
     } catch (IOException | RuntimeException e) {
-      LOG.atWarn().setCause(e).log("cannot write the heartbeat; others may think us dead");
+      LOG.atWarn()
+          .setCause(e)
+          .log("cannot write the heartbeat; other agents may consider this one dead");
     }
   }
 }

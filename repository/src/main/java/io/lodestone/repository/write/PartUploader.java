@@ -41,7 +41,7 @@ public final class PartUploader implements AutoCloseable {
         executor.submit(
             () -> {
               if (!IdempotentCreate.create(store, name, part.bytes())) {
-                throw new IOException("object " + name + " exists already with other bytes");
+                throw new IOException("object " + name + " already exists with different contents");
               }
               return name;
             }));

@@ -92,7 +92,8 @@ public final class SpanReservation {
 
   private static void create(EntryLog log, String name, ByteString bytes) throws IOException {
     if (!IdempotentCreate.create(log.store(), name, bytes)) {
-      throw new IOException("object " + name + " exists already in the copy with other bytes");
+      throw new IOException(
+          "object " + name + " already exists in the copy with different contents");
     }
   }
 }

@@ -59,7 +59,7 @@ final class HostileObjectTest {
     try (FrameWriter writer = new FrameWriter(CompressedFrames.TARGET_BYTES, 1)) {
       assertThatThrownBy(() -> writer.add(new RevisionRecord(new Revision(1, 0), false, huge)))
           .isInstanceOf(LodestoneException.class)
-          .hasMessageContaining("too long for the repository");
+          .hasMessageContaining("too large for the repository");
     }
   }
 

@@ -39,14 +39,14 @@ final class AzureAddressTest {
 
   @ParameterizedTest
   @CsvSource({
-    "azure://acme.blob.core.windows.net/backups, AccountKey=SECRET, a container's name",
-    "azure://backups?sig=SECRET, AccountKey=SECRET, which is not known",
+    "azure://acme.blob.core.windows.net/backups, AccountKey=SECRET, a container name",
+    "azure://backups?sig=SECRET, AccountKey=SECRET, unknown option",
     "azure://backups?endpoint=https://host?sig=SECRET, AccountKey=SECRET, without a signature",
-    "azure://backups, AccountKey=SECRET, no account is named",
+    "azure://backups, AccountKey=SECRET, no account is specified",
     "azure://backups, AccountName=acme, no credentials were found",
-    "azure://backups, AccountName=SECRET;AccountKey=acme, 3 to 24 small letters",
+    "azure://backups, AccountName=SECRET;AccountKey=acme, 3 to 24 lowercase letters",
     "azure://backups, SECRET, not Name=value",
-    "azure://backups?account=other, AccountName=acme;AccountKey=SECRET, the credentials acme",
+    "azure://backups?account=other, AccountName=acme;AccountKey=SECRET, the credentials are for acme",
     "azure://backups, AccountName=acme;AccountKey=a;BlobEndpoint=https://h?sig=SECRET, does not look"
   })
   void aMistakeIsNamedWithoutTheSecret(String address, String connection, String message) {

@@ -27,7 +27,7 @@ final class FileObjectStoreTest extends ObjectStoreContract {
       assertThat(ObjectStores.open(address).location()).isEqualTo("file:/a/b");
     }
     assertThatThrownBy(() -> ObjectStores.check("file://host/a/b"))
-        .hasMessageContaining("no kind of repository");
+        .hasMessageContaining("is not a repository address");
   }
 
   /** Commands have 32 MiB there, and a copy writes four parts of 8 MiB at once. */

@@ -124,7 +124,7 @@ final class FolderNamesTest {
     refuses("s3://b?region", "option region", "no value");
     refuses("s3://b?region=", "option region", "no value");
     refuses("s3://b?region=a&region=b", "option region", "twice");
-    refuses("s3://b?cacert=%00", "is not a path here");
+    refuses("s3://b?cacert=%00", "is not a valid path");
   }
 
   private static void refuses(String address, String... words) {

@@ -26,7 +26,7 @@ final class OrderedListingTest {
     assertThat(random.next().name()).isEqualTo("b");
     assertThatThrownBy(random::next)
         .isInstanceOf(RefusedStoreException.class)
-        .hasMessageContaining("its listings have no order");
+        .hasMessageContaining("its listings are not ordered");
     assertThatThrownBy(() -> listing("b", "a").next()).as("beginning ignored").isNotNull();
   }
 }

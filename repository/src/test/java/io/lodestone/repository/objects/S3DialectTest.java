@@ -64,7 +64,7 @@ final class S3DialectTest extends ObjectStoreContract {
     assertThat(BucketAddress.ofMinio("minio://cos.ap-guangzhou.tencentcos.cn/b").dialect())
         .isEqualTo(S3Dialect.COS);
     refuses("s3://b?dialect=azure", "dialect");
-    refuses("minio://storage.googleapis.com/b", "by s3://");
+    refuses("minio://storage.googleapis.com/b", "needs s3://");
     refuses("s3://b--usw2-az1--x-s3/prod", "directory bucket");
   }
 

@@ -135,7 +135,7 @@ final class VersionedBucketTest {
   void aPastThatCannotBeKnownIsRefused() {
     owner.createBucket(r -> r.bucket(bucket));
     try (ObjectStore past = open("minio", "&as-of=2020-01-01T00:00:00Z")) {
-      assertThatThrownBy(() -> past.size("a")).hasMessageContaining("keeps no versions");
+      assertThatThrownBy(() -> past.size("a")).hasMessageContaining("is not versioned");
     }
     assertThatThrownBy(() -> ObjectStores.asOf(address("s3"), Instant.now().plusSeconds(3_600)))
         .hasMessageContaining("in the future");
@@ -200,9 +200,9 @@ final class VersionedBucketTest {
   @Test
   void anEncryptionThatCannotBeHadIsRefused() {
     owner.createBucket(r -> r.bucket(bucket));
-    assertThatThrownBy(() -> open("s3", "&sse=yes")).hasMessageContaining("is not known");
+    assertThatThrownBy(() -> open("s3", "&sse=yes")).hasMessageContaining("has an unknown value");
     assertThatThrownBy(() -> open("s3", "&sse=s3&sse-kms-key-id=a"))
-        .hasMessageContaining("does not go with");
+        .hasMessageContaining("cannot be used with");
     try (ObjectStore store = open("s3", "&sse-kms-key-id=no-such-key")) {
       assertThatThrownBy(() -> store.create("a", ByteString.copyFromUtf8("some")))
           .hasMessageContaining("cannot create a");

@@ -43,7 +43,7 @@ final class AgeDecryption {
             () ->
                 new LodestoneException(
                         name + " is encrypted with age, and no identity was given",
-                        "give the file with the private key of one of its recipients")
+                        "provide the file with the private key of one of its recipients")
                     .remediedBy(RestoreRemedy.NAME_AGE_IDENTITY));
     StandardDecryptingChannelFactory factory =
         format == ArchiveFormat.ARMORED_AGE
@@ -60,8 +60,8 @@ final class AgeDecryption {
     } catch (UnsupportedRecipientStanzaException e) {
       throw new LodestoneException(
               "no identity in " + file + " decrypts " + name,
-              "give the private key of one of its X25519 recipients; decrypt it with age itself if"
-                  + " it has a passphrase, an SSH key or a plugin",
+              "provide the private key of one of its X25519 recipients; if it uses a"
+                  + " passphrase, an SSH key or a plugin, decrypt it with age first",
               e)
           .remediedBy(RestoreRemedy.NAME_AGE_IDENTITY);
     } catch (GeneralSecurityException e) {
@@ -79,7 +79,8 @@ final class AgeDecryption {
     if (identities.isEmpty()) {
       throw new InvalidConfigException(
           file + " has no age identity",
-          "give the file that age-keygen wrote, with a line that begins with " + IDENTITY_PREFIX);
+          "provide the file that age-keygen wrote, with a line that begins with "
+              + IDENTITY_PREFIX);
     }
     return identities;
   }
@@ -97,7 +98,8 @@ final class AgeDecryption {
   private static String read(Path file) {
     if (file.toString().contains(IDENTITY_PREFIX)) {
       throw new InvalidConfigException(
-          "an age identity was given in place of its file", "write it into a file, and name that");
+          "an age identity was given instead of a file name",
+          "save it in a file, and pass that file");
     }
     try (InputStream in = Files.newInputStream(file)) {
       byte[] saved = in.readNBytes(MAX_IDENTITY_FILE_BYTES);

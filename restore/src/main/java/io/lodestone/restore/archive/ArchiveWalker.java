@@ -43,7 +43,7 @@ import org.apache.commons.compress.compressors.bzip2.BZip2CompressorInputStream;
 final class ArchiveWalker {
   private static final int BUFFER_BYTES = 64 << 10;
   private static final String DAMAGE_HINT =
-      "it is damaged or was cut short; copy it again, or use another one";
+      "it is damaged or truncated; copy it again, or use another one";
 
   /** The decoders keep an entry's name and extended headers in memory. */
   private static final int MAX_ENTRY_HEADER_BYTES = 1 << 20;
@@ -102,7 +102,7 @@ final class ArchiveWalker {
     } catch (UnsupportedZipFeatureException e) {
       throw new UnsupportedFormatException(
           name + " has a zip entry that cannot be read as a stream: " + e.getFeature(),
-          "unpack it with unzip, and name the snapshot itself",
+          "unpack it with unzip, and pass the snapshot itself",
           e);
     } catch (PayloadException e) {
       throw new CorruptDataException(
@@ -111,13 +111,13 @@ final class ArchiveWalker {
           e);
     } catch (EOFException e) {
       throw new TruncatedDataException(
-          name + " ends too early", "the copy was cut short; copy it again, or use another one", e);
+          name + " is truncated", "the copy is incomplete; copy it again, or use another one", e);
     } catch (IOException | RuntimeException e) {
       if (e instanceof ZstdIOException zstd
           && zstd.getErrorCode() == Zstd.errFrameParameterWindowTooLarge()) {
         throw new UnsupportedFormatException(
             name + " was packed by zstd with a window of more than 128 MiB",
-            "unpack it with 'zstd -d --long=31', and name the snapshot itself",
+            "unpack it with 'zstd -d --long=31', and pass the snapshot itself",
             e);
       }
       // The decoders report some malformed headers by unchecked exceptions.
@@ -140,7 +140,7 @@ final class ArchiveWalker {
     if (format.isWrapper() && entry.layers() == limits.layers()) {
       throw new LodestoneException(
           name + " has more than " + limits.layers() + " nested archives",
-          "unpack it yourself, and name the snapshot itself");
+          "unpack it yourself, and pass the snapshot itself");
     }
     // Decoders close their input, which belongs to the enclosing layer.
     InputStream open = new MeteredInput(in, bytes -> {});
@@ -214,7 +214,7 @@ final class ArchiveWalker {
     if (unpackedBytes > limits.unpackedBytes()) {
       throw new LodestoneException(
           name + " unpacks to more than " + (limits.unpackedBytes() >> 20) + " MiB",
-          "unpack it yourself, and name the snapshot itself");
+          "unpack it yourself, and pass the snapshot itself");
     }
   }
 

@@ -90,7 +90,9 @@ final class ImportedLineages {
       long other = nearest(lineage, revision);
       try (RevisionStream stored = repository.source(lineage).at(other).openAtBase(Reason.INITIAL);
           RevisionStream read =
-              new SnapshotFileSource(snapshot.file()).openAtBase(Reason.INITIAL)) {
+              new SnapshotFileSource(snapshot.file())
+                  .named(snapshot.name())
+                  .openAtBase(Reason.INITIAL)) {
         if (other <= revision
             ? BaseComparison.isOneHistory(stored, other, read)
             : BaseComparison.isOneHistory(read, revision, stored)) {
@@ -151,7 +153,8 @@ final class ImportedLineages {
       throws IOException, InterruptedException {
     Instant at = facts.time().at();
     Reason reason = bases(lineage).isEmpty() ? Reason.INITIAL : Reason.REQUESTED;
-    try (RevisionStream stream = new SnapshotFileSource(snapshot.file()).openAtBase(reason);
+    try (RevisionStream stream =
+            new SnapshotFileSource(snapshot.file()).named(snapshot.name()).openAtBase(reason);
         RepositoryWriter writer =
             repository.openWriter(
                 lineage.clusterId(),

@@ -8,8 +8,8 @@ final class NoSnapshotException extends LodestoneException {
 
   NoSnapshotException(String name) {
     super(
-        name + " holds no etcd snapshot",
-        "name a snapshot file, which may be inside zip, gzip, bzip2, zstd, tar or age; unpack any other"
-            + " format first");
+        name + " contains no etcd snapshot",
+        "specify a snapshot file, which may be packed with zip, gzip, bzip2, zstd, tar"
+            + " or age; unpack any other format first");
   }
 }

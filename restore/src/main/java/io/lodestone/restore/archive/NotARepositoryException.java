@@ -9,7 +9,7 @@ public final class NotARepositoryException extends LodestoneException {
 
   NotARepositoryException(String name) {
     super(
-        name + " is a single file, and this needs a repository",
+        name + " is a single file, but this needs a repository",
         "if it is a snapshot, import it into a repository first");
     remediedBy(RestoreRemedy.IMPORT_SNAPSHOTS);
   }

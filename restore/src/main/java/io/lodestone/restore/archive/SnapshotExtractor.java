@@ -69,7 +69,7 @@ final class SnapshotExtractor implements ArchiveWalker.Visitor {
     if (found.isEmpty() && foreignProgram.isPresent()) {
       throw new UnsupportedFormatException(
           name + " is packed with " + foreignProgram.get() + ", which Lodestone does not read",
-          "unpack it with that program, and name the snapshot itself");
+          "unpack it with that program, and pass the snapshot itself");
     }
     if (found.isEmpty()) {
       throw new NoSnapshotException(name);
@@ -84,7 +84,8 @@ final class SnapshotExtractor implements ArchiveWalker.Visitor {
                 .addKeyValue("taken", KeyText.visible(String.join("/", found.get(0).names())))
                 .addKeyValue("packedWith", program)
                 .log(
-                    "another file in the archive cannot be read; if it is the snapshot that you mean, unpack it"));
+                    "another file in the archive cannot be read; if that is the snapshot you want,"
+                        + " unpack it first"));
     return found.get(0);
   }
 
@@ -96,10 +97,10 @@ final class SnapshotExtractor implements ArchiveWalker.Visitor {
             .collect(Collectors.joining(", "));
     return new LodestoneException(
         name
-            + " holds several snapshots: "
+            + " contains several snapshots: "
             + names
             + (found.size() > MOST_NAMED ? ", and more" : ""),
-        "unpack the one that you mean, and name it");
+        "unpack the one you want, and pass that file");
   }
 
   /** Returns whether the file is a snapshot, and deletes it unless it is the first. */

@@ -18,7 +18,7 @@ import java.util.Set;
 record SnapshotFacts(long revision, Set<Long> memberIds, SnapshotTime time) {
   /** Reads the facts, and compares the snapshot with its checksum if it has one. */
   static SnapshotFacts read(UnpackedSnapshot snapshot) throws IOException {
-    try (EtcdDatabase database = EtcdDatabase.open(snapshot.file())) {
+    try (EtcdDatabase database = EtcdDatabase.open(snapshot.file(), snapshot.name())) {
       if (database.file().hasTrailer()) {
         database.file().verifyTrailer();
       }

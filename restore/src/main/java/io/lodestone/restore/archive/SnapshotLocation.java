@@ -86,8 +86,8 @@ sealed interface SnapshotLocation {
     public Content open(Optional<ObjectStoreCredentials> credentials) throws IOException {
       if (Files.isDirectory(path)) {
         throw new InvalidConfigException(
-                path + " is a directory, and no snapshot file",
-                "name the file in it, or read it as a member's data directory")
+                path + " is a directory, not a snapshot file",
+                "specify the file in it, or read it as a member's data directory")
             .remediedBy(RestoreRemedy.READ_MEMBER_DIRECTORY);
       }
       Instant modified = Files.getLastModifiedTime(path).toInstant();
@@ -119,7 +119,7 @@ sealed interface SnapshotLocation {
                     () ->
                         new LodestoneException(
                             "there is no object " + address,
-                            "check the address; it ends with the name of the snapshot's object"));
+                            "check the address; it must end with the name of the snapshot object"));
         InputStream bytes =
             size == 0 ? InputStream.nullInputStream() : store.read(address.name(), 0, size);
         return new Content(closing(bytes, store), Optional.empty());

@@ -48,7 +48,7 @@ public abstract sealed class BackupLayout permits TalosLayout, OpenShiftLayout, 
   public void check(Path folder) throws IOException {
     if (Files.exists(folder) && !Files.isDirectory(folder)) {
       throw new LodestoneException(
-          folder + " is not a directory", "name a directory, or a new path");
+          folder + " is not a directory", "specify a directory, or a new path");
     }
     DurableFiles.requireAbsent(folder.resolve(name()));
   }

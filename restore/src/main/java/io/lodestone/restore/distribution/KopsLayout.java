@@ -35,7 +35,7 @@ final class KopsLayout extends BackupLayout {
   KopsLayout(Instant now, Optional<String> etcdVersion) {
     if (etcdVersion.filter(VERSION.asMatchPredicate().negate()).isPresent()) {
       throw new InvalidConfigException(
-          "'" + etcdVersion.get() + "' is no version of etcd", "write it like 3.5.30");
+          "'" + etcdVersion.get() + "' is not an etcd version", "write it like 3.5.30");
     }
     this.now = now.truncatedTo(ChronoUnit.SECONDS);
     this.etcdVersion = etcdVersion;
@@ -58,8 +58,8 @@ final class KopsLayout extends BackupLayout {
         .orElseThrow(
             () ->
                 new InvalidConfigException(
-                        "kops needs the version of etcd, and the source does not record it",
-                        "give the etcdVersion in one of the cluster's _etcd_backup.meta files")
+                        "kops needs the etcd version, and the source does not record it",
+                        "use the etcdVersion from one of the cluster's _etcd_backup.meta files")
                     .remediedBy(RestoreRemedy.NAME_ETCD_VERSION));
   }
 

@@ -64,15 +64,15 @@ final class OpenShiftLayout extends BackupLayout {
       Iterator<Path> files = found.iterator();
       if (files.hasNext()) {
         throw new LodestoneException(
-            files.next() + " exists, and OpenShift's script might take it instead of the new one",
-            "name an empty directory, or a new path");
+            files.next() + " exists, and OpenShift's script might pick it instead of the new one",
+            "specify an empty directory, or a new path");
       }
     }
   }
 
   /** The script unpacks this file only after it has stopped etcd and moved its data away. */
   private static void requireResources(Path file) throws IOException {
-    String hint = "name the static_kuberesources_*.tar.gz that cluster-backup.sh has written";
+    String hint = "specify the static_kuberesources_*.tar.gz that cluster-backup.sh wrote";
     boolean found = false;
     try (InputStream in = Files.newInputStream(file)) {
       try (InputStream gzip = new GZIPInputStream(in);

@@ -56,7 +56,7 @@ final class DeltaEvents implements AutoCloseable {
       InputStream in = new BufferedInputStream(Files.newInputStream(object.file()), 1 << 16);
       JsonParser parser = JSON.createParser(ByteStreams.limit(in, length));
       if (parser.nextToken() != JsonToken.START_ARRAY) {
-        throw unreadable(object, "it is no array", null);
+        throw unreadable(object, "it is not an array", null);
       }
       opened = true;
       return new DeltaEvents(object, parser);

@@ -115,21 +115,21 @@ final class GardenerClock {
   private static LodestoneException unknown(
       Instant time, long known, Instant knownAt, Optional<GardenerObject> next) {
     return new LodestoneException(
-            "the chain tells no times between "
+            "the chain has no timestamps between "
                 + knownAt
                 + ", when it was at revision "
                 + known
                 + ", and "
                 + next.map(GardenerObject::created).map(Instant::toString).orElse("now")
-                + ": which revision it had at "
+                + ", so its revision at "
                 + time
-                + " is not known",
+                + " is unknown",
             "choose the time "
                 + knownAt
                 + ", revision "
                 + known
                 + next.map(object -> ", revision " + object.lastRevision()).orElse("")
-                + ", or no point for the newest")
+                + ", or omit the point for the newest")
         .remediedBy(RestoreRemedy.CHOOSE_POINT);
   }
 }

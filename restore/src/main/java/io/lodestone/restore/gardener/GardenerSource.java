@@ -94,8 +94,8 @@ public final class GardenerSource implements RevisionSource {
             .or(() -> objects.stream().filter(GardenerObject::full).findFirst());
     if (full.isEmpty()) {
       throw new LodestoneException(
-          "there is no snapshot of etcd-backup-restore at " + store.location(),
-          "give the address above the directories v1 or v2, in which objects Full-... are");
+          "there is no etcd-backup-restore snapshot at " + store.location(),
+          "use the address that contains the v1 or v2 directory with the Full-... objects");
     }
     List<GardenerObject> chain = new ArrayList<>(List.of(full.get()));
     objects.stream()

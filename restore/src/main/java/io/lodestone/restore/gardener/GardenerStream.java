@@ -156,7 +156,7 @@ final class GardenerStream implements RevisionStream {
     long expected = complete + 1;
     if (revision(event) != expected) {
       throw new LodestoneException(
-              "the chain has revision " + revision(event) + " where " + expected + " is awaited",
+              "the chain has revision " + revision(event) + " where " + expected + " was expected",
               "an Incr object is missing: restore revision " + complete + " or below")
           .remediedBy(RestoreRemedy.CHOOSE_POINT);
     }

@@ -67,7 +67,7 @@ final class LzwInputStream extends InputStream {
     while (bitCount < width) {
       int read = in.read();
       if (read < 0) {
-        throw new EOFException("it ends without the mark of its end");
+        throw new EOFException("its end marker is missing");
       }
       bits |= read << bitCount;
       bitCount += 8;
@@ -99,7 +99,7 @@ final class LzwInputStream extends InputStream {
   private void expand(int code) throws ZipException {
     boolean repeats = code == newest && last != NONE && code > END;
     if (code > newest || (code > END && code == newest && !repeats)) {
-      throw new ZipException("code " + code + " has no meaning yet");
+      throw new ZipException("code " + code + " is used before it is defined");
     }
     next = expanded.length;
     int rest = repeats ? last : code;

@@ -38,7 +38,7 @@ record UnpackedObject(GardenerObject object, Path file) implements AutoCloseable
     } catch (ZipException | EOFException e) {
       throw new CorruptDataException(
           "object " + object.name() + " cannot be decompressed: " + e.getMessage(),
-          "it is damaged or was cut off; restore an earlier revision, or from another copy",
+          "it is damaged or truncated; restore an earlier revision, or from another copy",
           e);
     } finally {
       if (!done) {

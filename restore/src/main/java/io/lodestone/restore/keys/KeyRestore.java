@@ -126,7 +126,7 @@ public final class KeyRestore {
             other -> {
               throw new LodestoneException(
                   "both " + shown(key) + " and " + shown(other) + " would become " + shown(name),
-                  "give the renamed keys a prefix that none of the selected ones has");
+                  "choose a new prefix that none of the selected keys has");
             });
     return name;
   }
@@ -162,7 +162,7 @@ public final class KeyRestore {
                   () ->
                       new LodestoneException(
                               "the source does not know lease " + Long.toHexString(old),
-                              "restore without the keys on leases")
+                              "restore without the keys that have leases")
                           .remediedBy(RestoreRemedy.SKIP_LEASED_KEYS)));
         });
   }

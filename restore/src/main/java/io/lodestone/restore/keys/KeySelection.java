@@ -54,12 +54,12 @@ public record KeySelection(List<ByteString> keys, List<ByteString> prefixes, Lis
         .ifPresent(
             meant -> {
               throw new LodestoneException(
-                  "the source holds the keys that begin with '"
+                  "the source contains only the keys that begin with '"
                       + KeyText.of(kept)
-                      + "' only, and nothing can be said of '"
+                      + "', which does not cover '"
                       + KeyText.of(meant)
                       + "'",
-                  "choose keys and prefixes below that one");
+                  "choose keys and prefixes under that prefix");
             });
   }
 

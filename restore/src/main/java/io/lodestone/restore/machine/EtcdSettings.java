@@ -60,7 +60,7 @@ record EtcdSettings(Map<String, String> values) {
                             + path
                             + " is missing on "
                             + machine.hostName(),
-                        "put it back, or recover from a backup that keeps the machine's files"));
+                        "restore that file, or recover from a backup that includes the machine's files"));
     Map<String, String> values = new HashMap<>();
     YamlNode document = YamlNode.read(file);
     values.putAll(document.texts());

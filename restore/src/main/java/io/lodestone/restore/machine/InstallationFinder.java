@@ -62,15 +62,16 @@ public final class InstallationFinder {
     return new LodestoneException(
             named.map(name -> name + " runs no etcd on ").orElse("no etcd is set up on ")
                 + machine.hostName(),
-            "known are kubeadm's static pod, and units of systemd that run etcd, k3s, rke2, k0s or a store."
-                + " A bare machine needs its old name, its programs, and a backup that keeps its files")
+            "supported setups are kubeadm's static pod, and systemd units that run etcd,"
+                + " k3s, rke2, k0s or a store. A fresh machine needs its old host name, its"
+                + " programs, and a backup that includes its files")
         .remediedBy(RecoveryRemedy.RESTORE_BY_HAND);
   }
 
   private LodestoneException several(Set<String> names) {
     return new InvalidConfigException(
             machine.hostName() + " has several members: " + String.join(", ", names),
-            "name one of them")
+            "choose one of them")
         .remediedBy(RecoveryRemedy.NAME_INSTALLATION);
   }
 
@@ -82,8 +83,8 @@ public final class InstallationFinder {
             .orElseThrow(
                 () ->
                     new LodestoneException(
-                        StaticPod.manifestOf(ETCD) + " has no container etcd",
-                        "write it again: kubeadm init phase etcd local"));
+                        StaticPod.manifestOf(ETCD) + " has no container named etcd",
+                        "regenerate it: kubeadm init phase etcd local"));
     List<String> command =
         Stream.of("command", "args")
             .flatMap(field -> container.get(field).items().stream())
@@ -125,8 +126,8 @@ public final class InstallationFinder {
         .orElseThrow(
             () ->
                 new LodestoneException(
-                    path + " in " + StaticPod.manifestOf(ETCD) + " is on no hostPath volume",
-                    "write the manifest again: kubeadm init phase etcd local"));
+                    path + " in " + StaticPod.manifestOf(ETCD) + " is not on a hostPath volume",
+                    "regenerate the manifest: kubeadm init phase etcd local"));
   }
 
   private Optional<Installation> ofUnit(UnitFile unit) throws IOException, InterruptedException {
@@ -212,7 +213,7 @@ public final class InstallationFinder {
     String data = server + "/db/etcd";
     if (machine.find(server + "/db/state.db").isPresent() && machine.find(data).isEmpty()) {
       throw new LodestoneException(
-          kind + " on " + machine.hostName() + " keeps its data in SQLite, and not in etcd",
+          kind + " on " + machine.hostName() + " keeps its data in SQLite, not in etcd",
           "recover a server that runs the embedded etcd");
     }
     EtcdSettings written =

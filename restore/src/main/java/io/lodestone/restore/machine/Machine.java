@@ -39,8 +39,8 @@ public record Machine(Path root, String hostName, Optional<Path> fallback) {
     void requireSuccess() {
       if (exitCode != 0) {
         throw new LodestoneException(
-            String.join(" ", command) + " ended with " + exitCode + ": " + output.strip(),
-            "mend the cause, and run that again; a recovery that you repeat continues here");
+            String.join(" ", command) + " exited with " + exitCode + ": " + output.strip(),
+            "fix the cause and run it again; a recovery resumes from here");
       }
     }
   }

@@ -85,8 +85,9 @@ public final class MemberDelivery {
                 + member.name()
                 + " could not be started on "
                 + host
-                + "; the messages above say why",
-            "check that ssh reaches it, and that it runs this release of Lodestone as root; the same command then continues",
+                + "; see the messages above",
+            "check that it is reachable over ssh, and runs this release of Lodestone as"
+                + " root; then run the same command to resume",
             cause)
         .remediedBy(RecoveryRemedy.NAME_REMOTE_COMMAND);
   }
@@ -135,7 +136,7 @@ public final class MemberDelivery {
               + " on "
               + machine.hostName()
               + " has the data of another member",
-          "stop etcd there, and move them away");
+          "stop etcd there, and move the data away");
     }
     installation.member().start(machine);
     out.println(MARK + "started");
@@ -156,8 +157,8 @@ public final class MemberDelivery {
       throw new LodestoneException(
           "the member on "
               + machine.hostName()
-              + " is no unit of systemd that runs etcd with its log in its data directory",
-          "copy and start the members by a start command");
+              + " is not a systemd unit that runs etcd with its WAL in its data directory",
+          "copy and start the members with a start command");
     }
     if (!installation.peerUrls().isEmpty() && !installation.peerUrls().contains(peerUrl)) {
       throw new LodestoneException(
@@ -165,9 +166,9 @@ public final class MemberDelivery {
               + machine.hostName()
               + " has the peer URLs "
               + installation.peerUrls()
-              + ", and not "
+              + ", not "
               + peerUrl,
-          "name the hosts in the order of the new members");
+          "list the hosts in the same order as the new members");
     }
   }
 
@@ -176,7 +177,7 @@ public final class MemberDelivery {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     for (int next = in.read(); next != '\n'; next = in.read()) {
       if (next < 0) {
-        throw new EOFException("the sender has ended");
+        throw new EOFException("the sender has exited");
       }
       line.write(next);
     }
@@ -189,7 +190,7 @@ public final class MemberDelivery {
     for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
       Path file = target.resolve(entry.getName()).normalize();
       if (!file.startsWith(target)) {
-        throw new IOException("an entry lies outside of the data directory: " + entry.getName());
+        throw new IOException("an entry is outside the data directory: " + entry.getName());
       }
       boolean last = entry.getName().equals(RECEIPT);
       Path parent = PrivateFiles.createDirectories(DurableFiles.parent(file));
@@ -206,6 +207,6 @@ public final class MemberDelivery {
         return;
       }
     }
-    throw new EOFException("the member's data were cut short");
+    throw new EOFException("the member's data is truncated");
   }
 }

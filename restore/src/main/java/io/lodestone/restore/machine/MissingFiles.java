@@ -89,8 +89,8 @@ public final class MissingFiles {
       }
     } catch (UserPrincipalNotFoundException e) {
       throw new LodestoneException(
-          path + " is for " + e.getName() + ", but this machine has no such user or group",
-          "create it, and repeat the command, which continues here",
+          path + " belongs to " + e.getName() + ", but this machine has no such user or group",
+          "create it, and run the command again to resume",
           e);
     }
   }

@@ -54,7 +54,7 @@ public record StaticPod(String program, List<String> arguments, boolean wanted) 
                 + machine.hostName()
                 + ", though its manifest is in "
                 + STOPPED,
-            "start the kubelet, or stop the container with crictl; then repeat the recovery");
+            "start the kubelet, or stop the container with crictl; then run the recovery again");
       }
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import com.google.common.reflect.AbstractInvocationHandler;
 import com.google.common.reflect.Reflection;
 import io.lodestone.api.CorruptDataException;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Remedy;
 import io.lodestone.json.JsonMappers;
@@ -44,7 +45,7 @@ final class HostProtocol {
     static Failure of(Throwable cause) {
       if (!(cause instanceof LodestoneException known)) {
         return new Failure(
-            cause.toString(), "mend the cause, and repeat the recovery", false, List.of());
+            FailureText.of(cause), "fix the cause, and run the recovery again", false, List.of());
       }
       return new Failure(
           String.valueOf(known.getMessage()),
@@ -114,8 +115,9 @@ final class HostProtocol {
 
     private LodestoneException ended() {
       return new LodestoneException(
-              "the connection to " + host + " has ended; the messages above say why",
-              "check that ssh reaches it, and that it runs this release of Lodestone as root; the same command then continues")
+              "the connection to " + host + " was closed; see the messages above",
+              "check that it is reachable over ssh, and runs this release of Lodestone as"
+                  + " root; then run the same command to resume")
           .remediedBy(RecoveryRemedy.NAME_REMOTE_COMMAND);
     }
   }
@@ -135,7 +137,7 @@ final class HostProtocol {
             .filter(one -> one.getName().equals(call.method()))
             .findFirst()
             .orElseThrow(
-                () -> new IOException("the other machine has another release of Lodestone"));
+                () -> new IOException("the other machine runs a different release of Lodestone"));
     Object[] arguments = new Object[method.getParameterCount()];
     for (int i = 0; i < arguments.length; i++) {
       arguments[i] =

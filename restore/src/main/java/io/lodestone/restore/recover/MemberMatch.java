@@ -63,11 +63,12 @@ final class MemberMatch {
                 + host
                 + ", "
                 + describe(installation.name().orElse("without a name"), installation.peerUrls())
-                + ", is none of these: "
+                + ", is not one of these: "
                 + members.stream()
                     .map(it -> describe(it.name(), it.peerUrls()))
                     .collect(Collectors.joining(", ")),
-            "check that the backup is this cluster's; if members have changed, name all members or all machines")
+            "check that the backup belongs to this cluster; if its members have changed,"
+                + " list all members or all machines")
         .remediedBy(RecoveryRemedy.NAME_MEMBERS, RecoveryRemedy.NAME_HOSTS);
   }
 

@@ -142,16 +142,16 @@ final class MemberProbe {
                     + endpoint
                     + " does not serve what was restored: its HashKV is "
                     + found,
-                "check that it runs on the data directory of the plan; the old data can be brought back")
+                "check that it uses the data directory in the plan; the recovery can be undone")
             .remediedBy(RecoveryRemedy.UNDO);
       }
       return new HashProof(Optional.of(Integer.toUnsignedLong(found.hash())), "");
     } catch (LodestoneException e) {
       if (needsLogin(e)) {
-        return new HashProof(Optional.empty(), "its hash needs a login as root");
+        return new HashProof(Optional.empty(), "reading its hash requires a root login");
       }
       if (e instanceof StoreException refusal && refusal.code() == ErrorCode.COMPACTED) {
-        return new HashProof(Optional.empty(), "it has compacted the restored revision since");
+        return new HashProof(Optional.empty(), "it has since compacted the restored revision");
       }
       throw e;
     }

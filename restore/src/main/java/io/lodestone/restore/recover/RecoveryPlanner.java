@@ -66,11 +66,11 @@ final class RecoveryPlanner {
       if (journals.stream()
           .anyMatch(it -> it.underWay() && !it.stage().isBefore(Journal.Stage.STOPPING))) {
         throw new LodestoneException(
-                "another recovery is under way, to revision "
+                "another recovery is in progress, to revision "
                     + plan.point().revision()
                     + " of "
                     + plan.point().source(),
-                "repeat the command that began it, or undo it")
+                "rerun the command that started it, or undo it")
             .remediedBy(RecoveryRemedy.UNDO);
       }
     }
@@ -153,7 +153,7 @@ final class RecoveryPlanner {
               MemberMatch.require(host.name(), survey.installation(), plan.members()).name();
           if (!elsewhere.remove(member)) {
             throw new InvalidConfigException(
-                "two machines have the member " + member, "name each machine once");
+                "two machines have the member " + member, "list each machine only once");
           }
           shown.add(
               new RecoveryOverview.Host(
@@ -239,15 +239,15 @@ final class RecoveryPlanner {
       listener.warning(
           "cannot record the plan in the repository ("
               + e.getMessage()
-              + "); on the other machines, name lineage "
+              + "); on the other machines, specify lineage "
               + point.lineage().orElseThrow()
               + " and revision "
               + point.revision());
     }
     if (!ours) {
       throw new LodestoneException(
-          "another machine has just begun a recovery; nothing was changed here",
-          "repeat the command to join it");
+          "another machine has just started a recovery; nothing was changed here",
+          "run the command again to join it");
     }
   }
 

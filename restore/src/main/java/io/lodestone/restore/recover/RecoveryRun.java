@@ -45,7 +45,8 @@ final class RecoveryRun {
                       + quorum.endpoint()
                       + " has a leader"
                       + (quorum.revision() == 0 ? "" : ", at revision " + quorum.revision()),
-                  "replace a single lost member with etcd's member remove and add, put back only the keys that are missing, or say that the whole cluster is to go back")
+                  "replace a single lost member with etcd's member remove and member add, restore"
+                      + " only the missing keys, or confirm that you want to roll back the whole cluster")
               .remediedBy(RecoveryRemedy.REPLACE_RUNNING);
         }
       }
@@ -98,9 +99,9 @@ final class RecoveryRun {
         throw new LodestoneException(
                 "the recovered member has no quorum yet: " + reason.get(),
                 (elsewhere.isEmpty()
-                        ? "read the members' logs"
+                        ? "check the members' logs"
                         : "recover " + String.join(", ", elsewhere) + " too")
-                    + "; then repeat the command, which continues here, or undo it")
+                    + "; then run the command again to resume, or undo it")
             .remediedBy(RecoveryRemedy.UNDO);
       }
       if (System.nanoTime() - started > START_AGAIN.toNanos()) {

@@ -94,8 +94,7 @@ public abstract class RecoverySource implements AutoCloseable {
   static void requireNoTime(RecoveryTarget target, String source) {
     if (target.time().isPresent() || target.before().isPresent()) {
       throw new InvalidConfigException(
-          source + " does not record when its revisions were made",
-          "choose a revision, or no point");
+          source + " has no timestamps for its revisions", "choose a revision, or omit the point");
     }
   }
 

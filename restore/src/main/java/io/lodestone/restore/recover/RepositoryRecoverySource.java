@@ -170,15 +170,18 @@ final class RepositoryRecoverySource extends RecoverySource {
       Optional<FileSet> kept = sets.at(host, point.stateAt());
       if (kept.isEmpty() && !sets.hosts().isEmpty()) {
         listener.warning(
-            "the backup keeps no files of "
+            "the backup has no files from "
                 + host
-                + ", only of "
+                + ", only from "
                 + String.join(", ", sets.hosts()));
       }
       return kept.map(FileSet::files).orElse(List.of());
     } catch (CorruptDataException | TruncatedDataException e) {
       listener.warning(
-          "the kept files of " + host + " are damaged, so none is put back: " + e.getMessage());
+          "the backed-up files of "
+              + host
+              + " are damaged, so none are restored: "
+              + e.getMessage());
       return List.of();
     }
   }

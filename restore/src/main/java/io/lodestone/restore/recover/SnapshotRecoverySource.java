@@ -32,7 +32,7 @@ final class SnapshotRecoverySource extends RecoverySource {
   @Override
   Offer offer(RecoveryTarget target) throws IOException {
     requireNoTime(target, archive.name());
-    try (EtcdDatabase database = EtcdDatabase.open(unpacked().file())) {
+    try (EtcdDatabase database = EtcdDatabase.open(unpacked().file(), archive.name())) {
       long newest = database.revision();
       long revision = target.revision().orElse(newest);
       long oldest = Math.max(1, database.compaction().scheduled());
@@ -61,7 +61,7 @@ final class SnapshotRecoverySource extends RecoverySource {
 
   @Override
   Restore restore(RecoveryPlan.Point point) throws IOException {
-    return Restore.from(RestoreSource.snapshotFile(unpacked().file())).at(point.revision());
+    return Restore.from(RestoreSource.unpacked(unpacked())).at(point.revision());
   }
 
   @Override

@@ -71,7 +71,8 @@ final class StateDirectory implements AutoCloseable {
     while (lock.tryLock() == null) {
       if (System.nanoTime() - deadline > 0) {
         throw new LodestoneException(
-            "another recovery runs on " + machine.hostName(), "let it end, or interrupt it");
+            "another recovery is running on " + machine.hostName(),
+            "wait for it to finish, or interrupt it");
       }
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
@@ -100,14 +101,15 @@ final class StateDirectory implements AutoCloseable {
       JsonNode tree = JSON.readTree(file.toFile());
       if (tree.path("version").asInt() > Journal.VERSION) {
         throw new UnsupportedFormatException(
-            file + " is of version " + tree.path("version"),
-            "use the program that wrote it, or a newer one");
+            file + " has format version " + tree.path("version"),
+            "use the release that wrote it, or a newer one");
       }
       return Optional.of(JSON.readValue(file.toFile(), Journal.class));
     } catch (JacksonException e) {
       throw new CorruptDataException(
           "the journal of the last recovery, " + file + ", is damaged",
-          "move it away, and recover again; old data are in lodestone-recover-* in the data directory",
+          "move it away and recover again; the old data is in lodestone-recover-* in the"
+              + " data directory",
           e);
     }
   }

@@ -37,8 +37,9 @@ record SurvivingMember(Machine machine, Installation installation) {
   Optional<RecoveryHost.LogEnd> logEnd() throws IOException {
     if (installation.kind() == Installation.Kind.STORE) {
       throw new LodestoneException(
-          "a store is not recovered from its own data",
-          "name a backup, or start the surviving store with --force-new-cluster and add members");
+          "a store cannot be recovered from its own data",
+          "specify a backup, or start the surviving store with --force-new-cluster and add"
+              + " members");
     }
     List<MemberLog> runs = Files.isDirectory(wal()) ? MemberLog.readIntactRuns(wal()) : List.of();
     return runs.stream()
@@ -63,7 +64,7 @@ record SurvivingMember(Machine machine, Installation installation) {
     } catch (CorruptDataException | TruncatedDataException e) {
       throw new CorruptDataException(
               String.valueOf(e.getMessage()),
-              "recover from a backup, or save what is left first",
+              "recover from a backup, or salvage what is left first",
               e)
           .remediedBy(RecoveryRemedy.SALVAGE);
     }

@@ -57,13 +57,13 @@ final class SurvivorRecoverySource extends RecoverySource {
             "the member on "
                 + host.name()
                 + " has a quorum, so there is nothing to recover from its data",
-            "name a backup to go back to");
+            "specify a backup to restore");
       }
       host.steps().logEnd().ifPresent(end -> byLog.putIfAbsent(end, host));
     }
     if (byLog.isEmpty()) {
       throw new LodestoneException(
-              "no member's data have survived here", "name a backup, or a machine that has data")
+              "no member's data has survived here", "specify a backup, or a machine that has data")
           .remediedBy(RecoveryRemedy.NAME_HOSTS);
     }
     return byLog.lastEntry().getValue();
@@ -90,8 +90,8 @@ final class SurvivorRecoverySource extends RecoverySource {
             .orElseThrow(
                 () ->
                     new LodestoneException(
-                            "the recovery that is under way reads " + point.source(),
-                            "name that machine too, or undo it")
+                            "the recovery in progress reads " + point.source(),
+                            "include that machine, or undo the recovery")
                         .remediedBy(RecoveryRemedy.UNDO));
     return Restore.from(RestoreSource.snapshotFile(hosts.fetchExport(owner))).at(point.revision());
   }

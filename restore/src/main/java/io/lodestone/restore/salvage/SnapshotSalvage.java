@@ -123,7 +123,7 @@ public final class SnapshotSalvage {
     for (Path directory : directories) {
       if (output.toAbsolutePath().normalize().startsWith(directory.toAbsolutePath().normalize())) {
         throw new InvalidConfigException(
-            output + " is inside " + directory + ", which is to be saved",
+            output + " is inside " + directory + ", which is being salvaged",
             "write to another disk: this one may be failing");
       }
     }

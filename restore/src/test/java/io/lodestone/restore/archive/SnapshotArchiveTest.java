@@ -174,7 +174,7 @@ final class SnapshotArchiveTest {
   @Test
   void aServersErrorInPlaceOfTheDownloadIsNoSnapshot() throws IOException {
     byte[] page = "<Error><Code>AccessDenied</Code></Error>".getBytes(UTF_8);
-    assertThatThrownBy(archive(page)::unpack).hasMessageEndingWith("holds no etcd snapshot");
+    assertThatThrownBy(archive(page)::unpack).hasMessageEndingWith("contains no etcd snapshot");
   }
 
   /** The beginning of what zstd has made of a snapshot with random values. */
@@ -196,7 +196,7 @@ final class SnapshotArchiveTest {
   @Test
   void severalSnapshotsAreNamed() throws IOException {
     assertThatThrownBy(archive(gzip(zip(snapshot, "main.db", "events.db")))::unpack)
-        .hasMessageEndingWith("holds several snapshots: main.db, events.db");
+        .hasMessageEndingWith("contains several snapshots: main.db, events.db");
     assertThat(scratch()).isEmptyDirectory();
   }
 
@@ -204,7 +204,7 @@ final class SnapshotArchiveTest {
   void anArchiveWithoutASnapshotIsDamage() throws IOException {
     assertThatThrownBy(archive(zip(new byte[5000], "notes"))::unpack)
         .isInstanceOf(CorruptDataException.class)
-        .hasMessageEndingWith("holds no etcd snapshot");
+        .hasMessageEndingWith("contains no etcd snapshot");
   }
 
   @Test

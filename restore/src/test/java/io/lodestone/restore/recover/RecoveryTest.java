@@ -198,7 +198,7 @@ final class RecoveryTest {
     }
     steps.forEach(this::breakOffBefore);
     assertThatThrownBy(() -> run(fromBackup().at(RecoveryTarget.of(2), "2")))
-        .hasMessageContaining("another recovery is under way");
+        .hasMessageContaining("another recovery is in progress");
 
     assertThat(run(fromBackup()).get(0).proof().flatMap(HashProof::hash)).isPresent();
     awaitKeys("early");

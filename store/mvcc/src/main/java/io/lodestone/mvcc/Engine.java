@@ -181,7 +181,7 @@ public final class Engine implements AutoCloseable {
       LOG.atInfo()
           .addKeyValue("revision", revision)
           .addKeyValue("rows", removed)
-          .log("removed the beginning of a change that was not complete when the process ended");
+          .log("removed an incomplete change left by the last shutdown");
     }
   }
 

@@ -249,7 +249,8 @@ final class ClusterMember implements RunningMember {
     try {
       consensus.readBarrier().join();
     } catch (CompletionException e) {
-      throw new IOException("does not come to lead itself: " + e.getCause().getMessage(), e);
+      throw new IOException(
+          "this member did not become the leader: " + e.getCause().getMessage(), e);
     }
     synchronized (servingLock) {
       open = true;
@@ -268,7 +269,7 @@ final class ClusterMember implements RunningMember {
     if (first.members().removed().contains(self.localId())) {
       throw new LodestoneException(
           "the member " + Long.toHexString(self.localId()) + " has been removed from its cluster",
-          "to come back it needs an empty data directory, and to be added again (member add)");
+          "to rejoin, it needs an empty data directory, and must be added again (member add)");
     }
     if (config.forceNewCluster()) {
       continueAlone(dataDir);
@@ -372,7 +373,7 @@ final class ClusterMember implements RunningMember {
       throw new InterruptedIOException("interrupted while this member caught up with the others");
     }
     if (!stopped) {
-      log.atInfo().log("no leader is known; serves what it has");
+      log.atInfo().log("no leader is known; serving local data");
     }
   }
 
@@ -387,8 +388,10 @@ final class ClusterMember implements RunningMember {
     }
     log.atWarn()
         .addKeyValue(
-            "hint", "a majority of the members has to run, and any other that was added of late")
-        .log("the other members have not taken this one in yet; it serves no clients until then");
+            "hint",
+            "a majority of the members must be running, and so must any member that was"
+                + " added recently")
+        .log("the other members have not accepted this one yet; it serves no clients until then");
     return true;
   }
 
@@ -415,7 +418,7 @@ final class ClusterMember implements RunningMember {
         }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw new InterruptedIOException("interrupted while the leader's state was taken over");
+        throw new InterruptedIOException("interrupted while installing the leader's state");
       }
       open = true;
       openNow();
@@ -578,7 +581,7 @@ final class ClusterMember implements RunningMember {
   private final class Clients implements ReplicatedEngine.Users {
     @Override
     public void leave() {
-      log.atInfo().log("taking over the leader's state; clients are disconnected meanwhile");
+      log.atInfo().log("installing the leader's state; clients are disconnected meanwhile");
       synchronized (servingLock) {
         installingSnapshot = true;
       }
@@ -688,9 +691,10 @@ final class ClusterMember implements RunningMember {
         back();
       }
       if (cause.isPresent()) {
-        log.atError().log("this member takes no more part and ends");
+        log.atError().log("this member has stopped participating, and is shutting down");
       } else {
-        log.atInfo().log("the member has been permanently removed from the cluster and ends");
+        log.atInfo().log(
+            "the member has been permanently removed from the cluster and is shutting down");
       }
       environment.ended().accept(cause);
     }
@@ -751,7 +755,7 @@ final class ClusterMember implements RunningMember {
     } catch (ExecutionException | TimeoutException e) {
       log.atInfo()
           .addKeyValue("why", e.toString())
-          .log("could not hand leadership over before the end");
+          .log("could not transfer leadership before shutting down");
     }
   }
 

@@ -22,10 +22,10 @@ record DataDirectory(Path path) {
   void requireNotOfEtcd() {
     if (Files.isDirectory(path.resolve("member")) && !Files.exists(engine())) {
       throw new LodestoneException(
-          path + " holds the data of a member of stock etcd",
-          "take them over: lodestone restore --from-member-dir "
+          path + " holds the data of a stock etcd member",
+          "convert it: lodestone restore --from-member-dir "
               + path
-              + " --store-dir NEW, then give NEW as the data directory");
+              + " --store-dir NEW, then use NEW as the data directory");
     }
   }
 
@@ -37,7 +37,8 @@ record DataDirectory(Path path) {
     if (Files.isDirectory(path) && !Files.exists(engine()) && InPlaceDirectory.isUnfinished(path)) {
       throw new LodestoneException(
           "a restore into " + path + " is not complete",
-          "run it again, or let it end; to begin an empty store, delete what the directory holds");
+          "run it again, or wait for it to finish; to start an empty store, delete the"
+              + " directory's contents");
     }
   }
 

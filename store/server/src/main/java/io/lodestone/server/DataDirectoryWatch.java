@@ -82,7 +82,7 @@ public final class DataDirectoryWatch implements AutoCloseable {
         return;
       } catch (IOException e) {
         if (!unclear) {
-          log.atWarn().setCause(e).log("cannot see whether the data directory is still there");
+          log.atWarn().setCause(e).log("cannot check whether the data directory still exists");
         }
         unclear = true;
       }
@@ -104,8 +104,7 @@ public final class DataDirectoryWatch implements AutoCloseable {
     lost.accept(
         new LodestoneException(
             file.getParent() + " " + what + " while it was in use",
-            "what would be written from now on could not be found again; restore the directory, or"
-                + " replace the member"));
+            "any further writes would be lost; restore the directory, or replace the member"));
   }
 
   @Override

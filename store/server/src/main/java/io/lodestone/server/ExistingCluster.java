@@ -66,8 +66,8 @@ final class ExistingCluster {
     if (served) {
       throw new LodestoneException(
           "member " + Long.toHexString(self.localId()) + " has already been bootstrapped",
-          "its data directory is empty, or not the one it had; if that is lost, remove the member"
-              + " (member remove), add it again (member add), and start it with"
+          "its data directory is empty, or not the one it had; if that one is lost, remove"
+              + " the member (member remove), add it again (member add), and start it with"
               + " --initial-cluster-state existing");
     }
     return self;

@@ -76,7 +76,7 @@ final class InitialMembership {
               + String.join("," + config.name() + "=", listed)
               + " but missing from --initial-advertise-peer-urls="
               + String.join(",", advertised),
-          "list under --name the very URLs of --initial-advertise-peer-urls");
+          "list exactly the URLs of --initial-advertise-peer-urls under this member's --name");
     }
   }
 
@@ -97,7 +97,8 @@ final class InitialMembership {
   private static LodestoneException mismatch(String why) {
     return new LodestoneException(
         "error validating peerURLs of --initial-cluster: " + why,
-        "add the member first (member add), then list all members as that has printed them");
+        "add the member first (member add), then list all members as that command"
+            + " printed them");
   }
 
   /** {@code stored} with the name and the client URLs from the flags. */

@@ -25,12 +25,13 @@ record PeerListenAddress(String host, int port, Optional<PeerTls> tls) {
     if (config.peerUrls().size() != 1) {
       throw new LodestoneException(
           "--listen-peer-urls names " + config.peerUrls(),
-          "members listen at one address: name one, 0.0.0.0 for all of this machine");
+          "only one peer listen address is supported: specify one, or 0.0.0.0 for all"
+              + " interfaces");
     }
     URI url = config.peerUrls().get(0);
     if (url.getHost() == null) {
       throw new LodestoneException(
-          "members cannot be listened to at " + url, "use http://<address>:<port>, or https");
+          "cannot listen for peers at " + url, "use http://<address>:<port>, or https");
     }
     String host = url.getHost().replaceAll("[\\[\\]]", "");
     return new PeerListenAddress(
@@ -47,8 +48,8 @@ record PeerListenAddress(String host, int port, Optional<PeerTls> tls) {
   private static PeerTls tls(StoreConfig config, String host) throws IOException {
     if (!config.peerTls().enabled()) {
       throw new LodestoneException(
-          "--listen-peer-urls is https, without a certificate to show",
-          "give --peer-cert-file and --peer-key-file, or --peer-auto-tls");
+          "--listen-peer-urls uses https, but there is no peer certificate",
+          "pass --peer-cert-file and --peer-key-file, or --peer-auto-tls");
     }
     PeerCertificates certificates =
         PeerCertificates.of(

@@ -208,7 +208,7 @@ final class StandaloneMember implements RunningMember {
 
   @GuardedBy("this")
   private Membership growNow() throws IOException {
-    log.atInfo().log("another member is to be added: the log becomes one that can be shared");
+    log.atInfo().log("a member is being added: converting to a replicated log");
     proposals.pause();
     try {
       listMembers();

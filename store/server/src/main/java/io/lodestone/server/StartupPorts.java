@@ -66,7 +66,7 @@ public final class StartupPorts implements AutoCloseable {
               } catch (IOException | LodestoneException e) {
                 log.atWarn()
                     .addKeyValue("why", e.getMessage())
-                    .log("health checks are not answered until this member serves");
+                    .log("health checks are not answered until this member is serving");
               }
             });
   }

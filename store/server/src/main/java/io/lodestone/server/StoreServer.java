@@ -152,7 +152,7 @@ public final class StoreServer implements AutoCloseable {
    * serve. See {@link #ended}.
    */
   private void endByItself(Optional<Throwable> failure) {
-    failure.ifPresent(cause -> log.atError().setCause(cause).log("the store ends"));
+    failure.ifPresent(cause -> log.atError().setCause(cause).log("the store is shutting down"));
     var unused = started.thenRun(() -> Threads.named("store-end", () -> close(failure)).start());
   }
 

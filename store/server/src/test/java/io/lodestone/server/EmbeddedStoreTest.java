@@ -130,7 +130,7 @@ final class EmbeddedStoreTest {
         .isInstanceOfSatisfying(
             LodestoneException.class,
             e -> assertThat(e.hint()).contains("lodestone restore --from-member-dir " + folder))
-        .hasMessageContaining("holds the data of a member of stock etcd");
+        .hasMessageContaining("holds the data of a stock etcd member");
     assertThat(folder.toFile().list()).containsExactly("member");
   }
 
@@ -257,7 +257,7 @@ final class EmbeddedStoreTest {
       assertThatThrownBy(() -> EmbeddedStore.builder().port(port).start())
           .isInstanceOfSatisfying(
               LodestoneException.class,
-              failure -> assertThat(failure.hint()).contains("is it in use"))
+              failure -> assertThat(failure.hint()).contains("the port may be in use"))
           .hasMessageContaining(port + ": Address already in use");
     }
   }

@@ -27,7 +27,7 @@ record KeyFile(Path path) {
     } catch (IOException e) {
       throw new LodestoneException(
           "the token key " + path + " cannot be read: " + e.getMessage(),
-          "name a readable file in --auth-token",
+          "set a readable file in --auth-token",
           e);
     }
   }
@@ -80,8 +80,8 @@ record KeyFile(Path path) {
 
   private LodestoneException notAKey(String kind, IOException cause) {
     return new LodestoneException(
-        path + " holds no " + kind + " key that can be used",
-        "give a PEM file with an unencrypted key that fits the sign-method",
+        path + " contains no usable " + kind + " key",
+        "provide a PEM file with an unencrypted key that matches the sign-method",
         cause);
   }
 }

@@ -32,7 +32,7 @@ record TokenKeys(Optional<KeyFile> publicFile, Optional<KeyFile> privateFile) {
   byte[] secret() {
     byte[] secret = privateFile.map(KeyFile::bytes).orElse(new byte[0]);
     if (secret.length == 0) {
-      throw new LodestoneException(MISSING, "name a file with the secret as priv-key");
+      throw new LodestoneException(MISSING, "set priv-key to a file with the secret");
     }
     return secret;
   }
@@ -76,18 +76,21 @@ record TokenKeys(Optional<KeyFile> publicFile, Optional<KeyFile> privateFile) {
     PublicKey open = PublicHalf.of(secret);
     if (publicFile.isPresent() && !publicFile.get().publicKey().equals(open)) {
       throw new LodestoneException(
-          "auth: public and private keys don't match", "give the two halves of one key");
+          "auth: public and private keys don't match", "provide both halves of the same key pair");
     }
     return new KeyPair(open, secret);
   }
 
   private static LodestoneException missing() {
-    return new LodestoneException(MISSING, "name a PEM file as pub-key, priv-key or both");
+    return new LodestoneException(MISSING, "set pub-key, priv-key or both to a PEM file");
   }
 
   private static LodestoneException misfit(KeyPair keys, String needed) {
     return new LodestoneException(
-        "the sign-method needs " + needed + ", the token key is " + keys.getPublic().getAlgorithm(),
+        "the sign-method needs "
+            + needed
+            + ", but the token key is "
+            + keys.getPublic().getAlgorithm(),
         "ES256 goes with P-256, ES384 with P-384, ES512 with P-521, RS and PS with RSA");
   }
 
@@ -117,13 +120,14 @@ record TokenKeys(Optional<KeyFile> publicFile, Optional<KeyFile> privateFile) {
       if (secret instanceof Ed25519PrivateKeyParameters edwards) {
         return edwards.generatePublicKey();
       }
-      throw unusable(secret.getClass().getSimpleName(), null);
+      throw unusable(
+          secret.getClass().getSimpleName().replaceFirst("(Private)?KeyParameters$", ""), null);
     }
 
     private static LodestoneException unusable(String kind, IOException cause) {
       return new LodestoneException(
           "tokens cannot be signed with a key of kind " + kind,
-          "give an RSA, EC or Ed25519 key",
+          "use an RSA, EC or Ed25519 key",
           cause);
     }
   }

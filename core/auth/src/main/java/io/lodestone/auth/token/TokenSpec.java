@@ -42,7 +42,8 @@ public record TokenSpec(String type, Map<String, String> options) {
     for (int i = 1; i < parts.length; i++) {
       String[] pair = parts[i].split("=", -1);
       if (pair.length != 2 || options.putIfAbsent(pair[0], pair[1]) != null) {
-        throw invalid("--auth-token has an option that is not name=value, or twice: " + parts[i]);
+        throw invalid(
+            "--auth-token has an option that is repeated or is not name=value: " + parts[i]);
       }
     }
     return new TokenSpec(parts[0], options);
@@ -58,7 +59,7 @@ public record TokenSpec(String type, Map<String, String> options) {
       case "simple" -> new SimpleTokenProvider(simpleTtl, System::nanoTime, random);
       case "jwt" -> jwt(clock);
       case "" -> new NopTokenProvider();
-      default -> throw invalid("the token type is simple or jwt, not " + type);
+      default -> throw invalid("the token type must be simple or jwt, not " + type);
     };
   }
 
@@ -71,7 +72,10 @@ public record TokenSpec(String type, Map<String, String> options) {
             .orElseThrow(() -> invalid("jwt needs sign-method, for example sign-method=RS256"));
     Duration ttl =
         option(TTL)
-            .map(text -> Durations.parse(text).orElseThrow(() -> invalid("ttl is like 5m")))
+            .map(
+                text ->
+                    Durations.parse(text)
+                        .orElseThrow(() -> invalid("write ttl as a duration, such as 5m")))
             .orElse(DEFAULT_TTL);
     TokenKeys keys = new TokenKeys(file(PUBLIC_KEY), file(PRIVATE_KEY));
     return new JwtTokenProvider(method.algorithm(keys), keys.canSign(), ttl, clock);

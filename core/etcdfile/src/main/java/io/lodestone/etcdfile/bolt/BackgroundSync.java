@@ -63,14 +63,14 @@ public final class BackgroundSync implements AutoCloseable {
       running.get();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IOException("interrupted while " + path + " was brought to disk", e);
+      throw new IOException("interrupted while syncing " + path + " to disk", e);
     } catch (ExecutionException e) {
       throw notOnDisk(e.getCause());
     }
   }
 
   private IOException notOnDisk(Throwable cause) {
-    return new IOException("cannot bring " + path + " to disk: " + cause.getMessage(), cause);
+    return new IOException("cannot sync " + path + " to disk: " + cause.getMessage(), cause);
   }
 
   /** Ends the thread. To be closed before the channel. */

@@ -59,7 +59,8 @@ public final class BoltBucket {
         page = pages.branch(page.child(0))) {
       levels++;
       if (levels > BoltCursor.MAX_DEPTH) {
-        throw page.corrupt("lies deeper than " + BoltCursor.MAX_DEPTH + " levels: a loop");
+        throw page.corrupt(
+            "is more than " + BoltCursor.MAX_DEPTH + " levels deep, which indicates a loop");
       }
     }
     firstLeaves(pages, rootPage, levels, most, visitor);

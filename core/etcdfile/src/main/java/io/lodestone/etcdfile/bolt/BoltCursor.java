@@ -135,7 +135,7 @@ public final class BoltCursor {
    */
   BoltBucket bucketAt(Opener<Long> atPage, Opener<BoltPage> inline) {
     if (valueEnd - keyEnd < BoltLayout.BUCKET_BYTES) {
-      throw leaf.corrupt("holds a bucket of " + (valueEnd - keyEnd) + " bytes; 16 are the least");
+      throw leaf.corrupt("holds a bucket of " + (valueEnd - keyEnd) + " bytes; the minimum is 16");
     }
     long root = BoltLayout.longAt(entry.bytes(), keyEnd);
     long sequence = BoltLayout.longAt(entry.bytes(), keyEnd + Long.BYTES);
@@ -212,7 +212,7 @@ public final class BoltCursor {
       throw branch.corrupt("is a branch without children");
     }
     if (depth == MAX_DEPTH) {
-      throw branch.corrupt("lies deeper than " + MAX_DEPTH + " levels: a loop");
+      throw branch.corrupt("is more than " + MAX_DEPTH + " levels deep, which indicates a loop");
     }
     path[depth] = branch;
     pathIndex[depth] = childIndex;

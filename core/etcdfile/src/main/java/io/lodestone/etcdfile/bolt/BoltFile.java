@@ -40,7 +40,12 @@ public final class BoltFile implements AutoCloseable {
    * end.
    */
   public static BoltFile open(Path path) throws IOException {
-    RawFile file = RawFile.open(path);
+    return open(path, path.toString());
+  }
+
+  /** The same for a scratch file, which errors refer to by {@code name}. */
+  public static BoltFile open(Path path, String name) throws IOException {
+    RawFile file = RawFile.open(path, name);
     try {
       BoltMeta meta = new MetaFinder(file).find();
       requireAllPages(file, meta);
@@ -61,8 +66,12 @@ public final class BoltFile implements AutoCloseable {
     long needed = meta.pages() * meta.pageSize();
     if (needed > file.size()) {
       throw new TruncatedDataException(
-          file + " has " + file.size() + " bytes of the " + needed + " that its meta page counts",
-          "the copy was cut short; copy the file again, or use another one");
+          file
+              + " is truncated: it has "
+              + file.size()
+              + " bytes, but its meta page expects "
+              + needed,
+          "the copy is incomplete; copy the file again, or use another one");
     }
   }
 
@@ -106,8 +115,9 @@ public final class BoltFile implements AutoCloseable {
   public void verifyTrailer() throws IOException {
     if (!hasTrailer()) {
       throw new TruncatedDataException(
-          file + " of " + file.size() + " bytes does not end with a snapshot's checksum",
-          "a copy of a member's database has none: skip this check for it; else copy the file again");
+          file + " (" + file.size() + " bytes) does not end with a snapshot checksum",
+          "a copy of a member's db file has no checksum: skip this check for one;"
+              + " otherwise copy the file again");
     }
     long end = file.size() - TRAILER_BYTES;
     byte[] computed = digest(end);
@@ -121,7 +131,7 @@ public final class BoltFile implements AutoCloseable {
               + HexFormat.of().formatHex(computed)
               + ", its trailer says "
               + HexFormat.of().formatHex(stored),
-          "the snapshot was changed after it was taken; use another one");
+          "the snapshot was modified after it was taken; use another one");
     }
   }
 

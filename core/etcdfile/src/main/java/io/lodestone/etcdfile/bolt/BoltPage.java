@@ -83,7 +83,7 @@ final class BoltPage {
       end += BoltLayout.unsignedIntAt(bytes, posField + 8);
     }
     if (key < element(count) || end > (long) start + length) {
-      throw corrupt("element " + index + " points outside of the page");
+      throw corrupt("element " + index + " points outside the page");
     }
     return (int) key;
   }

@@ -63,7 +63,7 @@ final class LargeLeaf {
     for (int i = first; i < end; i++) {
       if (dataAt(i) < elements.length || dataAt(i) + entryBytes(i, true) > length) {
         throw BoltPage.corrupt(
-            file.toString(), offset, "element " + i + " points outside of the page");
+            file.toString(), offset, "element " + i + " points outside the page");
       }
       bytes += entryBytes(i, withValues);
     }
@@ -71,11 +71,7 @@ final class LargeLeaf {
       throw BoltPage.corrupt(
           file.toString(),
           offset,
-          "holds an entry of "
-              + bytes
-              + " bytes; no more than "
-              + PageReader.MAX_ENTRY_BYTES
-              + " are read at once");
+          "holds an entry of " + bytes + " bytes; the limit is " + PageReader.MAX_ENTRY_BYTES);
     }
     return (int) bytes;
   }

@@ -25,11 +25,8 @@ final class MetaFinder {
   BoltMeta find() throws IOException {
     if (file.size() < 2L * BoltLayout.MIN_PAGE_BYTES) {
       throw new TruncatedDataException(
-          file
-              + " has only "
-              + file.size()
-              + " bytes; a bbolt database has two meta pages and more",
-          "the copy was cut short; copy the file again, or use another one");
+          file + " has only " + file.size() + " bytes, too few for a bbolt database",
+          "the copy is incomplete; copy the file again, or use another one");
     }
     List<BoltMeta> valid = valid();
     if (valid.isEmpty()) {
@@ -70,7 +67,10 @@ final class MetaFinder {
     BoltMeta meta = BoltMeta.decode(bytes, 0);
     if (meta.version() != BoltLayout.VERSION) {
       throw new UnsupportedFormatException(
-          file + " is a bbolt database of format version " + meta.version() + "; known is 2",
+          file
+              + " is a bbolt database of format version "
+              + meta.version()
+              + "; only version 2 is supported",
           "it was written by a newer etcd: use a newer Lodestone");
     }
     return BoltLayout.isPageSize(meta.pageSize()) ? Optional.of(meta) : Optional.empty();
@@ -81,7 +81,8 @@ final class MetaFinder {
         file + ": neither meta page (byte offset 0 and one page later) is valid",
         isCompressed()
             ? "the file is compressed (gzip, zip, zstd, xz or bzip2): unpack it first"
-            : "the file is not a bbolt database, or both its heads are damaged; use another copy");
+            : "the file is not a bbolt database, or both its meta pages are damaged; use"
+                + " another copy");
   }
 
   /** Whether the file begins like one of the usual compressed formats. */

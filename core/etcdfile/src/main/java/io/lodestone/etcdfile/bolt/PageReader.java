@@ -102,7 +102,7 @@ final class PageReader {
   private long checkedLength(byte[] bytes, int at, long id) {
     long found = BoltLayout.longAt(bytes, at);
     if (found != id) {
-      throw corrupt(id, "calls itself page " + Long.toUnsignedString(found));
+      throw corrupt(id, "claims to be page " + Long.toUnsignedString(found));
     }
     long overflow = BoltLayout.unsignedIntAt(bytes, at + 12);
     long length = (overflow + 1) * meta.pageSize();

@@ -19,20 +19,25 @@ final class RawFile implements AutoCloseable {
    */
   private static final int MOST_AT_ONCE = 1 << 18;
 
-  private final Path path;
+  private final String name;
   private final FileChannel channel;
   private final long size;
 
-  private RawFile(Path path, FileChannel channel, long size) {
-    this.path = path;
+  private RawFile(String name, FileChannel channel, long size) {
+    this.name = name;
     this.channel = channel;
     this.size = size;
   }
 
   static RawFile open(Path path) throws IOException {
+    return open(path, path.toString());
+  }
+
+  /** Opens a file that errors refer to by {@code name}. */
+  static RawFile open(Path path, String name) throws IOException {
     FileChannel channel = FileChannel.open(path, StandardOpenOption.READ);
     try {
-      return new RawFile(path, channel, channel.size());
+      return new RawFile(name, channel, channel.size());
     } catch (IOException e) {
       channel.close();
       throw e;
@@ -62,7 +67,7 @@ final class RawFile implements AutoCloseable {
       if (read < 0) {
         throw new TruncatedDataException(
             this + " ends at byte " + at + "; it was longer when it was opened",
-            "something changes the file: stop etcd first, or work on a copy");
+            "the file is being modified: stop etcd first, or work on a copy");
       }
       target.position(target.position() + read);
       at += read;
@@ -76,6 +81,6 @@ final class RawFile implements AutoCloseable {
 
   @Override
   public String toString() {
-    return path.toString();
+    return name;
   }
 }

@@ -56,7 +56,7 @@ final class TreeBuilder {
               + " key bytes and "
               + value.size()
               + " value bytes is too large for a database file",
-          "etcd itself takes no more than a few MiB at a time: verify the source");
+          "etcd itself accepts only a few MiB per request: verify the source");
     }
   }
 

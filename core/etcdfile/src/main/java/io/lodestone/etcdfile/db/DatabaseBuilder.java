@@ -120,7 +120,7 @@ public final class DatabaseBuilder implements AutoCloseable {
     if (order.inBase() || complete == 0) {
       throw new LodestoneException(
           "the stream ended before its base was complete; nothing was written",
-          "read the source again from its beginning");
+          "read the source again from the beginning");
     }
     if (lastRow > complete) {
       truncateAfter(complete);

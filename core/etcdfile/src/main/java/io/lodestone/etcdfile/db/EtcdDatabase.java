@@ -31,11 +31,11 @@ public final class EtcdDatabase implements AutoCloseable {
   /** The lowest revision: no row is before it. */
   static final Revision FIRST = new Revision(0, 0);
 
-  private final Path path;
+  private final String name;
   private final BoltFile file;
 
-  private EtcdDatabase(Path path, BoltFile file) {
-    this.path = path;
+  private EtcdDatabase(String name, BoltFile file) {
+    this.name = name;
     this.file = file;
   }
 
@@ -44,9 +44,14 @@ public final class EtcdDatabase implements AutoCloseable {
    * etcd's.
    */
   public static EtcdDatabase open(Path path) throws IOException {
-    BoltFile file = BoltFile.open(path);
+    return open(path, path.toString());
+  }
+
+  /** The same for a scratch file, which errors refer to by {@code name}. */
+  public static EtcdDatabase open(Path path, String name) throws IOException {
+    BoltFile file = BoltFile.open(path, name);
     try {
-      EtcdDatabase database = new EtcdDatabase(path, file);
+      EtcdDatabase database = new EtcdDatabase(name, file);
       database.requireKeyBucket();
       return database;
     } catch (IOException | RuntimeException e) {
@@ -58,7 +63,7 @@ public final class EtcdDatabase implements AutoCloseable {
   private void requireKeyBucket() throws IOException {
     if (bucket(EtcdBucket.KEY).isEmpty()) {
       throw new UnsupportedFormatException(
-          path + " is a bbolt database without a bucket \"key\"",
+          name + " is a bbolt database without a bucket \"key\"",
           "it does not come from an etcd v3 member; check the path");
     }
   }
@@ -199,7 +204,7 @@ public final class EtcdDatabase implements AutoCloseable {
 
   CorruptDataException corrupt(EtcdBucket bucket, String what) {
     return new CorruptDataException(
-        path + ": bucket " + bucket.bucketName() + " " + what,
+        name + ": bucket " + bucket.bucketName() + " " + what,
         "the database is damaged; use another copy or another member's");
   }
 
@@ -239,6 +244,6 @@ public final class EtcdDatabase implements AutoCloseable {
 
   @Override
   public String toString() {
-    return path.toString();
+    return name;
   }
 }

@@ -26,18 +26,20 @@ import java.util.concurrent.CompletionException;
  */
 public final class SnapshotFileSource implements RevisionSource {
   private final Path path;
+  private final String name;
   private final boolean verified;
   private final Revision first;
 
-  private SnapshotFileSource(Path path, boolean verified, Revision first) {
+  private SnapshotFileSource(Path path, String name, boolean verified, Revision first) {
     this.path = path;
+    this.name = name;
     this.verified = verified;
     this.first = first;
   }
 
   /** Reads the file without checking it, with or without a trailer. */
   public SnapshotFileSource(Path path) {
-    this(path, false, EtcdDatabase.FIRST);
+    this(path, path.toString(), false, EtcdDatabase.FIRST);
   }
 
   /**
@@ -45,21 +47,26 @@ public final class SnapshotFileSource implements RevisionSource {
    * trailer is missing or does not match. See {@code BoltFile.verifyTrailer}.
    */
   public static SnapshotFileSource verified(Path path) {
-    return new SnapshotFileSource(path, true, EtcdDatabase.FIRST);
+    return new SnapshotFileSource(path, path.toString(), true, EtcdDatabase.FIRST);
   }
 
   /** Leaves out the rows before {@code first}. */
   static SnapshotFileSource from(Path path, Revision first) {
-    return new SnapshotFileSource(path, false, first);
+    return new SnapshotFileSource(path, path.toString(), false, first);
+  }
+
+  /** Returns this source under another name in errors, such as the archive that it came from. */
+  public SnapshotFileSource named(String shown) {
+    return new SnapshotFileSource(path, shown, verified, first);
   }
 
   @Override
   public RevisionStream openAtBase(Reason reason) throws IOException {
-    EtcdDatabase database = EtcdDatabase.open(path);
+    EtcdDatabase database = EtcdDatabase.open(path, name);
     try {
       Instant at = Files.getLastModifiedTime(path).toInstant();
       DatabaseStream stream = new DatabaseStream(database, at, reason, first);
-      return verified ? new VerifiedStream(stream, EtcdDatabase.open(path)) : stream;
+      return verified ? new VerifiedStream(stream, EtcdDatabase.open(path, name)) : stream;
     } catch (IOException | RuntimeException e) {
       database.close();
       throw e;

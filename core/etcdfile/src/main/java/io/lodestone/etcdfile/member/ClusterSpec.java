@@ -41,7 +41,7 @@ public record ClusterSpec(String token, List<MemberSpec> members) {
       if (!seen.add(value)) {
         throw new LodestoneException(
             "two members have the " + what + " " + value,
-            "give every member a name and peer URLs of its own");
+            "give every member its own name and peer URLs");
       }
     }
   }

@@ -129,7 +129,7 @@ public final class MemberDirectorySink implements RevisionSink {
     }
     if (dataDirs.isEmpty()) {
       throw new LodestoneException(
-          "no member was chosen to write a directory for", "the cluster's members are " + known);
+          "no member was selected to write a directory for", "the cluster's members are " + known);
     }
   }
 

@@ -107,7 +107,7 @@ public final class MemberDirectorySource implements RevisionSource {
   private RevisionStream openLogAlone(MemberLog log, Reason reason) throws IOException {
     LOG.atWarn()
         .addKeyValue("directory", snapDirectory)
-        .log("the member's database is missing; its log has every write, and is read alone");
+        .log("the member's database is missing; its WAL has every write, so only the WAL is read");
     StreamOrigin origin = new StreamOrigin(log.clusterId(), log.memberId(), "");
     BaseStart start = new BaseStart(origin, Instant.EPOCH, reason);
     EtcdDatabase database = emptyDatabase(start);
@@ -161,7 +161,7 @@ public final class MemberDirectorySource implements RevisionSource {
       return withHint
           .apply(
               failure.hint()
-                  + "; or restore the database alone, which ends at entry "
+                  + "; or restore only the database, which ends at entry "
                   + database.consistentIndex()
                   + " and revision "
                   + database.revision())
@@ -176,8 +176,9 @@ public final class MemberDirectorySource implements RevisionSource {
     Path database = snapDirectory.resolve("db");
     if (Files.exists(database) && !Files.isDirectory(walDirectory)) {
       throw new LodestoneException(
-              "the member's log is missing: " + walDirectory + " is not a directory",
-              "where it ran with --wal-dir, name that too; if that disk is lost, restore the database alone")
+              "the member's WAL is missing: " + walDirectory + " is not a directory",
+              "if it ran with --wal-dir, provide that directory too; if that disk is lost,"
+                  + " restore only the database")
           .remediedBy(MemberRemedy.NAME_WAL_DIRECTORY, new DatabaseAloneRemedy(database));
     }
   }
@@ -204,7 +205,7 @@ public final class MemberDirectorySource implements RevisionSource {
     }
     if (!Files.exists(database)) {
       throw new LodestoneException(
-          database + " does not exist", "name the data directory of an etcd member");
+          database + " does not exist", "specify the data directory of an etcd member");
     }
     throw new CorruptDataException(
         database
@@ -212,7 +213,7 @@ public final class MemberDirectorySource implements RevisionSource {
             + log.snapshotIndex()
             + ", and "
             + received.getFileName()
-            + " is not there",
+            + " is missing",
         "copy the whole directory, or use another member's");
   }
 

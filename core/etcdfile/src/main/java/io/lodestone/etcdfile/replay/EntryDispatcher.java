@@ -29,7 +29,7 @@ final class EntryDispatcher {
         case EntryConfChange -> visitor.confChange(ConfChange.parseFrom(entry.getData()));
         case EntryConfChangeV2 ->
             throw new UnsupportedFormatException(
-                "raft entry " + entry.getIndex() + " is a joint change of members",
+                "raft entry " + entry.getIndex() + " is a joint membership change",
                 "no etcd up to 3.7 writes one: use a newer Lodestone");
       }
     } catch (InvalidProtocolBufferException e) {

@@ -153,8 +153,8 @@ final class Evidence implements AutoCloseable {
   private int nextNumber() {
     if (witnesses.size() == FoundRows.MOST_WITNESSES) {
       throw new LodestoneException(
-          "a salvage takes " + FoundRows.MOST_WITNESSES + " databases and logs at most",
-          "name only the newest ones");
+          "a salvage accepts at most " + FoundRows.MOST_WITNESSES + " databases and logs",
+          "use only the newest ones");
     }
     witnesses.add(Witness.NONE);
     return witnesses.size() - 1;

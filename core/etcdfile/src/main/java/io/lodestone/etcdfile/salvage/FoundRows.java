@@ -141,7 +141,7 @@ final class FoundRows implements AutoCloseable {
               + KeyText.of(one.record().key())
               + " and another "
               + KeyText.of(other.record().key()),
-          "leave out what belongs to another cluster, or to the time before a restore");
+          "omit inputs from another cluster, or from before a restore");
     }
   }
 

@@ -2,6 +2,7 @@ package io.lodestone.etcdfile.salvage;
 
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LeaseId;
+import io.lodestone.api.Quantities;
 import io.lodestone.etcdfile.wal.MemberLog;
 import io.lodestone.revisions.RevisionSink;
 import io.lodestone.revisions.RevisionStream;
@@ -133,7 +134,7 @@ public final class Salvage implements AutoCloseable {
     if (revision == 1 && evidence.witnesses().stream().noneMatch(Witness::hasEnd)) {
       throw new CorruptDataException(
           "nothing can be salvaged: no input has a readable row",
-          "check that these are files of etcd v3, and add any older snapshot or backup");
+          "check that these are etcd v3 files, and add any older snapshot or backup");
     }
     try (MergedState state = evidence.merge(revision, doubts::doubt)) {
       Compaction compaction = revision > 1 ? new Compaction(revision, revision) : Compaction.NEVER;
@@ -191,7 +192,7 @@ public final class Salvage implements AutoCloseable {
     if (newest.isEmpty()) {
       warnings.add("users and roles are lost, so authentication is off");
     } else if (newest.get().revision() < revision) {
-      warnings.add("leases, users and roles are those of revision " + newest.get().revision());
+      warnings.add("leases, users and roles are as of revision " + newest.get().revision());
     }
     List<SideState> known = newest.flatMap(Witness::sideState).orElse(List.of());
     Set<LeaseId> unknown = new HashSet<>(needed);
@@ -201,7 +202,10 @@ public final class Salvage implements AutoCloseable {
       }
     }
     if (!unknown.isEmpty()) {
-      warnings.add(unknown.size() + " leases of keys are lost; they get a TTL of one hour");
+      warnings.add(
+          Quantities.count(
+                  unknown.size(), "lease that keys refer to is", "leases that keys refer to are")
+              + " lost; the TTL is set to one hour");
     }
     return Stream.<SideState>concat(
             unknown.stream().map(id -> new LeaseState(id, UNKNOWN_TTL_SECONDS, 0)), known.stream())

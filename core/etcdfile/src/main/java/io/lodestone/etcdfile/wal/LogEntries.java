@@ -43,7 +43,7 @@ public final class LogEntries implements AutoCloseable {
     }
     throw new CorruptDataException(
         reader.end().description() + ", though it could be read a moment ago",
-        "stop the member before its directory is read, and check the disk");
+        "stop the member before reading its directory, and check the disk");
   }
 
   /**

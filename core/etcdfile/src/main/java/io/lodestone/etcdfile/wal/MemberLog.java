@@ -59,7 +59,7 @@ public final class MemberLog {
     if (survey.metadata().isEmpty()) {
       throw new TruncatedDataException(
           walDirectory + " holds a log without its first record",
-          "the member never started completely, or the copy was cut; use another member's");
+          "the member never finished starting, or the copy is truncated; use another member's");
     }
     log.requireUnbroken(walDirectory);
     return log;
@@ -148,7 +148,7 @@ public final class MemberLog {
       LOG.atWarn()
           .addKeyValue("reason", end.description())
           .addKeyValue("lastEntry", lastIndex())
-          .log("the member's log ends with a torn write, which is left out");
+          .log("the member's log ends with a torn write, which is skipped");
     }
   }
 
@@ -162,7 +162,7 @@ public final class MemberLog {
       return other;
     }
     return other
-        + "; or give up the writes after entry "
+        + "; or discard the writes after entry "
         + survey.lastIndex()
         + ": in a copy of the directory, "
         + (endsInLastFile() ? "" : "delete the later WAL files, and ")
@@ -250,11 +250,13 @@ public final class MemberLog {
               + survey.unbrokenFrom()
               + " to "
               + survey.lastIndex()
-              + "; needed are "
+              + ", but "
               + (after + 1)
               + " to "
-              + upTo,
-          "database and log do not belong together, or the log lost its end; use another member's");
+              + upTo
+              + " are needed",
+          "the database and the log do not belong together, or the log is truncated; use"
+              + " another member's");
     }
     return new LogEntries(new WalReader(segments), survey, after, upTo);
   }
@@ -271,8 +273,8 @@ public final class MemberLog {
       List<Path> segments = named(directory);
       if (segments.isEmpty()) {
         throw new LodestoneException(
-            directory + " holds no WAL file",
-            "name the data directory of an etcd member, and its --wal-dir if it has one");
+            directory + " contains no WAL file",
+            "specify the data directory of an etcd member, and its --wal-dir if it has one");
       }
       for (int i = 1; i < segments.size(); i++) {
         if (sequence(segments.get(i)) != sequence(segments.get(i - 1)) + 1) {
@@ -296,7 +298,7 @@ public final class MemberLog {
     private static List<Path> list(Path directory) throws IOException {
       if (!Files.isDirectory(directory)) {
         throw new LodestoneException(
-            directory + " is not a directory", "name the data directory of an etcd member");
+            directory + " is not a directory", "specify the data directory of an etcd member");
       }
       try (Stream<Path> files = Files.list(directory)) {
         return files.toList();

@@ -12,8 +12,8 @@ record WalEnd(Path segment, long offset, Cause cause) {
   /** What is found in the place of a record. */
   enum Cause {
     END_OF_FILE("is missing"),
-    ZEROS("has zeros in the place of its length"),
-    CUT("reaches beyond the end of the file"),
+    ZEROS("has zeros instead of a length"),
+    CUT("extends beyond the end of the file"),
     UNWRITTEN_SECTOR("has a sector of zeros"),
     WRONG_CHECKSUM("has a wrong checksum"),
     TOO_LONG("claims more bytes than a record can have");

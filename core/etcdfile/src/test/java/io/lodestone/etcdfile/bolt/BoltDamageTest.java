@@ -40,7 +40,7 @@ class BoltDamageTest {
 
   @Test
   void aPageThatCallsItselfAnotherIsNamedWithItsOffset() {
-    assertDamage(bytes -> bytes.putLong(FIRST_LEAF, 77), "byte offset 8192 calls itself page 77");
+    assertDamage(bytes -> bytes.putLong(FIRST_LEAF, 77), "byte offset 8192 claims to be page 77");
   }
 
   @Test

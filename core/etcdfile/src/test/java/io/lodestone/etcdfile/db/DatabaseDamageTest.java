@@ -87,7 +87,7 @@ class DatabaseDamageTest {
     Path file = writeSnapshot();
     assertThatThrownBy(() -> new SnapshotFileSink(file, StoreImportOptions.EXACT))
         .isInstanceOf(LodestoneException.class)
-        .hasMessageContaining("exists already");
+        .hasMessageContaining("already exists");
   }
 
   @Test

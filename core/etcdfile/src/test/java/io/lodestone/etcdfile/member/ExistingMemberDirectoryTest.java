@@ -97,7 +97,7 @@ final class ExistingMemberDirectoryTest {
     assertThatThrownBy(() -> open(plan, Map.of()))
         .as("nobody's data are replaced")
         .isInstanceOf(LodestoneException.class)
-        .hasMessageContaining("exists already and is not empty");
+        .hasMessageContaining("already exists and is not empty");
   }
 
   @Test
@@ -108,12 +108,12 @@ final class ExistingMemberDirectoryTest {
     restore(plan, Map.of("m1", log));
     assertThat(plan.dataDir("m1").resolve("member/wal")).doesNotExist();
     assertServes(plan);
-    assertThatThrownBy(() -> open(plan, Map.of("m1", log))).hasMessageContaining("exists already");
+    assertThatThrownBy(() -> open(plan, Map.of("m1", log))).hasMessageContaining("already exists");
 
     ProgramRunner.run(List.of("rm", "-r", plan.dataDir("m1").toString()));
     assertThatThrownBy(() -> open(plan, Map.of("m1", log)))
         .as("the log of a member whose data are lost")
-        .hasMessageContaining(log + " exists already");
+        .hasMessageContaining(log + " already exists");
     assertThat(plan.dataDir("m1")).doesNotExist();
   }
 

@@ -368,7 +368,7 @@ class KilledMemberTest {
       CorruptDataException damage =
           catchThrowableOfType(CorruptDataException.class, () -> Directories.read(source));
       assertThat(damage).hasMessageContaining("records follow it");
-      assertThat(damage.hint()).contains("restore the database alone");
+      assertThat(damage.hint()).contains("restore only the database");
       file.setLength(Long.parseLong(damage.hint().replaceAll(".*truncate -s (\\d+) .*", "$1")));
     }
     assertThat(Directories.read(source).revision).isStrictlyBetween(1L, whole);

@@ -219,7 +219,7 @@ class RestoredClusterTest {
     assertThatThrownBy(
             () -> new MemberDirectorySink(cluster, Map.of("m1", taken), StoreImportOptions.EXACT))
         .isInstanceOf(LodestoneException.class)
-        .hasMessageContaining("exists already");
+        .hasMessageContaining("already exists");
     assertThat(folder).isDirectoryContaining(path -> path.equals(taken));
     assertThat(folder.toFile().list()).hasSize(1);
   }

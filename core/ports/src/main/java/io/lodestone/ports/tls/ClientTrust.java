@@ -41,11 +41,11 @@ final class ClientTrust extends X509ExtendedTrustManager {
     }
     if (!allowedNames.isEmpty()
         && allowedNames.stream().noneMatch(name -> CertificateNames.include(chain[0], name))) {
-      throw new CertificateException("the client's certificate names none of " + allowedNames);
+      throw new CertificateException("the client's certificate matches none of " + allowedNames);
     }
     if (!allowedCommonNames.isEmpty() && !allowedCommonNames.contains(commonName(chain[0]))) {
       throw new CertificateException(
-          "the common name of the client's certificate is none of " + allowedCommonNames);
+          "the common name of the client's certificate is not one of " + allowedCommonNames);
     }
   }
 

@@ -112,7 +112,7 @@ public final class ServerTls {
                 () ->
                     new InvalidConfigException(
                         "--cert-file " + certificate + " has no key",
-                        "name its key with --key-file"));
+                        "pass its key with --key-file"));
     return new KeyFiles(certificate, key);
   }
 

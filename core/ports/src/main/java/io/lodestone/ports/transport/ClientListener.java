@@ -162,7 +162,7 @@ public final class ClientListener implements AutoCloseable {
     server.shutdownNow();
     try {
       if (!server.awaitTermination(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-        LOG.atWarn().addKeyValue("url", url).log("some connections do not end; they are left");
+        LOG.atWarn().addKeyValue("url", url).log("some connections did not close; abandoning them");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

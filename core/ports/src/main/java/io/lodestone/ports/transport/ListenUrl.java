@@ -36,7 +36,7 @@ public record ListenUrl(boolean tls, String host, int port, Optional<Path> socke
     String file = Objects.requireNonNullElse(url.getAuthority(), "") + url.getPath();
     if (file.isEmpty()) {
       throw new InvalidConfigException(
-          "cannot listen on " + url + ": it names no file",
+          "cannot listen on " + url + ": it has no file name",
           "write it as unix:///run/lodestone.sock");
     }
     return new ListenUrl(tls, "", 0, Optional.of(Path.of(file)));
@@ -60,7 +60,8 @@ public record ListenUrl(boolean tls, String host, int port, Optional<Path> socke
   LodestoneException refused(Throwable cause) {
     return new LodestoneException(
         "cannot listen on " + this + ": " + cause.getMessage(),
-        "is it in use, or not an address of this host? stop what has it, or choose another URL",
+        "the port may be in use, or the address may not belong to this host; stop the"
+            + " process that uses it, or choose another URL",
         cause);
   }
 

@@ -22,7 +22,8 @@ public final class DurableFiles {
   public static void requireAbsent(Path target) {
     if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
       throw new LodestoneException(
-          target + " exists already", "choose another path, or move what is there out of the way");
+          target + " already exists",
+          "choose another path, or move the existing data out of the way");
     }
   }
 

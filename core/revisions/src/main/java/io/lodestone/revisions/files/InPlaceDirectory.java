@@ -72,8 +72,8 @@ public final class InPlaceDirectory {
   /** The failure that {@code target} is not free. */
   public static LodestoneException taken(Path target) {
     return new LodestoneException(
-        target + " exists already" + (Files.isDirectory(target) ? " and is not empty" : ""),
-        "choose another path, or move what is there out of the way");
+        target + " already exists" + (Files.isDirectory(target) ? " and is not empty" : ""),
+        "choose another path, or move the existing data out of the way");
   }
 
   /** Whether {@code directory} contains the incomplete result of an earlier run. */
@@ -91,8 +91,8 @@ public final class InPlaceDirectory {
       if (!Files.isSameFile(other, scratch.path())) {
         scratch.close();
         throw new LodestoneException(
-            "another process writes to " + directory,
-            "let it end; if there is none, delete " + other);
+            "another process is writing to " + directory,
+            "wait for it to finish; if there is no such process, delete " + other);
       }
     }
     return scratch;

@@ -1,5 +1,6 @@
 package io.lodestone.revisions.files;
 
+import io.lodestone.api.FailureText;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
@@ -72,12 +73,12 @@ public final class PrivateFiles {
     }
     try {
       view.setPermissions(Files.isDirectory(path) ? DIRECTORY : FILE);
-      LOG.atInfo().addKeyValue("path", path).log("closed to other users");
+      LOG.atInfo().addKeyValue("path", path).log("removed other users' access");
     } catch (IOException e) {
       LOG.atWarn()
           .addKeyValue("path", path)
-          .addKeyValue("reason", e.getMessage())
-          .addKeyValue("hint", "let its owner do it: chmod -R go= " + path)
+          .addKeyValue("reason", FailureText.reason(e))
+          .addKeyValue("hint", "have its owner run: chmod -R go= " + path)
           .log("every user of this machine can read what is stored here");
     }
   }

@@ -84,9 +84,9 @@ public record UnpackedNativeLibrary(URL resource, long sizeBytes, long crc, Stri
       loader.accept(unpacked);
     } catch (UnsatisfiedLinkError e) {
       throw new LodestoneException(
-          "the system does not take a native library: " + e.getMessage(),
-          "where the directory is mounted noexec, name another with -Djava.io.tmpdir=DIR,"
-              + " as in LODESTONE_JAVA_OPTS",
+          "cannot load a native library: " + e.getMessage(),
+          "if the directory is mounted noexec, choose another with -Djava.io.tmpdir=DIR,"
+              + " for example in LODESTONE_JAVA_OPTS",
           e);
     }
   }

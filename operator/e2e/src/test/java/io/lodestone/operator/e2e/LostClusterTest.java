@@ -206,8 +206,8 @@ final class LostClusterTest {
           "EtcdRestore", "mistyped", "cluster: etcd, backup: etcd, keys: {prefixes: [/stedy/]}");
       RestoreResource waiting = here.awaitReason(RestoreResource.class, "running", "RestoreFailed");
       assertThat(TestNamespace.message(waiting))
-          .containsPattern("it has \\d+ keys")
-          .contains("tries again");
+          .containsPattern("it has \\d+ key")
+          .contains("keeps retrying");
       assertThat(waiting.getStatus().phase).isEqualTo(RestorePhase.PENDING);
       RestoreResource failed = here.awaitReason(RestoreResource.class, "mistyped", "RestoreFailed");
       assertThat(TestNamespace.message(failed)).contains("no key begins with /stedy/");

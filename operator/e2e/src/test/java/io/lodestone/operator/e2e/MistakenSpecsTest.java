@@ -24,17 +24,17 @@ final class MistakenSpecsTest {
       quoteCharacter = '"',
       textBlock =
           """
-          EtcdCluster   | loginSecret: root                                       | give one of endpoints
-          EtcdCluster   | endpoints: [a], service: {name: b}                      | give one of endpoints
+          EtcdCluster   | loginSecret: root                                       | set exactly one of endpoints
+          EtcdCluster   | endpoints: [a], service: {name: b}                      | set exactly one of endpoints
           EtcdCluster   | kubeadm: true                                           | needs tls
           EtcdCluster   | statefulSet: {name: a, members: 2}                      | 0, 1, 3, 5 or 7
           EtcdCluster   | endpoints: [a], loginSecret: ../other/root              | spec.loginSecret
           EtcdBackup    | cluster: a                                              | spec.repository: Required
           EtcdBackup    | cluster: a, repository: {address: /tmp, credentialsSecret: b} | must begin with s3://
-          EtcdBackup    | cluster: a, schedules: {expire: '@daily'}, repository: {address: 's3://a', credentialsSecret: b} | only work together
+          EtcdBackup    | cluster: a, schedules: {expire: '@daily'}, repository: {address: 's3://a', credentialsSecret: b} | must be set together
           EtcdRestore   | cluster: a                                              | one of backup and repository
-          EtcdRestore   | cluster: a, backup: b, toRevision: 5, toTime: yesterday | exclude each other
-          EtcdRestore   | cluster: a, backup: b, keys: {overwrite: true}          | give names or prefixes
+          EtcdRestore   | cluster: a, backup: b, toRevision: 5, toTime: yesterday | cannot both be set
+          EtcdRestore   | cluster: a, backup: b, keys: {overwrite: true}          | set names or prefixes
           EtcdReplica   | cluster: a, replicas: -1                                | spec.replicas
           EtcdMigration | source: a, destination: a                               | must differ
           EtcdMigration | source: a, destination: b, finish: true                 | finish comes after cutover

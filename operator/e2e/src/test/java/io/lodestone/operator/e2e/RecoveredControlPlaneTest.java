@@ -37,7 +37,7 @@ final class RecoveredControlPlaneTest {
   private static final Logger LOG = LoggerFactory.getLogger(RecoveredControlPlaneTest.class);
   private static final String PKI = "/etc/kubernetes/pki/etcd/";
   private static final List<String> STEPS =
-      List.of("restoring", "stopping", "exchanging", "starting", "waiting", "proving");
+      List.of("restoring", "stopping", "swapping", "starting", "waiting", "verifying");
 
   @TempDir Path folder;
 

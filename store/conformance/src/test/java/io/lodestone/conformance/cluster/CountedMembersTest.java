@@ -87,7 +87,7 @@ final class CountedMembersTest {
       members.start(2);
       await().atMost(TIMEOUT).until(() -> !members.isAlive(2));
       assertThat(Files.readString(folder.resolve("m2.log")))
-          .doesNotContain("this member can take no more part");
+          .doesNotContain("this member can no longer participate");
       assertTakesWrites(members);
     }
   }

@@ -143,7 +143,7 @@ public final class Compactor implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (IOException | RuntimeException e) {
-      LOG.atError().setCause(e).log("compaction stopped; it continues after the next start");
+      LOG.atError().setCause(e).log("compaction stopped; it resumes after the next start");
       failure = Optional.of(e);
       waiting.values().forEach(done -> done.completeExceptionally(e));
     }
@@ -182,7 +182,7 @@ public final class Compactor implements AutoCloseable {
         return;
       } catch (DiskFullException e) {
         if (!reported) {
-          LOG.atWarn().setCause(e).log("compaction waits for free disk space");
+          LOG.atWarn().setCause(e).log("compaction is waiting for free disk space");
           reported = true;
         }
         Thread.sleep(POLL_FREE_SPACE_MILLIS);

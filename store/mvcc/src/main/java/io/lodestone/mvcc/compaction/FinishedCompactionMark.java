@@ -25,7 +25,7 @@ public final class FinishedCompactionMark {
   private static long decode(ByteString row) {
     if (row.size() != Long.BYTES) {
       throw new CorruptDataException(
-          "the mark of the last compaction has " + row.size() + " bytes",
+          "the marker of the last compaction has " + row.size() + " bytes",
           "check the disk; restore this data directory from a backup");
     }
     return row.asReadOnlyByteBuffer().getLong();

@@ -79,7 +79,9 @@ public final class SingleMemberWriter implements AutoCloseable {
     try {
       engine.openRedoLog();
     } catch (IOException e) {
-      LOG.atWarn().setCause(e).log("cannot create the redo log; writes are as safe, but slower");
+      LOG.atWarn()
+          .setCause(e)
+          .log("cannot create the redo log; writes are just as safe, but slower");
     }
   }
 
@@ -87,7 +89,7 @@ public final class SingleMemberWriter implements AutoCloseable {
     try {
       engine.removeRedoLog();
     } catch (IOException e) {
-      LOG.atWarn().setCause(e).log("cannot remove the redo log; the next start does that");
+      LOG.atWarn().setCause(e).log("cannot remove the redo log; the next start will remove it");
     }
   }
 
@@ -148,7 +150,7 @@ public final class SingleMemberWriter implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (IOException | RuntimeException e) {
-      LOG.atError().setCause(e).log("cannot write; the store takes no more proposals");
+      LOG.atError().setCause(e).log("cannot write; the store no longer accepts proposals");
       failure.complete(e);
     } finally {
       stopping = true;
@@ -160,7 +162,7 @@ public final class SingleMemberWriter implements AutoCloseable {
   /** Writes the applied state again until that succeeds. */
   private void awaitFreeSpace() throws IOException, InterruptedException {
     LOG.atError()
-        .addKeyValue("hint", "free space on the disk of the data directory; writes then continue")
+        .addKeyValue("hint", "free up space on the data directory's disk; writes then resume")
         .log("the disk is full; writes are refused, reads continue");
     while (engine.diskFull()) {
       failWaiting(ErrorCode.DISK_FULL);
@@ -254,7 +256,7 @@ public final class SingleMemberWriter implements AutoCloseable {
 
   private static StoreException failure(Exception cause) {
     return new StoreException(
-        ErrorCode.STOPPED, ErrorCode.STOPPED.text(), "see the log of the server", cause);
+        ErrorCode.STOPPED, ErrorCode.STOPPED.text(), "see the server's log", cause);
   }
 
   private void failWaiting(ErrorCode reason) {

@@ -49,7 +49,7 @@ public record AppliedState(
   private static AppliedState decode(ByteString row) {
     if (row.size() != LENGTH) {
       throw new CorruptDataException(
-          "the standing of the store has " + row.size() + " bytes instead of " + LENGTH,
+          "the store's applied state has " + row.size() + " bytes instead of " + LENGTH,
           "check the disk; restore this data directory from a backup");
     }
     ByteBuffer in = row.asReadOnlyByteBuffer();

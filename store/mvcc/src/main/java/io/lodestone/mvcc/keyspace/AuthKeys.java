@@ -44,7 +44,7 @@ public final class AuthKeys {
       }
     }
     throw new CorruptDataException(
-        "an auth row is of no bucket that is known",
+        "an auth row belongs to an unknown bucket",
         "check the disk; restore this data directory from a backup");
   }
 }

@@ -99,7 +99,7 @@ public final class CurrentKeyValue {
         .orElseThrow(
             () ->
                 new CorruptDataException(
-                    "the row of revision " + at + ", which a key names, is missing",
+                    "the row of revision " + at + ", which a key refers to, is missing",
                     "check the disk; restore this data directory from a backup"));
   }
 

@@ -43,7 +43,7 @@ public final class EngineFormat {
               + directory
               + " has the format \""
               + found.get().toStringUtf8()
-              + "\"; this version knows those up to \""
+              + "\"; this version supports formats up to \""
               + WITH_REDO_LOG.toStringUtf8()
               + "\"",
           "use the version that wrote it, or a newer one");
@@ -78,7 +78,7 @@ public final class EngineFormat {
       try (Cursor cursor = store.latest().from(family, ByteString.EMPTY)) {
         if (cursor.next()) {
           throw new CorruptDataException(
-              "the store in " + directory + " holds data but does not name its format",
+              "the store in " + directory + " holds data but has no format marker",
               "check the disk; restore this data directory from a backup");
         }
       }

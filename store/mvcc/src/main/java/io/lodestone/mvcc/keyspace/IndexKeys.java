@@ -113,7 +113,7 @@ public final class IndexKeys {
 
   private static CorruptDataException damaged(ByteString indexKey) {
     return new CorruptDataException(
-        "an index key of " + indexKey.size() + " bytes is not of its form",
+        "an index key of " + indexKey.size() + " bytes is malformed",
         "check the disk; restore this data directory from a backup");
   }
 }

@@ -30,12 +30,12 @@ final class CompactionFailureListener extends AbstractEventListener {
     }
     String hint =
         status.getSubCode() == Status.SubCode.NoSpace
-            ? "leave as much free space as the store takes"
+            ? "keep as much space free as the store uses"
             : "check the disk";
     LOG.atWarn()
         .addKeyValue("status", status.getCodeString())
         .addKeyValue("hint", hint)
-        .log("cannot merge table files; reads take longer until it succeeds");
+        .log("cannot merge table files; reads are slower until this succeeds");
   }
 
   private synchronized boolean isTime() {

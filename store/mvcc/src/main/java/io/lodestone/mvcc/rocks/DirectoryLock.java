@@ -54,7 +54,7 @@ public final class DirectoryLock implements AutoCloseable {
   private static LodestoneException held(Path directory, OverlappingFileLockException cause) {
     return new LodestoneException(
         "the data directory " + directory + " is in use by another store",
-        "stop the process that holds it, or give this one a directory of its own",
+        "stop the process that holds it, or give this one its own directory",
         cause);
   }
 

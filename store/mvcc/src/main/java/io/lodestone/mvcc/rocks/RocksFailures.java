@@ -43,9 +43,9 @@ final class RocksFailures {
 
   private static CorruptDataException corrupt(String what, RocksDBException e) {
     return new CorruptDataException(
-        what + " met damaged data: " + e.getMessage(),
-        "check the disk; replace this data directory by a restore from a backup, or by another"
-            + " member's data",
+        what + " found damaged data: " + e.getMessage(),
+        "check the disk; replace this data directory with a restore from a backup, or"
+            + " with another member's data",
         e);
   }
 }

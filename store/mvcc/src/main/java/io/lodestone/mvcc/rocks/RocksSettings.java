@@ -28,7 +28,7 @@ public record RocksSettings(long cacheBytes, Use use) {
   public RocksSettings {
     if (cacheBytes < LEAST_CACHE) {
       throw new IllegalArgumentException(
-          "a cache of " + cacheBytes + " bytes is below the least of " + LEAST_CACHE);
+          "a cache of " + cacheBytes + " bytes is below the minimum of " + LEAST_CACHE);
     }
   }
 

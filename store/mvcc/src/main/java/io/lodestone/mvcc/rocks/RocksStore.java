@@ -175,7 +175,7 @@ public final class RocksStore implements AutoCloseable {
     try (IngestExternalFileOptions options = new IngestExternalFileOptions().setMoveFiles(true)) {
       db.ingestExternalFile(handle(family), files.stream().map(Path::toString).toList(), options);
     } catch (RocksDBException e) {
-      throw RocksFailures.checked("taking in " + files.size() + " table files", e);
+      throw RocksFailures.checked("ingesting " + files.size() + " table files", e);
     }
   }
 

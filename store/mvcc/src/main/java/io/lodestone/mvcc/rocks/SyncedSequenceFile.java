@@ -54,7 +54,7 @@ final class SyncedSequenceFile {
             + " rows that were synced to disk",
         "check the disk, and restore from a backup into an empty directory; or delete "
             + witness
-            + " to go on without the newest writes");
+            + " to continue without the newest writes");
   }
 
   /** Returns 0 if the file is missing, or if a crash came before it was on disk. */

@@ -107,7 +107,7 @@ public final class EngineSink implements RevisionSink {
     if (committed || order.inBase() || complete == 0) {
       throw new LodestoneException(
           "the stream ended before its base was complete; nothing was written",
-          "read the source again from its beginning");
+          "read the source again from the beginning");
     }
     rows.finish(complete, lastRow > complete, nonKeyRows, rules);
     rows.close();

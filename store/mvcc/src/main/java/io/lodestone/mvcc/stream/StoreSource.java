@@ -32,7 +32,7 @@ public final class StoreSource implements RevisionSource {
   public RevisionStream openAtBase(Reason reason) throws IOException {
     if (!Files.isDirectory(directory)) {
       throw new LodestoneException(
-          "there is no store in " + directory, "name the data directory of a store");
+          "there is no store in " + directory, "specify the data directory of a store");
     }
     Instant at = Files.getLastModifiedTime(directory).toInstant();
     RocksStore store = RocksStore.open(directory, SETTINGS);

@@ -204,7 +204,7 @@ public final class WatchHub implements ChangeListener, AutoCloseable {
     try {
       return watcher.sink().offer(events);
     } catch (RuntimeException e) {
-      LOG.atError().setCause(e).log("a watcher could not be told and has ended");
+      LOG.atError().setCause(e).log("could not notify a watcher, so it was cancelled");
       remove(watcher);
       return true;
     }
@@ -278,7 +278,7 @@ public final class WatchHub implements ChangeListener, AutoCloseable {
       LOG.atWarn()
           .addKeyValue("from", head + 1)
           .addKeyValue("to", revision)
-          .log("watchers cannot keep up with changes and read them from history");
+          .log("watchers cannot keep up with changes, and are catching up from history");
     }
     unsync(revision);
   }
@@ -379,7 +379,7 @@ public final class WatchHub implements ChangeListener, AutoCloseable {
 
   private void fail(Collection<Watcher> watchers, Exception cause) {
     reading = false;
-    LOG.atError().setCause(cause).log("history cannot be read; its watchers end");
+    LOG.atError().setCause(cause).log("history cannot be read; cancelling its watchers");
     for (Watcher watcher : watchers) {
       if (watcher.phase != Phase.GONE) {
         remove(watcher);

@@ -157,7 +157,7 @@ final class WatchInbox implements AutoCloseable {
         return;
       } catch (RuntimeException e) {
         // The failure of one sink must not affect the others.
-        LOG.atError().setCause(e).log("a watcher could not be told");
+        LOG.atError().setCause(e).log("could not notify a watcher");
       }
     }
   }

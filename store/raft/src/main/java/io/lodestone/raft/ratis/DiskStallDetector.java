@@ -43,8 +43,9 @@ final class DiskStallDetector {
       membership.stepDown();
       LOG.atError()
           .addKeyValue("waitedSeconds", timeout.toSeconds())
-          .addKeyValue("hint", "look at the disk of the data directory; another member will lead")
-          .log("the disk takes no more of the log; this leader steps down");
+          .addKeyValue(
+              "hint", "check the data directory's disk; another member will take over as leader")
+          .log("log writes to the disk have stalled; this leader is stepping down");
     }
   }
 }

@@ -65,7 +65,7 @@ final class ElectionRpc implements GrpcServices {
       throws IOException {
     RaftPeer peer = peers.get(RaftPeerId.valueOf(header.getReplyId()));
     if (peer == null) {
-      throw new IOException("nobody knows where " + header.getReplyId().toStringUtf8() + " is");
+      throw new IOException("the address of " + header.getReplyId().toStringUtf8() + " is unknown");
     }
     try {
       return calls.call(Peers.peer(peer), method, request, timeout).get();

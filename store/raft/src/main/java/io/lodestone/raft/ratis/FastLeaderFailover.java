@@ -102,7 +102,7 @@ final class FastLeaderFailover {
     try {
       logFailure(CompletableFuture.runAsync(() -> succeed(lost), executor));
     } catch (RejectedExecutionException e) {
-      LOG.atDebug().setCause(e).log("this member is being closed, and elects nobody");
+      LOG.atDebug().setCause(e).log("this member is shutting down, and does not vote");
     }
   }
 
@@ -217,7 +217,7 @@ final class FastLeaderFailover {
     LOG.atInfo()
         .addArgument(Long.toHexString(lost.leader().id()))
         .addArgument(lost.term())
-        .log("the process of {}, the leader of term {}, has ended; this member starts an election");
+        .log("the process of {}, the leader of term {}, has exited; starting an election");
     try {
       membership.succeed(lost.leader().id(), self.last());
     } catch (IOException e) {

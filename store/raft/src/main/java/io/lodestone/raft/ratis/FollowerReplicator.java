@@ -463,7 +463,7 @@ final class FollowerReplicator extends LogAppenderBase {
       LOG.atWarn()
           .addKeyValue("member", Long.toHexString(member))
           .addKeyValue("cause", cause.toString())
-          .log("a member cannot be reached; it is tried again");
+          .log("cannot reach a member; retrying");
     }
   }
 
@@ -471,7 +471,9 @@ final class FollowerReplicator extends LogAppenderBase {
     getFollower().updateLastRpcResponseTime();
     if (!reachable) {
       reachable = true;
-      LOG.atInfo().addKeyValue("member", Long.toHexString(member)).log("a member answers again");
+      LOG.atInfo()
+          .addKeyValue("member", Long.toHexString(member))
+          .log("a member is reachable again");
     }
   }
 
@@ -500,7 +502,7 @@ final class FollowerReplicator extends LogAppenderBase {
           LOG.atWarn()
               .addKeyValue("follower", follower.getName())
               .addKeyValue("result", reply.getResult())
-              .log("a follower does not take a checkpoint");
+              .log("a follower did not accept a checkpoint");
     }
   }
 
@@ -537,8 +539,8 @@ final class FollowerReplicator extends LogAppenderBase {
             .addKeyValue("acknowledged", matchIndex)
             .addKeyValue("next", nextIndex)
             .log(
-                "a member has lost entries of the log that it had acknowledged: its data directory"
-                    + " is an old copy, or damaged; remove the member, and add it again");
+                "a member has lost log entries that it had acknowledged: its data directory is"
+                    + " an old copy, or damaged; remove the member, and add it again");
       }
     }
 

@@ -42,7 +42,7 @@ final class InitialLog {
   static void write(Path directory, List<RaftPeer> voters) throws IOException {
     if (isUsed(directory.resolve(RaftStorageDirectory.CURRENT_DIR_NAME))) {
       throw new IOException(
-          directory.getParent() + " has a log, and no file that says up to where it is applied");
+          directory.getParent() + " has a log, but no file that records how far it is applied");
     }
     DirectorySync.delete(directory);
     Path current = format(directory);

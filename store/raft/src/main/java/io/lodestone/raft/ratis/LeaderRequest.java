@@ -67,7 +67,7 @@ final class LeaderRequest {
 
   private CompletableFuture<Void> ask(LeaderCall errand) {
     if (closed) {
-      return failed(Reason.STOPPED, "this member takes no more part");
+      return failed(Reason.STOPPED, "this member has stopped participating");
     }
     LeaderAddress route = leader.get();
     if (route instanceof LeaderAddress.Here) {
@@ -76,7 +76,7 @@ final class LeaderRequest {
     if (route instanceof LeaderAddress.There there && calls.mayReach(there.leader())) {
       return errand.there().apply(there.leader()).thenApply(answer -> null);
     }
-    return failed(Reason.NO_LEADER, "nobody is known to lead");
+    return failed(Reason.NO_LEADER, "no leader is known");
   }
 
   private static CompletableFuture<Void> failed(Reason reason, String message) {

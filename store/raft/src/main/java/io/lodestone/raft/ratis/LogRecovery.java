@@ -112,7 +112,7 @@ final class LogRecovery {
             + (scan.lastIndex() + 1)
             + " at byte offset "
             + scan.intactBytes()
-            + " cannot be read, though "
+            + " cannot be read, although "
             + evidence);
   }
 

@@ -152,7 +152,7 @@ final class RaftReconfiguration {
             callIds.incrementAndGet(),
             SHORTEN_MILLIS,
             1);
-    logFailure(outcome(server.snapshotManagementAsync(request)), "the log was not shortened");
+    logFailure(outcome(server.snapshotManagementAsync(request)), "the log was not truncated");
   }
 
   private static CompletableFuture<Void> outcome(CompletableFuture<RaftClientReply> replied) {

@@ -275,7 +275,7 @@ public final class RatisConsensus<R> implements Consensus<R> {
       throw new IOException(
           "the state has "
               + state.appliedIndex()
-              + " commands, and the log begins only behind command "
+              + " commands, but the log begins only after command "
               + stored.get().commands());
     }
     return stored.get();
@@ -374,9 +374,9 @@ public final class RatisConsensus<R> implements Consensus<R> {
   public CompletableFuture<R> propose(ByteBuffer command) {
     AwaitedCommand<R> proposed = answers.expect(command, deadline(), batcher::again);
     if (stopped.get()) {
-      answers.fail(proposed, Reason.STOPPED, "this member takes no more part");
+      answers.fail(proposed, Reason.STOPPED, "this member has stopped participating");
     } else if (!batcher.offer(proposed)) {
-      answers.fail(proposed, Reason.TOO_MANY_REQUESTS, "too many proposals wait");
+      answers.fail(proposed, Reason.TOO_MANY_REQUESTS, "too many proposals are pending");
     }
     return proposed.answer();
   }
@@ -524,12 +524,12 @@ public final class RatisConsensus<R> implements Consensus<R> {
     if (!stopped.compareAndSet(false, true)) {
       return;
     }
-    answers.failAll(Reason.STOPPED, "this member takes no more part");
+    answers.failAll(Reason.STOPPED, "this member has stopped participating");
     reads.close();
     atLeader.close();
     if (!closed.get()) {
       cause.ifPresentOrElse(
-          thrown -> LOG.atError().setCause(thrown).log("this member can take no more part"),
+          thrown -> LOG.atError().setCause(thrown).log("this member can no longer participate"),
           () -> LOG.atWarn().log("this member was removed from its cluster"));
       transfers.execute(() -> listener.stopped(cause));
     }
@@ -621,7 +621,7 @@ public final class RatisConsensus<R> implements Consensus<R> {
         // This member is being closed. Thrown further, the exception would end Ratis' updater, for
         // which the
         // closing waits; the log is shortened in the next run.
-        LOG.atDebug().setCause(e).log("the log is not shortened any more");
+        LOG.atDebug().setCause(e).log("the log is no longer being truncated");
       }
     }
 
@@ -691,7 +691,7 @@ public final class RatisConsensus<R> implements Consensus<R> {
     private CompletableFuture<byte[]> ifLeading(Supplier<CompletableFuture<Void>> work) {
       if (!division.leads()) {
         return CompletableFuture.failedFuture(
-            new ConsensusException(Reason.NO_LEADER, "this member does not lead"));
+            new ConsensusException(Reason.NO_LEADER, "this member is not the leader"));
       }
       return work.get().thenApply(nothing -> PeerMethods.NOTHING);
     }

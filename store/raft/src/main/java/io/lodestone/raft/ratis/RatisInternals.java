@@ -35,9 +35,9 @@ final class RatisInternals {
       throw new IOException(
           "Apache Ratis "
               + release
-              + " is on the class path, but clusters were tested with "
+              + " is on the class path, but clusters were tested only with "
               + TESTED
-              + " only: let your project use that version of org.apache.ratis");
+              + ": use that version of org.apache.ratis in your project");
     }
   }
 

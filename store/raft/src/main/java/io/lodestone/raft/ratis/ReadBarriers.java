@@ -114,7 +114,7 @@ final class ReadBarriers {
           .thenApply(answer -> ByteBuffer.wrap(answer).getLong());
     }
     return CompletableFuture.failedFuture(
-        new ConsensusException(Reason.NO_LEADER, "nobody is known to lead"));
+        new ConsensusException(Reason.NO_LEADER, "no leader is known"));
   }
 
   /**
@@ -141,6 +141,6 @@ final class ReadBarriers {
   private void stop(Barrier barrier) {
     open.remove(barrier);
     barrier.passed.completeExceptionally(
-        new ConsensusException(Reason.STOPPED, "this member takes no more part"));
+        new ConsensusException(Reason.STOPPED, "this member has stopped participating"));
   }
 }

@@ -59,7 +59,8 @@ final class ReadIndex {
   }
 
   private static ConsensusException deposed() {
-    return new ConsensusException(Reason.NO_LEADER, "this member does not lead, or not any more");
+    return new ConsensusException(
+        Reason.NO_LEADER, "this member is not the leader, or no longer is");
   }
 
   /** One round in progress. */

@@ -46,7 +46,7 @@ final class StateSnapshotReader {
 
   private ByteBuffer next(Iterator<byte[]> messages) throws IOException {
     if (!messages.hasNext()) {
-      throw new IOException("the checkpoint ends too soon");
+      throw new IOException("the checkpoint is truncated");
     }
     byte[] message = messages.next();
     ByteBuffer buffer = ByteBuffer.wrap(message);
@@ -56,7 +56,7 @@ final class StateSnapshotReader {
     if (message[0] != StateSnapshotWriter.END) {
       crc.update(message);
     } else if (message.length != 1 + Long.BYTES || buffer.getLong(1) != crc.getValue()) {
-      throw new IOException("the checkpoint was damaged on its way");
+      throw new IOException("the checkpoint was damaged in transit");
     }
     return buffer;
   }

@@ -167,7 +167,7 @@ final class StateSnapshotTransfers {
       if (member.isCancelled()) {
         LOG.atWarn()
             .addKeyValue("member", Long.toHexString(id))
-            .log("a member broke off while it took over the state; its log may say why");
+            .log("a member failed while installing the checkpoint; its log may say why");
       } else {
         LOG.atWarn().setCause(e).log("cannot send a checkpoint to a member");
         member.onError(PeerService.status(e).asRuntimeException());
@@ -218,7 +218,7 @@ final class StateSnapshotTransfers {
       return new Checkpoint(place, position);
     } catch (IOException e) {
       discard(place);
-      throw new UncheckedIOException("cannot take over the leader's state: " + e.getMessage(), e);
+      throw new UncheckedIOException("cannot install the leader's state: " + e.getMessage(), e);
     } catch (StatusRuntimeException e) {
       discard(place);
       throw new ConsensusException(Reason.NO_PROGRESS, "cannot fetch the leader's checkpoint", e);

@@ -17,6 +17,6 @@ final class RatisInternalsTest {
     assertThatThrownBy(() -> RatisInternals.requireTested("3.4.0"))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("Apache Ratis 3.4.0")
-        .hasMessageContaining("let your project use that version");
+        .hasMessageContaining("use that version");
   }
 }

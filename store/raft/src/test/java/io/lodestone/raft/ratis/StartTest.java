@@ -147,7 +147,7 @@ class StartTest {
   }
 
   private static boolean tellsOfLoss(ILoggingEvent event) {
-    return event.getLevel() == Level.ERROR && event.getMessage().contains("has lost entries");
+    return event.getLevel() == Level.ERROR && event.getMessage().contains("has lost log entries");
   }
 
   private static void copyTree(Path from, Path to) throws IOException {

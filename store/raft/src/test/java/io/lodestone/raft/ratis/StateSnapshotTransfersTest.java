@@ -172,12 +172,12 @@ class StateSnapshotTransfersTest {
     Iterator<byte[]> cut = messages.subList(0, messages.size() - 1).iterator();
     assertThatThrownBy(() -> new StateSnapshotReader(directory.resolve("cut")).read(cut))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("too soon");
+        .hasMessageContaining("is truncated");
     messages.get(4)[100]++;
     assertThatThrownBy(
             () -> new StateSnapshotReader(directory.resolve("damaged")).read(messages.iterator()))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("damaged on its way");
+        .hasMessageContaining("damaged in transit");
   }
 
   @Test

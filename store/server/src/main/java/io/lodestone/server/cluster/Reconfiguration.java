@@ -97,7 +97,7 @@ public final class Reconfiguration implements PeerProgress {
 
   private static void logOutcome(List<Peer> wanted, Throwable failure) {
     if (failure == null) {
-      LOG.atInfo().addKeyValue("peers", wanted).log("consensus has new members");
+      LOG.atInfo().addKeyValue("peers", wanted).log("the Raft membership has changed");
       return;
     }
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;

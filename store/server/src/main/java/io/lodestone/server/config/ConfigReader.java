@@ -101,7 +101,7 @@ final class ConfigReader {
     if (values.isSet(Flags.LISTEN_CLIENT_URLS) && !values.isSet(Flags.ADVERTISE_CLIENT_URLS)) {
       throw new InvalidConfigException(
           "--advertise-client-urls is required when --listen-client-urls is set explicitly",
-          "say under which URLs clients reach this member");
+          "specify the URLs at which clients reach this member");
     }
   }
 
@@ -146,7 +146,7 @@ final class ConfigReader {
       if (!address && url.getScheme().startsWith("http")) {
         throw new InvalidConfigException(
             "expected IP in URL for binding (" + url + ")",
-            "--" + flag.name() + " takes addresses of this machine, or 0.0.0.0 for all");
+            "--" + flag.name() + " takes this machine's IP addresses, or 0.0.0.0 for all");
       }
     }
     return urls;
@@ -230,7 +230,7 @@ final class ConfigReader {
           unused(
               values,
               clientsShow,
-              "clients show no certificates",
+              "client certificates are not required",
               Flags.TRUSTED_CA_FILE,
               Flags.CLIENT_CRL_FILE,
               Flags.CLIENT_CERT_ALLOWED_HOSTNAME));
@@ -238,7 +238,7 @@ final class ConfigReader {
           unused(
               values,
               peersShow,
-              "members show no certificates",
+              "peer certificates are not required",
               Flags.PEER_TRUSTED_CA_FILE,
               Flags.PEER_CRL_FILE,
               Flags.PEER_CERT_ALLOWED_HOSTNAME,

@@ -87,7 +87,7 @@ final class FlagValues {
         FeatureGates.read(value, this);
       }
       if (set.putIfAbsent(flag.name(), value) != null) {
-        notices.add(where + " is ignored: the command line says otherwise");
+        notices.add(where + " is ignored: the command line overrides it");
       } else if (flag.use() == Flag.Use.POINTLESS) {
         notices.add("--" + flag.name() + " has no effect here: " + flag.help());
       }
@@ -139,11 +139,11 @@ final class FlagValues {
 
     private static final Map<String, String> POINTLESS =
         Map.of(
-            "StopGRPCServiceOnDefrag", "defragmentation stops nobody",
+            "StopGRPCServiceOnDefrag", "defragmentation does not block requests",
             "TxnModeWriteWithSharedBuffer", "there is no such buffer",
-            "SetMemberLocalAddr", "the peer protocol is the raft library's",
-            "FastLeaseKeepAlive", "a lease is renewed without waiting for the log",
-            "PriorityRequest", "what expires a lease waits for nobody",
+            "SetMemberLocalAddr", "the Raft library provides the peer protocol",
+            "FastLeaseKeepAlive", "lease renewals do not wait for the log",
+            "PriorityRequest", "lease expiry never has to wait",
             "AllAlpha", "name each feature",
             "AllBeta", "name each feature");
 

@@ -38,12 +38,12 @@ public record LogConfig(Level level, Format format, List<String> outputs) {
     if (outputs.size() > 1 && outputs.contains(DEFAULT_OUTPUT)) {
       throw new InvalidConfigException(
           "multi logoutput for \"" + DEFAULT_OUTPUT + "\" is not supported yet",
-          "say stderr instead of default");
+          "use stderr instead of default");
     }
     if (outputs.contains(JOURNAL)) {
       throw new InvalidConfigException(
           "there is no log output \"" + JOURNAL + "\"",
-          "say stderr: systemd takes it into the journal");
+          "use stderr: systemd forwards it to the journal");
     }
     return new LogConfig(
         choice(values, Flags.LOG_LEVEL, Level.class, "unrecognized level: "),

@@ -77,7 +77,7 @@ public final class TcpGateway implements AutoCloseable {
     if (!bound.isSuccess()) {
       throw new LodestoneException(
           "cannot listen on " + listen + ": " + bound.cause().getMessage(),
-          "name another address with --listen-addr, or stop what has the port",
+          "choose another address with --listen-addr, or stop the process that uses the port",
           bound.cause());
     }
     server = bound.channel();
@@ -244,7 +244,7 @@ public final class TcpGateway implements AutoCloseable {
         LOG.atWarn()
             .addKeyValue("member", name(remote))
             .addKeyValue("reason", why.getMessage())
-            .log("a member cannot be reached; others take its connections");
+            .log("a member is unreachable; its connections go to the others");
       }
     }
 

@@ -58,7 +58,7 @@ public final class LeaseCheckpoints {
                   if (failure != null) {
                     log.atWarn()
                         .addKeyValue("why", CallStatus.of(failure))
-                        .log("cannot write down what time leases have left");
+                        .log("cannot checkpoint the remaining TTL of leases");
                   }
                 });
   }

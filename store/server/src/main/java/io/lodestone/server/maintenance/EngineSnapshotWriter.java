@@ -70,7 +70,7 @@ public final class EngineSnapshotWriter implements SnapshotWriter {
       try {
         compacted.get();
       } catch (ExecutionException e) {
-        throw new IllegalStateException("the compaction under way has failed", e.getCause());
+        throw new IllegalStateException("the running compaction failed", e.getCause());
       }
     }
   }

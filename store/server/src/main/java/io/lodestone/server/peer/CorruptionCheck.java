@@ -83,8 +83,8 @@ public final class CorruptionCheck {
       theirs.forEach((id, response) -> logDifference("another history", id, mine, response));
       throw new LodestoneException(
           hex(self) + " found data inconsistency with peers",
-          "compare all members by etcdctl endpoint hashkv; if this one is wrong, remove it from the"
-              + " cluster, delete its data directory, and add it again");
+          "compare all members with etcdctl endpoint hashkv; if this one is wrong, remove"
+              + " it from the cluster, delete its data directory, and add it again");
     }
     LOG.atInfo().log("initial corruption checking passed; no corruption");
   }
@@ -224,7 +224,7 @@ public final class CorruptionCheck {
       String what, long id, HashKVResponse mine, HashKVResponse other) {
     LOG.atError()
         .addKeyValue("member", hex(id))
-        .addKeyValue("hint", "compare all members by etcdctl endpoint hashkv")
+        .addKeyValue("hint", "compare all members with etcdctl endpoint hashkv")
         .addKeyValue("own", shown(mine))
         .addKeyValue("other", shown(other))
         .log("data corruption: " + what);

@@ -181,7 +181,7 @@ public final class ReplicatedEngine implements ReplicatedState<ApplyResult>, Aut
       } catch (DiskFullException e) {
         LOG.atError()
             .addKeyValue(
-                "hint", "free space on the disk of the data directory; the member then continues")
+                "hint", "free up space on the data directory's disk; the member then resumes")
             .log("the disk is full; this member applies nothing until there is space");
         rest();
       }
@@ -218,7 +218,7 @@ public final class ReplicatedEngine implements ReplicatedState<ApplyResult>, Aut
     engine = Engine.open(directory, options);
     LOG.atInfo()
         .addKeyValue("revision", engine.revision())
-        .log("took over the leader's state in place of its own");
+        .log("replaced its own state with the leader's");
     users.enter(engine);
   }
 

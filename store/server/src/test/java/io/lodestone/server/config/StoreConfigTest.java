@@ -74,15 +74,14 @@ final class StoreConfigTest {
     assertThat(config.limits().maxTxnOps()).isEqualTo(9);
     assertThat(config.notices())
         .containsExactlyInAnyOrder(
-            "ETCD_NAME is ignored: the command line says otherwise",
+            "ETCD_NAME is ignored: the command line overrides it",
             "unrecognized environment variable ETCD_FOO");
   }
 
   @Test
   void flagsWithoutMeaningHereAreAcceptedAndSaySo() {
     assertThat(read("--max-wals=3").notices())
-        .containsExactly(
-            "--max-wals has no effect here: there are no WAL files of etcd's kind to keep");
+        .containsExactly("--max-wals has no effect here: there are no etcd WAL files to keep");
   }
 
   @Test
@@ -106,7 +105,7 @@ final class StoreConfigTest {
                 + " files: http://localhost:2379",
             "scheme is http or unix while --client-cert-auth is enabled; ignoring client cert auth"
                 + " for this URL: http://localhost:2379",
-            "--client-crl-file has no effect: clients show no certificates");
+            "--client-crl-file has no effect: client certificates are not required");
     assertThat(
             read("--peer-auto-tls", "--peer-client-cert-auth", "--peer-cert-allowed-cn=a")
                 .notices())
@@ -115,7 +114,7 @@ final class StoreConfigTest {
                 + " http://localhost:2380",
             "scheme is HTTP while --peer-client-cert-auth is enabled; ignoring client cert auth for"
                 + " this URL: http://localhost:2380",
-            "--peer-cert-allowed-cn has no effect: members show no certificates");
+            "--peer-cert-allowed-cn has no effect: peer certificates are not required");
     assertThat(
             read(
                     "--listen-client-urls=https://127.0.0.1:2379",
@@ -331,9 +330,9 @@ final class StoreConfigTest {
                 "--experimental-enable-lease-checkpoint-persist"));
     assertThat(read("--feature-gates", "FastLeaseKeepAlive=false", "--memory-mlock").notices())
         .containsExactly(
-            "feature gate FastLeaseKeepAlive has no effect here: a lease is renewed without"
-                + " waiting for the log",
-            "--experimental-memory-mlock has no effect here: the engine does not map its files");
+            "feature gate FastLeaseKeepAlive has no effect here: lease renewals do not"
+                + " wait for the log",
+            "--experimental-memory-mlock has no effect here: the engine does not memory-map its files");
     assertThatThrownBy(() -> read("--feature-gates=Nonsense=true"))
         .isInstanceOf(InvalidConfigException.class)
         .hasMessage("unrecognized feature gate: Nonsense");
