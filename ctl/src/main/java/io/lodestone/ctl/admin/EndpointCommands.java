@@ -128,19 +128,12 @@ public final class EndpointCommands {
             .table(new TextTable(header, all.stream().map(EndpointCommands::row).toList()))
             .json(
                 all.stream()
-                    .map(
-                        one ->
-                            GoJson.object(
-                                "Endpoint", one.endpoint(), "Status", asOfEtcd35(one.response())))
+                    .map(one -> GoJson.object("Endpoint", one.endpoint(), "Status", one.response()))
                     .toList())
             .fields(out -> all.forEach(one -> printFields(one, out))));
     if (!failures.isEmpty()) {
       throw CtlFailure.reported();
     }
-  }
-
-  private static StatusResponse asOfEtcd35(StatusResponse status) {
-    return status.toBuilder().clearStorageVersion().clearDbSizeQuota().clearDowngradeInfo().build();
   }
 
   private static List<String> row(Asked<StatusResponse> member) {
@@ -173,6 +166,12 @@ public final class EndpointCommands {
     out.field("RaftAppliedIndex", status.getRaftAppliedIndex());
     out.field("Errors", "[" + String.join(" ", status.getErrorsList()) + "]");
     out.quotedField("Endpoint", member.endpoint());
+    if (!status.getStorageVersion().isEmpty()) { // etcd 3.6 has added these
+      out.quotedField("StorageVersion", status.getStorageVersion());
+      out.field("DBSizeQuota", status.getDbSizeQuota());
+      out.quotedField("DowngradeTargetVersion", status.getDowngradeInfo().getTargetVersion());
+      out.field("DowngradeEnabled", status.getDowngradeInfo().getEnabled());
+    }
     out.line();
   }
 
@@ -201,13 +200,7 @@ public final class EndpointCommands {
                         .toList()))
             .json(
                 all.stream()
-                    .map(
-                        one ->
-                            GoJson.object(
-                                "Endpoint",
-                                one.endpoint(),
-                                "HashKV",
-                                one.response().toBuilder().clearHashRevision().build()))
+                    .map(one -> GoJson.object("Endpoint", one.endpoint(), "HashKV", one.response()))
                     .toList())
             .fields(
                 out ->
@@ -216,6 +209,9 @@ public final class EndpointCommands {
                           out.headerFields(one.response().getHeader());
                           out.quotedField("Endpoint", one.endpoint());
                           out.field("Hash", Integer.toUnsignedString(one.response().getHash()));
+                          if (one.response().getHashRevision() != 0) {
+                            out.field("HashRevision", one.response().getHashRevision());
+                          }
                           out.line();
                         })));
     if (!failures.isEmpty()) {

@@ -148,7 +148,8 @@ final class Services {
                 access,
                 headers,
                 metrics.maintenance(),
-                pools.background),
+                pools.background,
+                quotaBytes(config)),
             new AuthService(submissions, proposals::readBarrier, logins, access, headers),
             new LockService(calls, waiters, access),
             new ElectionService(calls, waiters, observations, access));

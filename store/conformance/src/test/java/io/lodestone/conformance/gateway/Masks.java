@@ -11,8 +11,9 @@ import java.util.stream.Collectors;
 /**
  * Replaces what a server makes up: long ids by their order of appearance within a reply, also in
  * keys of locks, which are base64; tokens, sizes, addresses, hashes, the pieces of a snapshot and
- * positions in the raft log. The words of Go's JSON parser are cut down to their first. The lines
- * of a health page, which etcd writes in the order of a map, are sorted.
+ * positions in the raft log. The fields that etcd 3.6 has added are left out. The words of Go's
+ * JSON parser are cut down to their first. The lines of a health page, which etcd writes in the
+ * order of a map, are sorted.
  */
 final class Masks {
   private static final Pattern ID = Pattern.compile("(?<![0-9a-z])[0-9]{15,20}(?![0-9a-z])");
@@ -26,6 +27,7 @@ final class Masks {
     },
     {"(\\{\"result\":\\{[^\n]*\"blob\":\"[^\n]*\n)+", "BLOBS\n"},
     {"\"hash\":[0-9]+", "\"hash\":N"},
+    {",\"(storageVersion|dbSizeQuota|hash_revision)\":\"[0-9.]+\"|,\"downgradeInfo\":\\{}", ""},
     {"\"message\":\"(proto:|invalid character)[^\n]*", "\"message\":\"$1 ...\"}"},
     {"\"version\":\"3\\.5\\.\\d+\"", "\"version\":\"3.5.x\""},
     {"\"etcdserver\":\"3\\.5\\.\\d+\"", "\"etcdserver\":\"3.5.x\""},

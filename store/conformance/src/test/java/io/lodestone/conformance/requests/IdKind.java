@@ -60,7 +60,6 @@ enum IdKind {
       "etcdserverpb.ResponseHeader.raft_term",
       "etcdserverpb.StatusResponse.dbSize",
       "etcdserverpb.StatusResponse.dbSizeInUse",
-      "etcdserverpb.StatusResponse.dbSizeQuota",
       "etcdserverpb.StatusResponse.raftIndex",
       "etcdserverpb.StatusResponse.raftTerm",
       "etcdserverpb.StatusResponse.raftAppliedIndex",

@@ -1,5 +1,6 @@
 package io.lodestone.conformance.requests;
 
+import java.util.Set;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import java.util.List;
@@ -8,6 +9,15 @@ import java.util.Optional;
 
 /** Copies a message, putting other values where a server's own names stand. */
 final class Rewriting {
+  /** The store fills these, and the reference, which is of release 3.5, has none of them. */
+  private static final Set<String> SINCE_3_6 =
+      Set.of(
+          "etcdserverpb.StatusResponse.storageVersion",
+          "etcdserverpb.StatusResponse.dbSizeQuota",
+          "etcdserverpb.StatusResponse.downgradeInfo",
+          "etcdserverpb.HashKVResponse.hash_revision",
+          "etcdserverpb.SnapshotResponse.version");
+
   private Rewriting() {}
 
   /** Gives the value that is to stand in place of {@code value}. */
@@ -20,7 +30,9 @@ final class Rewriting {
     for (Map.Entry<FieldDescriptor, Object> entry : message.getAllFields().entrySet()) {
       FieldDescriptor field = entry.getKey();
       Optional<IdKind> kind = IdKind.of(field);
-      if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE || kind.isPresent()) {
+      if (SINCE_3_6.contains(field.getFullName())) {
+        builder.clearField(field);
+      } else if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE || kind.isPresent()) {
         builder.setField(field, rewrite(field, kind, entry.getValue(), substitution));
       }
     }

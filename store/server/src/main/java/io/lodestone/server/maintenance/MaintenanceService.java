@@ -11,6 +11,7 @@ import io.lodestone.api.etcdserverpb.AlarmRequest.AlarmAction;
 import io.lodestone.api.etcdserverpb.AlarmResponse;
 import io.lodestone.api.etcdserverpb.DefragmentRequest;
 import io.lodestone.api.etcdserverpb.DefragmentResponse;
+import io.lodestone.api.etcdserverpb.DowngradeInfo;
 import io.lodestone.api.etcdserverpb.DowngradeRequest;
 import io.lodestone.api.etcdserverpb.DowngradeResponse;
 import io.lodestone.api.etcdserverpb.HashKVRequest;
@@ -60,6 +61,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
   private final ResponseHeaders headers;
   private final MaintenanceMetrics metrics;
   private final Executor background;
+  private final long quotaBytes;
 
   public MaintenanceService(
       Engine engine,
@@ -70,7 +72,9 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
       Access access,
       ResponseHeaders headers,
       MaintenanceMetrics metrics,
-      Executor background) {
+      Executor background,
+      long quotaBytes) {
+    this.quotaBytes = quotaBytes;
     this.engine = engine;
     this.submitter = submitter;
     this.proposals = proposals;
@@ -120,7 +124,10 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
             .setRaftIndex(proposals.committedIndex())
             .setRaftTerm(proposals.term())
             .setRaftAppliedIndex(proposals.appliedIndex())
-            .setIsLearner(proposals.learns());
+            .setIsLearner(proposals.learns())
+            .setStorageVersion(ReportedVersion.STORAGE)
+            .setDbSizeQuota(quotaBytes)
+            .setDowngradeInfo(DowngradeInfo.getDefaultInstance());
     if (proposals.leader() == 0) {
       status.addErrors(ErrorCode.NO_LEADER.text());
     }
@@ -178,6 +185,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                 .setHeader(headers.at(view.revision()))
                 .setHash(hash.hash())
                 .setCompactRevision(hash.compactRevision())
+                .setHashRevision(hash.revision())
                 .build();
           }
         });

@@ -7,5 +7,8 @@ public final class ReportedVersion {
   /** The cluster's version. The members agree on its major and minor number. */
   public static final String CLUSTER = "3.5.0";
 
+  /** The schema of the snapshots that this server writes, as etcd 3.6 and later report it. */
+  public static final String STORAGE = "3.5.0";
+
   private ReportedVersion() {}
 }

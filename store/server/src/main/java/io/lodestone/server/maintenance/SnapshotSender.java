@@ -51,6 +51,7 @@ final class SnapshotSender {
     return SnapshotResponse.newBuilder()
         .setHeader(header)
         .setRemainingBytes(remaining)
+        .setVersion(ReportedVersion.STORAGE)
         .setBlob(ByteString.copyFrom(piece))
         .build();
   }
