@@ -200,6 +200,8 @@ final class StandbyTest {
               .build();
       assertThatThrownBy(() -> standby.kv().range(linearizable))
           .hasMessageContaining("rpc not supported for learner");
+      assertThatThrownBy(() -> standby.kv().rangeStream(linearizable).next())
+          .hasMessageContaining("rpc not supported for learner");
       assertThatThrownBy(() -> standby.kv().txn(read))
           .hasMessageContaining("rpc not supported for learner");
       assertThatThrownBy(() -> standby.kv().put(BackedUpEtcd.put("b")))

@@ -217,7 +217,10 @@ public final class ProxyServer implements AutoCloseable {
         call ->
             switch (call.method().getType()) {
               case UNARY -> new UnaryCallListener(call, unary);
-              case SERVER_STREAMING -> new ResponseStreamListener(call, streams);
+              case SERVER_STREAMING ->
+                  KVGrpc.SERVICE_NAME.equals(call.method().getServiceName())
+                      ? new RangeStreamListener(call, unary, thread)
+                      : new ResponseStreamListener(call, streams);
               case BIDI_STREAMING, CLIENT_STREAMING, UNKNOWN ->
                   WatchGrpc.SERVICE_NAME.equals(call.method().getServiceName())
                       ? watches.serve(call)

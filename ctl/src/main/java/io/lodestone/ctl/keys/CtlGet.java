@@ -14,6 +14,7 @@ import io.lodestone.ctl.syntax.CtlFlag;
 import io.lodestone.ctl.syntax.CtlFlags;
 import io.lodestone.ctl.syntax.GoStrings;
 import java.io.IOException;
+import java.util.Iterator;
 import java.util.Locale;
 import java.util.Map;
 
@@ -34,6 +35,9 @@ public final class CtlGet {
   private static final CtlFlag VALUE_ONLY =
       CtlFlag.toggle("print-value-only", "leave out the keys; needs -w simple");
 
+  private static final CtlFlag STREAM =
+      CtlFlag.toggle("stream", "read in chunks; needs etcd 3.7 or Lodestone as the server");
+
   public static final CommandNode COMMAND =
       CommandNode.command(
               "get KEY [RANGE_END]",
@@ -48,14 +52,35 @@ public final class CtlGet {
               REVISION,
               SORT_BY,
               ORDER,
-              CONSISTENCY)
+              CONSISTENCY,
+              STREAM)
           .reaching(CommandNode.Reach.CLUSTER_OR_BACKUP);
 
   private CtlGet() {}
 
   private static void run(Invocation call) throws IOException, InterruptedException {
     RangeRequest request = request(call);
-    RangeResponse response = call.view().range(request);
+    if (!call.flags().isOn(STREAM)) {
+      print(call, request, call.view().range(request));
+      return;
+    }
+    // Only the simple format can be printed before the last chunk is there.
+    boolean atOnce = call.format() == OutputFormat.SIMPLE && !request.getCountOnly();
+    RangeResponse.Builder merged = RangeResponse.newBuilder();
+    for (Iterator<RangeResponse> chunks = call.view().rangeStream(request); chunks.hasNext(); ) {
+      if (atOnce) {
+        print(call, request, chunks.next());
+      } else {
+        merged.mergeFrom(chunks.next());
+      }
+    }
+    if (!atOnce) {
+      print(call, request, merged.build());
+    }
+  }
+
+  private static void print(Invocation call, RangeRequest request, RangeResponse response)
+      throws IOException, InterruptedException {
     CtlReply reply = reply(response);
     if (request.getCountOnly() && call.style().isForPeople()) {
       reply.line(response.getCount());

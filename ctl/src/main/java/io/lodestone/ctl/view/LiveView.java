@@ -1,11 +1,14 @@
 package io.lodestone.ctl.view;
 
 import com.google.common.base.Suppliers;
+import com.google.common.collect.AbstractIterator;
 import com.google.protobuf.ByteString;
+import io.grpc.StatusRuntimeException;
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.api.etcdserverpb.RangeResponse;
+import io.lodestone.api.etcdserverpb.RangeStreamResponse;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.api.tree.TreeLevel;
 import io.lodestone.client.tree.KeyTree;
@@ -17,7 +20,9 @@ import io.lodestone.kubernetes.codec.DecodedValue;
 import io.lodestone.kubernetes.codec.StorageCodec;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** The keys of a running cluster. Confined to one thread. */
@@ -40,6 +45,25 @@ public final class LiveView implements KeyspaceView {
   @Override
   public RangeResponse range(RangeRequest request) throws InterruptedException {
     return cluster.read(KVGrpc.getRangeMethod(), request, timeout);
+  }
+
+  @Override
+  public Iterator<RangeResponse> rangeStream(RangeRequest request) throws InterruptedException {
+    var unused = cluster.connectedForStream(timeout);
+    Iterator<RangeStreamResponse> chunks =
+        KVGrpc.newBlockingStub(cluster.nextChannel(timeout))
+            .withDeadlineAfter(CtlCluster.atLeastWarmUp(timeout).toMillis(), TimeUnit.MILLISECONDS)
+            .rangeStream(request);
+    return new AbstractIterator<>() {
+      @Override
+      protected RangeResponse computeNext() {
+        try {
+          return chunks.hasNext() ? chunks.next().getRangeResponse() : endOfData();
+        } catch (StatusRuntimeException e) {
+          throw RpcFailure.of(e);
+        }
+      }
+    };
   }
 
   @Override

@@ -38,10 +38,16 @@ public final class LearnerInterceptor implements ServerInterceptor {
       return next.startCall(call, headers);
     }
     if (method.getFullMethodName().equals(RANGE)) {
-      return new SerializableOnly<>(call, next.startCall(call, headers));
+      return serializableOnly(call, headers, next);
     }
     refuse(call);
     return new ServerCall.Listener<>() {};
+  }
+
+  /** Starts a call that reads a range, and refuses it unless that is serializable. */
+  public static <Q, A> ServerCall.Listener<Q> serializableOnly(
+      ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+    return new SerializableOnly<>(call, next.startCall(call, headers));
   }
 
   private static void refuse(ServerCall<?, ?> call) {

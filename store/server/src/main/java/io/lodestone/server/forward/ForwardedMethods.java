@@ -53,6 +53,11 @@ public final class ForwardedMethods {
   private static final Set<String> SERVICES =
       Set.of(AuthGrpc.SERVICE_NAME, LockGrpc.SERVICE_NAME, ElectionGrpc.SERVICE_NAME);
 
+  private static final Set<String> RANGES =
+      Set.of(
+          KVGrpc.getRangeMethod().getFullMethodName(),
+          KVGrpc.getRangeStreamMethod().getFullMethodName());
+
   private static final Set<MethodDescriptor<?, ?>> CHANGES =
       Set.of(
           KVGrpc.getPutMethod(),
@@ -129,8 +134,7 @@ public final class ForwardedMethods {
       return ServerMethodDefinition.create(
           AuthGrpc.getAuthenticateMethod(), ServerCalls.asyncUnaryCall(this::authenticate));
     }
-    if (descriptor.getFullMethodName().equals(KVGrpc.getRangeMethod().getFullMethodName())
-        && !source.servesLinearizableReads()) {
+    if (RANGES.contains(descriptor.getFullMethodName()) && !source.servesLinearizableReads()) {
       return serializableOnly(method);
     }
     if (descriptor.equals(KVGrpc.getTxnMethod()) && service instanceof KVGrpc.AsyncService kv) {
@@ -145,9 +149,10 @@ public final class ForwardedMethods {
 
   private static <Q, A> ServerMethodDefinition<Q, A> serializableOnly(
       ServerMethodDefinition<Q, A> range) {
-    LearnerInterceptor learner = new LearnerInterceptor(() -> true);
+
     return range.withServerCallHandler(
-        (call, headers) -> learner.interceptCall(call, headers, range.getServerCallHandler()));
+        (call, headers) ->
+            LearnerInterceptor.serializableOnly(call, headers, range.getServerCallHandler()));
   }
 
   private Channel channel() {

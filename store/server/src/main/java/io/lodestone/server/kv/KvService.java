@@ -5,8 +5,10 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.CompactionRequest;
 import io.lodestone.api.etcdserverpb.CompactionResponse;
 import io.lodestone.api.etcdserverpb.DeleteRangeRequest;
@@ -17,6 +19,7 @@ import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.api.etcdserverpb.PutResponse;
 import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.api.etcdserverpb.RangeResponse;
+import io.lodestone.api.etcdserverpb.RangeStreamResponse;
 import io.lodestone.api.etcdserverpb.TxnRequest;
 import io.lodestone.api.etcdserverpb.TxnResponse;
 import io.lodestone.ports.call.EncodedMarshaller;
@@ -105,6 +108,16 @@ public final class KvService implements KVGrpc.AsyncService, BindableService {
           RequestChecks.check(request);
           return reads.range(request);
         });
+  }
+
+  @Override
+  public void rangeStream(RangeRequest request, StreamObserver<RangeStreamResponse> out) {
+    try {
+      RequestChecks.check(request);
+      new RangeStreamCall(request, out, reads, answers).start();
+    } catch (StoreException | StatusRuntimeException e) {
+      UnaryResponses.fail(out, e);
+    }
   }
 
   @Override

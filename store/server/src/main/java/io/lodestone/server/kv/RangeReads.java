@@ -60,7 +60,11 @@ public final class RangeReads {
    * linearizable read must see, which includes users.
    */
   CompletableFuture<RangeAnswer> range(RangeRequest request) {
-    Caller caller = Caller.current();
+    return range(Caller.current(), request);
+  }
+
+  /** The same for a call that has begun on another thread. */
+  CompletableFuture<RangeAnswer> range(Caller caller, RangeRequest request) {
     return range(() -> access.user(caller), request);
   }
 

@@ -110,6 +110,15 @@ public final class ResponseMemoryLimit {
         sender);
   }
 
+  /**
+   * Counts a response of a stream. Returns what to run once the client has taken it, or is gone.
+   */
+  Runnable countUntilTaken(long bytes) {
+    UnderWay response = new UnderWay();
+    response.begins(bytes);
+    return response::ends;
+  }
+
   boolean hasMemory() {
     return limiter.isFree();
   }
