@@ -40,4 +40,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} was not compared with its source for a day"
-          description: "The source cannot be asked for its hash, or the replica never comes to rest at one revision with it."
+          description: "The source cannot be asked for its hash, a standby cannot read its backup, or the replica never comes to rest at one revision with it."

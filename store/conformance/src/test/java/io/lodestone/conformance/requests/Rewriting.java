@@ -1,11 +1,11 @@
 package io.lodestone.conformance.requests;
 
-import java.util.Set;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Copies a message, putting other values where a server's own names stand. */
 final class Rewriting {
