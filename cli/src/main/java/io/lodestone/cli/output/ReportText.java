@@ -96,7 +96,7 @@ final class ReportText {
             .toList();
     List<String> blocks = new ArrayList<>();
     blocks.add(
-        TextTable.pairs(
+        TerminalTable.pairs(
             names.stream().map(ReportText::label).toList(),
             names.stream().map(name -> shown(name, facts.get(name))).toList()));
     StringBuilder empty = new StringBuilder();
@@ -113,27 +113,27 @@ final class ReportText {
   }
 
   private String table(List<Map<String, Object>> rows) {
-    List<TextTable.Column> columns = new ArrayList<>();
+    List<TerminalTable.Column> columns = new ArrayList<>();
     for (String name : rows.get(0).keySet()) {
       List<Object> values = rows.stream().map(row -> row.getOrDefault(name, "")).toList();
       List<String> cells = values.stream().map(value -> shown(name, value)).toList();
       if (rows.get(0).size() == 1 || !cells.stream().allMatch(String::isEmpty)) {
-        columns.add(new TextTable.Column(label(name), kind(name, values), cells));
+        columns.add(new TerminalTable.Column(label(name), kind(name, values), cells));
       }
     }
-    return new TextTable(columns).fittedTo(width);
+    return new TerminalTable(columns).fittedTo(width);
   }
 
-  private static TextTable.Kind kind(String name, List<Object> values) {
+  private static TerminalTable.Kind kind(String name, List<Object> values) {
     if (name.equals("hint")) {
-      return TextTable.Kind.NOTE;
+      return TerminalTable.Kind.NOTE;
     }
     if (values.stream().allMatch(v -> v instanceof Number || v instanceof Report.Size)) {
-      return TextTable.Kind.NUMBER;
+      return TerminalTable.Kind.NUMBER;
     }
     return PROSE.contains(name) || values.stream().allMatch(Instant.class::isInstance)
-        ? TextTable.Kind.PROSE
-        : TextTable.Kind.LITERAL;
+        ? TerminalTable.Kind.PROSE
+        : TerminalTable.Kind.LITERAL;
   }
 
   /** Formats a value on one line, and a key so that it can be typed again. */

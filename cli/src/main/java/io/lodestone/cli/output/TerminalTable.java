@@ -13,12 +13,14 @@ import java.util.stream.IntStream;
  * Lays out a table for a terminal. A table that is too wide has its sentences wrapped; if that is
  * not enough, each row becomes a block with one line for each cell. No cell is ever cut. Immutable.
  */
-final class TextTable {
+final class TerminalTable {
   private static final String GAP = "  ";
   private static final int NARROWEST_PROSE = 20;
 
-  /** A word, or a phrase in quotes or short parentheses, which stays on one line. */
-  private static final Pattern WORD = Pattern.compile("'[^']*'\\S*|\\([^()]{1,18}\\)\\S*|\\S+");
+  /** What stays on one line: a number and its unit, a quotation, a short aside, or a word. */
+  private static final Pattern WORD =
+      Pattern.compile(
+          "[0-9.]+ (?:[KMGT]iB|B|ms|s|min|h|d|%)(?![a-z])\\S*|'[^']*'\\S*|\\([^()]{1,18}\\)\\S*|\\S+");
 
   enum Kind {
     /** Aligned to the right. */
@@ -54,7 +56,7 @@ final class TextTable {
   private final List<Column> columns;
   private final int rows;
 
-  TextTable(List<Column> columns) {
+  TerminalTable(List<Column> columns) {
     this.all = List.copyOf(columns);
     this.columns = columns.stream().filter(column -> column.kind() != Kind.NOTE).toList();
     this.rows = columns.isEmpty() ? 0 : columns.get(0).cells().size();
@@ -86,7 +88,7 @@ final class TextTable {
 
   private String table(int[] widths) {
     StringBuilder text = new StringBuilder();
-    text.append(lines(columns.stream().map(TextTable::heading).toList(), widths));
+    text.append(lines(columns.stream().map(TerminalTable::heading).toList(), widths));
     for (int i = 0; i < rows; i++) {
       int row = i;
       text.append(lines(columns.stream().map(column -> column.cells().get(row)).toList(), widths));
