@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.KeyText;
-import io.lodestone.api.Quantities;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.cli.option.KubernetesStorageOptions;
 import io.lodestone.cli.option.ObjectQueryOptions;
@@ -27,6 +26,7 @@ import io.lodestone.repository.KeyVersion;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -190,7 +190,8 @@ public final class BackupHistoryCommand implements Callable<Integer> {
   private static String row(KeyVersion version) {
     return row(
         version.revision(),
-        version.at().map(Quantities::time).orElse("unknown"),
+        // Exact, so that the time selects this version when it is passed to --at.
+        version.at().map(Instant::toString).orElse("unknown"),
         version.deleted() ? "deleted" : "put",
         version.version(),
         version.createRevision(),
@@ -198,6 +199,6 @@ public final class BackupHistoryCommand implements Callable<Integer> {
   }
 
   private static String row(Object... cells) {
-    return String.format(Locale.ROOT, "%12s  %-20s  %-7s  %9s  %12s  %10s", cells);
+    return String.format(Locale.ROOT, "%12s  %-30s  %-7s  %9s  %12s  %10s", cells);
   }
 }

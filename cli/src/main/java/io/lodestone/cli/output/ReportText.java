@@ -145,7 +145,9 @@ final class ReportText {
       return yes ? "yes" : "no";
     }
     if (value instanceof Instant time) {
-      return Quantities.timeAndAge(time, now);
+      // The start of a restorable range is rounded up, so that it can be passed to --at.
+      return Quantities.timeAndAge(
+          name.equals("fromTime") ? time.plusNanos(999_999_999) : time, now);
     }
     if (value instanceof Number number) {
       return shown(name, number);

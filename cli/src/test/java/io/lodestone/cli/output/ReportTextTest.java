@@ -79,4 +79,13 @@ final class ReportTextTest {
   void withoutATerminalEachRowIsOneLine() {
     assertThat(findings.text(NOW, Integer.MAX_VALUE).lines()).hasSize(3);
   }
+
+  @Test
+  void aRestorableRangeIsRoundedInwards() {
+    Report range =
+        new Report().fact("fromTime", NOW.minusMillis(9500)).fact("toTime", NOW.minusMillis(4500));
+
+    assertThat(range.text(NOW, 80))
+        .contains("from  2026-11-01T11:59:51Z", "to    2026-11-01T11:59:55Z");
+  }
 }
