@@ -159,14 +159,17 @@ final class RangeStreamTest {
   @Test
   void atAReplicaOfAnEtcdWithoutIt() throws IOException {
     String endpoint = "127.0.0.1:" + FreePorts.take();
-    try (RunningJob unused =
+    try (RunningJob job =
             Replica.builder(etcd.endpoints().get(0))
                 .dataDir(folder.resolve("replica"))
                 .listenClientUrls("http://" + endpoint)
                 .build()
                 .start();
         EtcdConnection replica = EtcdConnection.open(ClientOptions.of(endpoint))) {
-      await().atMost(TIMEOUT).ignoreExceptions().until(() -> replica.revision() > 1);
+      await()
+          .atMost(TIMEOUT)
+          .ignoreExceptions()
+          .until(() -> job.isRunning() && replica.revision() > 1);
       assertEqualsRangeOfEtcd(replica.channelWithoutLogin());
     }
   }
@@ -179,9 +182,12 @@ final class RangeStreamTest {
             "proxy --listen-addr " + endpoint + " --endpoints " + etcd.endpoints().get(0),
             "--data-dir",
             folder.resolve("proxy").toString());
-    try (ChildProcess unused = Cli.start(folder.resolve("proxy.log"), command);
+    try (ChildProcess process = Cli.start(folder.resolve("proxy.log"), command);
         EtcdConnection proxy = EtcdConnection.open(ClientOptions.of(endpoint))) {
-      await().atMost(TIMEOUT).ignoreExceptions().until(() -> proxy.revision() > 1);
+      await()
+          .atMost(TIMEOUT)
+          .ignoreExceptions()
+          .until(() -> process.isAlive() && proxy.revision() > 1);
       assertEqualsRangeOfEtcd(proxy.channelWithoutLogin());
     }
   }

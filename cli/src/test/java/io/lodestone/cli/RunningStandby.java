@@ -23,7 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** A standby in this process, and one connection to it that is never made anew. */
+/** A standby in this process, and a channel to it. */
 final class RunningStandby implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofSeconds(60);
 

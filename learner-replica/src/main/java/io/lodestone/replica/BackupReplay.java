@@ -1,6 +1,5 @@
 package io.lodestone.replica;
 
-import com.google.common.collect.Iterables;
 import io.lodestone.api.LeaseId;
 import io.lodestone.mvcc.Durability;
 import io.lodestone.mvcc.Engine;
@@ -148,7 +147,7 @@ final class BackupReplay {
     if (batch.isEmpty()) {
       return;
     }
-    Complete last = (Complete) Iterables.getLast(batch);
+    Complete last = (Complete) batch.get(batch.size() - 1);
     engine.follow(List.copyOf(batch), Durability.BY_LOG);
     batch.clear();
     audience.reached(last.revision());

@@ -17,6 +17,8 @@ interface Promotable {
   Handover handOver(boolean force) throws IOException, InterruptedException;
 
   /**
+   * What a promotion needs of the follower.
+   *
    * @param engineDirectory where the engine lies
    * @param sourceRevision the newest revision that the source is known to have had
    */

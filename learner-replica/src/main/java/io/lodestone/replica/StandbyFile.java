@@ -17,8 +17,8 @@ import org.jspecify.annotations.NullMarked;
  * The file {@code standby} of a data directory, with one line for each fact: {@code base NAME},
  * {@code lineage NAME}, and {@code paused REVISION} if it is paused. Immutable.
  *
- * @param base the folder in {@code bases} that these facts are about. If the newest one has another
- *     name, a crash has come between loading it and writing this file
+ * @param base the engine's folder that these facts are about. If the newest one has another name, a
+ *     crash has come between loading it and writing this file
  * @param limit as in {@link Pace}
  */
 @NullMarked

@@ -30,17 +30,23 @@ public record ReplicaHealth(
     Optional<String> fault) {
 
   /**
+   * How a standby follows.
+   *
    * @param stateAt when the cluster was in the state that is served
    */
   public record Standby(boolean paused, long delaySeconds, Optional<Instant> stateAt) {}
 
   /**
+   * What a promotion would keep and lose.
+   *
    * @param keptRevision the last revision of the cluster that the promoted store would have
    * @param keptUntil when that was the newest
    * @param lostRevisions the later ones that the console or the backup has seen
    */
   public record Promotion(long keptRevision, Optional<Instant> keptUntil, long lostRevisions) {
     /**
+     * Works that out from what the replica says.
+     *
      * @param seen the newest revision that the console has seen in the cluster
      */
     public static Promotion of(ReplicaState state, long seen) {

@@ -66,7 +66,8 @@ public final class PromotedDirectory {
     if (!isStore() || !Files.exists(record)) {
       return;
     }
-    try (DirectoryLock unused = DirectoryLock.take(dataDir.path().resolve(BASES))) {
+    DirectoryLock lock = DirectoryLock.take(dataDir.path().resolve(BASES));
+    try (lock) {
       moveEngine();
       promoteEngine();
     }

@@ -96,7 +96,8 @@ final class PromotedDirectoryTest {
 
   @Test
   void theEngineIsNotMovedUnderAProcessThatStillRuns() throws IOException {
-    try (DirectoryLock unused = DirectoryLock.take(root.resolve("bases"))) {
+    DirectoryLock lock = DirectoryLock.take(root.resolve("bases"));
+    try (lock) {
       assertThatThrownBy(new PromotedDirectory(root)::finish).hasMessageContaining("is in use");
     }
     assertThat(root.resolve("store")).isSymbolicLink();
