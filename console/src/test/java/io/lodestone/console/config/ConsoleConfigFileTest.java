@@ -67,7 +67,7 @@ final class ConsoleConfigFileTest {
           {oidc: {issuer: 'https://id', viewers: dev}}          | send users back
           {oidc: {client-secret: hunter2}}                      | client-secret-file
           {clusters: {prdo: {replicas: [a]}}}                   | has no source
-          {clusters: {a/b: {source: {endpoints: a}}}}           | cannot be the name
+          {clusters: {a/b: {source: {endpoints: a}}}}           | is not a valid cluster name
           {clusters: {a: {source: {endpoints: a}, replica: b}}} | unknown setting 'replica'
           """)
   void aMistakeIsNamedWithoutAnySecret(String section, String message) {

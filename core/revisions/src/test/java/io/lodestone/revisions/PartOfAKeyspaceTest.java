@@ -55,7 +55,7 @@ final class PartOfAKeyspaceTest {
         .isInstanceOfSatisfying(
             LodestoneException.class,
             e -> {
-              assertThat(e).hasMessageContaining("'/one/' only");
+              assertThat(e).hasMessageContaining("only the keys that begin with '/one/'");
               assertThat(e.remedies()).containsExactly(StreamRemedy.USE_SELECTED_KEYS);
             });
     assertThatThrownBy(() -> StreamOrder.after(10).advance(PART))
