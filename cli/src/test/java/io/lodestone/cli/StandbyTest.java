@@ -261,6 +261,8 @@ final class StandbyTest {
           .contains("revision 99999 is not in lineage");
     }
     source.lose();
+    // As after a crash between a new base and its record.
+    Files.move(folder.resolve("standby/bases/000001"), folder.resolve("standby/bases/000002"));
     try (RunningStandby standby = start(source.standby())) {
       JsonNode promoted = standby.run("promote", "--endpoints", source.endpoint).succeeded().json();
 

@@ -2,9 +2,9 @@ package io.lodestone.replica;
 
 import io.lodestone.mvcc.Engine;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LogFeed;
 import io.lodestone.repository.Repository;
-import io.lodestone.repository.follow.LogFeed;
-import io.lodestone.repository.follow.Successor;
+import io.lodestone.repository.Successor;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

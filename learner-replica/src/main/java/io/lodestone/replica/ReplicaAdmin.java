@@ -2,6 +2,7 @@ package io.lodestone.replica;
 
 import com.google.common.base.Enums;
 import io.lodestone.api.ErrorCode;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
 import io.lodestone.api.replicapb.PromoteRequest;
@@ -188,7 +189,7 @@ final class ReplicaAdmin implements ReplicaAdminService.Commands, AutoCloseable 
     } catch (IOException | UncheckedIOException e) {
       LOG.atError().setCause(e).log("a command has failed");
       return status().toBuilder()
-          .setRefusal("the replica could not read or write a file: " + e.getMessage())
+          .setRefusal("the replica could not read or write a file: " + FailureText.of(e))
           .setHint("see the replica's log")
           .build();
     } catch (InterruptedException e) {

@@ -1,6 +1,7 @@
 package io.lodestone.replica;
 
 import com.google.common.base.Throwables;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.concurrent.Interrupts;
 import io.lodestone.mvcc.rocks.DiskFullException;
@@ -107,7 +108,7 @@ final class ReplicaRun {
       CompletableFuture.anyOf(storeEnded, stopped).get();
     } catch (ExecutionException e) {
       throw new LodestoneException(
-          "the promoted store has failed: " + Throwables.getRootCause(e).getMessage(),
+          "the promoted store has failed: " + FailureText.of(Throwables.getRootCause(e)),
           "check the disk, then start it again with the same command",
           e);
     }

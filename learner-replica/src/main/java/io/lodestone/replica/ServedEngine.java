@@ -2,6 +2,7 @@ package io.lodestone.replica;
 
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Quantities;
 import io.lodestone.api.StoreException;
 import io.lodestone.mvcc.Engine;
 import io.lodestone.server.ReplicaServer;
@@ -166,10 +167,10 @@ final class ServedEngine implements SourceFollower.Listener, AutoCloseable {
     if (!force && quota > 0 && size >= quota) {
       throw new LodestoneException(
           "the copy has "
-              + (size >> 20)
-              + " MiB and its quota is "
-              + (quota >> 20)
-              + " MiB, so the store would refuse writes",
+              + Quantities.bytes(size)
+              + " and its quota is "
+              + Quantities.bytes(quota)
+              + ", so the store would refuse writes",
           "start the replica again with a larger --quota-backend-bytes");
     }
   }

@@ -43,6 +43,7 @@ final class StandbyCopy {
   private final RepositoryUpstream upstream;
   private volatile Optional<Loaded> loaded = Optional.empty();
   private volatile Pace pace;
+  private volatile Optional<Lineage> first = Optional.empty();
   private volatile boolean ended;
 
   StandbyCopy(
@@ -63,9 +64,22 @@ final class StandbyCopy {
     return StandbyFile.read(root).filter(file -> newest.equals(Optional.of(file.base())));
   }
 
+  /** Returns the record of an earlier base, if a crash has left it beside a newer one. */
+  Optional<StandbyFile> outdated() throws IOException {
+    return stored().isPresent()
+        ? Optional.empty()
+        : StandbyFile.read(root).filter(file -> !file.base().equals(StandbyFile.NO_BASE));
+  }
+
+  /** Takes the pause and the first lineage of an earlier run. */
+  void continueFrom(StandbyFile stored) {
+    pace = new Pace(pace.delay(), stored.limit());
+    first = Optional.of(stored.first());
+  }
+
   /** Serves the copy of an earlier run. */
   synchronized void reopen(StandbyFile stored) throws IOException {
-    pace = new Pace(pace.delay(), stored.limit());
+    continueFrom(stored);
     serve(directory.newest().orElseThrow(), stored.lineage());
   }
 
@@ -77,7 +91,8 @@ final class StandbyCopy {
     if (loaded.isEmpty()) {
       var unused = directory.identityOfStandby(point.lineage().clusterId());
       if (StandbyFile.read(root).isEmpty()) {
-        new StandbyFile("0", point.lineage(), pace.limit()).write(root);
+        new StandbyFile(StandbyFile.NO_BASE, point.lineage(), point.lineage(), pace.limit())
+            .write(root);
       }
     }
     OptionalLong limit = pace.limit();
@@ -130,7 +145,12 @@ final class StandbyCopy {
   }
 
   private void save(Loaded copy, Pace next) throws IOException {
-    new StandbyFile(copy.directory().getFileName().toString(), copy.lineage(), next.limit())
+    first = first.or(() -> Optional.of(copy.lineage()));
+    new StandbyFile(
+            copy.directory().getFileName().toString(),
+            first.orElseThrow(),
+            copy.lineage(),
+            next.limit())
         .write(root);
     pace = next;
     upstream.follows(copy.lineage(), next);

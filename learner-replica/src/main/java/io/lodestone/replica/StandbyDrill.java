@@ -10,10 +10,10 @@ import io.lodestone.mvcc.rocks.ColumnFamily;
 import io.lodestone.mvcc.rocks.Cursor;
 import io.lodestone.repository.DrillProof;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LogFeed;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.SourceHash;
 import io.lodestone.repository.chain.Damage;
-import io.lodestone.repository.follow.LogFeed;
 import io.lodestone.repository.format.ThisHost;
 import io.lodestone.repository.objects.RefusedStoreException;
 import io.lodestone.revisions.RevisionRecord;
@@ -96,9 +96,8 @@ final class StandbyDrill implements AutoCloseable {
     Optional<String> difference;
     try (Cursor rows = view.stored().from(ColumnFamily.REVISIONS, ByteString.EMPTY)) {
       difference =
-          backups
-              .copyComparison(lineage, spool)
-              .findDifference(view.revision(), view.compactRevision(), () -> nextRow(rows));
+          backups.findDifference(
+              lineage, view.revision(), view.compactRevision(), () -> nextRow(rows), spool);
     } catch (LodestoneException e) {
       try (LogFeed feed = backups.feed(lineage)) {
         Damage damage = feed.damageOf(e).orElseThrow(() -> e);

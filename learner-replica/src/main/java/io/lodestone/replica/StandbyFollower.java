@@ -2,6 +2,7 @@ package io.lodestone.replica;
 
 import com.google.common.collect.Streams;
 import io.lodestone.api.ErrorCode;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
 import io.lodestone.concurrent.Backoff;
@@ -10,12 +11,12 @@ import io.lodestone.mvcc.rocks.DiskFullException;
 import io.lodestone.replica.remedy.ReplicaRemedy;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageResolver;
+import io.lodestone.repository.LogFeed;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.Successor;
 import io.lodestone.repository.chain.Damage;
-import io.lodestone.repository.follow.LogFeed;
-import io.lodestone.repository.follow.Successor;
 import io.lodestone.repository.objects.RefusedStoreException;
 import io.lodestone.repository.objects.UnreachableStoreException;
 import java.io.IOException;
@@ -26,24 +27,17 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a standby's copy up to date from a backup repository. Failures of the repository are
- * retried for good once there is a copy to serve. {@link #resume} and {@link #run} are confined to
- * one thread; the other methods are thread-safe.
+ * retried without end once there is a copy to serve. {@link #resume} and {@link #run} are confined
+ * to one thread; the other methods are thread-safe.
  *
  * <p>It goes on in another lineage only if that continues its own. So it stays where it is if the
  * cluster comes back empty, or is restored to an earlier point.
@@ -62,9 +56,6 @@ final class StandbyFollower implements SourceFollower, Promotable {
 
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-  /** Asks the follower to read the log to its present end, as far as the pace allows. */
-  private record CatchUp(boolean ignoringDelay, CompletableFuture<Void> done) {}
-
   private final StandbyOptions options;
   private final LazyRepository repository;
   private final StandbyCopy copy;
@@ -72,8 +63,7 @@ final class StandbyFollower implements SourceFollower, Promotable {
   private final Listener audience;
   private final Clock clock;
   private final Backoff backoff = Backoff.doubling(POLL, LONGEST_RETRY);
-  private final Queue<CatchUp> requests = new ConcurrentLinkedQueue<>();
-  private final Semaphore wakeUps = new Semaphore(0);
+  private final CatchUpRequests requests = new CatchUpRequests();
   private Optional<LineageReading> reading = Optional.empty();
   private Optional<Damage> reported = Optional.empty();
   private long baseTriedAfterDamage;
@@ -97,7 +87,7 @@ final class StandbyFollower implements SourceFollower, Promotable {
   @Override
   public void resume() throws IOException {
     Optional<StandbyFile> stored = copy.stored();
-    if (options.at().isEmpty() && stored.isPresent() && isWanted(stored.get().lineage())) {
+    if (options.at().isEmpty() && stored.isPresent() && isWanted(stored.get())) {
       copy.reopen(stored.get());
       stored
           .get()
@@ -111,12 +101,13 @@ final class StandbyFollower implements SourceFollower, Promotable {
   /**
    * A standby that was started with a lineage stays in that lineage's successors after a restart.
    */
-  private boolean isWanted(Lineage stored) throws IOException {
-    if (options.lineage().map(stored.toString()::equals).orElse(true)) {
-      return true;
-    }
-    Lineage named = resolver().current();
-    return continuations(named).contains(stored);
+  private boolean isWanted(StandbyFile stored) {
+    return options
+        .lineage()
+        .map(
+            name ->
+                name.equals(stored.lineage().toString()) || name.equals(stored.first().toString()))
+        .orElse(true);
   }
 
   private LineageResolver resolver() throws IOException {
@@ -146,15 +137,12 @@ final class StandbyFollower implements SourceFollower, Promotable {
         loadFirst();
       }
       while (!copy.hasEnded()) {
-        Duration pause = attempt();
-        if (!pause.isZero() && wakeUps.tryAcquire(pause.toNanos(), TimeUnit.NANOSECONDS)) {
-          wakeUps.drainPermits();
-        }
+        requests.sleep(attempt());
       }
     } finally {
       copy.end();
       reading.ifPresent(LineageReading::close);
-      fail(List.copyOf(requests), new StoreException(ErrorCode.STOPPED));
+      requests.fail(requests.waiting(), new StoreException(ErrorCode.STOPPED));
     }
   }
 
@@ -163,10 +151,16 @@ final class StandbyFollower implements SourceFollower, Promotable {
       loadMoment(resolver().toRead(options.at().get()));
       return;
     }
-    Lineage lineage = resolver().toRestore(RecoveryTarget.NEWEST).lineage();
+    // A crash may have come between a new base and its record. The lineage and a pause still hold.
+    Optional<StandbyFile> interrupted = copy.outdated().filter(this::isWanted);
+    interrupted.ifPresent(copy::continueFrom);
+    Lineage lineage =
+        interrupted.isPresent()
+            ? interrupted.get().lineage()
+            : resolver().toRestore(RecoveryTarget.NEWEST).lineage();
     RepositorySource newest = repository.get().source(lineage);
     try (LogFeed feed = repository.get().feed(lineage)) {
-      copy.load(options.delay().isZero() ? newest : newest.at(goal(feed, false).revision()));
+      copy.load(copy.pace().equals(Pace.NEWEST) ? newest : newest.at(goal(feed, false).revision()));
     }
   }
 
@@ -188,14 +182,13 @@ final class StandbyFollower implements SourceFollower, Promotable {
 
   /** Takes one step. Returns how long to wait before the next. */
   private Duration attempt() throws IOException, InterruptedException {
-    List<CatchUp> waiting = List.copyOf(requests);
+    List<CatchUpRequests.Request> waiting = requests.waiting();
     try {
       if (step(waiting)) {
         return Duration.ZERO;
       }
       backoff.reset();
-      requests.removeAll(waiting);
-      waiting.forEach(request -> request.done().complete(null));
+      requests.complete(waiting);
       return POLL;
     } catch (DiskFullException e) {
       throw e;
@@ -205,14 +198,15 @@ final class StandbyFollower implements SourceFollower, Promotable {
       Interrupts.throwIfInterrupted(e);
       return recover(
           new LodestoneException(
-              "the repository cannot be read: " + e.getMessage(), "check the repository", e),
+              "the repository cannot be read: " + FailureText.of(e), "check the repository", e),
           waiting);
     }
   }
 
   /** Returns whether more is due. */
-  private boolean step(List<CatchUp> waiting) throws IOException, InterruptedException {
-    boolean ignoringDelay = waiting.stream().anyMatch(CatchUp::ignoringDelay);
+  private boolean step(List<CatchUpRequests.Request> waiting)
+      throws IOException, InterruptedException {
+    boolean ignoringDelay = waiting.stream().anyMatch(CatchUpRequests.Request::ignoringDelay);
     if (reading.isEmpty()) {
       return open(ignoringDelay);
     }
@@ -325,7 +319,7 @@ final class StandbyFollower implements SourceFollower, Promotable {
   }
 
   /** Returns how long to wait before the next attempt. */
-  private Duration recover(LodestoneException failure, List<CatchUp> waiting)
+  private Duration recover(LodestoneException failure, List<CatchUpRequests.Request> waiting)
       throws IOException, InterruptedException {
     closeReading();
     if (copy.hasEnded()) {
@@ -333,7 +327,7 @@ final class StandbyFollower implements SourceFollower, Promotable {
     }
     try {
       if (avoid(failure)) {
-        return Duration.ZERO;
+        return POLL;
       }
     } catch (DiskFullException e) {
       throw e;
@@ -347,7 +341,7 @@ final class StandbyFollower implements SourceFollower, Promotable {
           .log("cannot read the repository; trying again");
     }
     upstream.troubled(Optional.ofNullable(failure.getMessage()));
-    fail(waiting, failure);
+    requests.fail(waiting, failure);
     return backoff.next();
   }
 
@@ -396,15 +390,10 @@ final class StandbyFollower implements SourceFollower, Promotable {
     return true;
   }
 
-  private void fail(List<CatchUp> waiting, LodestoneException failure) {
-    requests.removeAll(waiting);
-    waiting.forEach(request -> request.done().completeExceptionally(failure));
-  }
-
   @Override
   public void stop() {
     copy.end();
-    wakeUps.release();
+    requests.wake();
   }
 
   void pause() throws IOException {
@@ -418,7 +407,7 @@ final class StandbyFollower implements SourceFollower, Promotable {
           "roll it forward, or start a standby that follows");
     }
     copy.unlimit();
-    wakeUps.release();
+    requests.wake();
   }
 
   /**
@@ -459,42 +448,13 @@ final class StandbyFollower implements SourceFollower, Promotable {
 
   /** Waits as long as the follower makes progress, and fails as it does. */
   private void catchUp(boolean ignoringDelay, Duration patience) throws InterruptedException {
-    CatchUp request = new CatchUp(ignoringDelay, new CompletableFuture<>());
-    requests.add(request);
-    wakeUps.release();
-    try {
-      long before;
-      do {
-        before = progress();
-      } while (!isDoneWithin(request, patience) && requireProgress(before, patience));
-    } finally {
-      requests.remove(request);
-    }
+    AtomicLong seen = new AtomicLong(progress());
+    requests.await(
+        ignoringDelay, patience, () -> loading || seen.getAndSet(progress()) != progress());
   }
 
   private long progress() {
     return copy.engine().appliedIndex() + copy.engine().partsApplied();
-  }
-
-  private boolean requireProgress(long before, Duration patience) {
-    if (!loading && progress() == before) {
-      throw new LodestoneException(
-          "nothing has come from the repository for " + patience.toSeconds() + " seconds",
-          "check the repository");
-    }
-    return true;
-  }
-
-  private static boolean isDoneWithin(CatchUp request, Duration time) throws InterruptedException {
-    try {
-      request.done().get(time.toNanos(), TimeUnit.NANOSECONDS);
-      return true;
-    } catch (TimeoutException e) {
-      return false;
-    } catch (ExecutionException e) {
-      LodestoneException cause = (LodestoneException) Objects.requireNonNull(e.getCause());
-      throw new LodestoneException(String.valueOf(cause.getMessage()), cause.hint(), cause);
-    }
   }
 
   /** A paused standby is promoted where it stands; any other first takes the rest of the log. */
@@ -506,7 +466,7 @@ final class StandbyFollower implements SourceFollower, Promotable {
       if (!force) {
         throw new LodestoneException(
                 "the standby cannot take the rest of the backup: " + e.getMessage(),
-                "mend that, or force the promotion at revision " + copy.engine().revision(),
+                "fix that, or force the promotion at revision " + copy.engine().revision(),
                 e)
             .remediedBy(ReplicaRemedy.FORCE_PROMOTION);
       }
@@ -515,7 +475,7 @@ final class StandbyFollower implements SourceFollower, Promotable {
           .log("promoting without the rest of the backup");
     }
     Path directory = copy.handOver();
-    wakeUps.release();
+    requests.wake();
     return new Handover(directory, upstream.repositoryRevision());
   }
 }

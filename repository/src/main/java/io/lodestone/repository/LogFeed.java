@@ -1,10 +1,11 @@
-package io.lodestone.repository.follow;
+package io.lodestone.repository;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.chain.ChainLink;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.detour.LineageReader;
+import io.lodestone.repository.follow.EntrySteps;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.LogState;
 import io.lodestone.repository.format.OpenedObject;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Delivers the changes of one lineage after some revision, and those that an agent adds meanwhile.
@@ -23,6 +25,7 @@ import java.util.Optional;
  *
  * <p>A {@link #poll} costs one request and one for each new entry; reading an entry costs one more.
  */
+@NullMarked
 public final class LogFeed implements AutoCloseable {
   private final LineageReader reader;
   private EntryLog log;
@@ -36,7 +39,7 @@ public final class LogFeed implements AutoCloseable {
   private Optional<ChainLink> previous = Optional.empty();
   private Optional<EntrySteps> open = Optional.empty();
 
-  public LogFeed(LineageReader reader) {
+  LogFeed(LineageReader reader) {
     this.reader = reader;
     this.log = reader.log();
   }

@@ -1,9 +1,10 @@
-package io.lodestone.repository.follow;
+package io.lodestone.repository;
 
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The smallest piece of a backup log at which a copy can stop. Immutable.
@@ -13,6 +14,7 @@ import java.util.List;
  *     a gap, that of the base after it
  * @param at a time at which the cluster had reached that revision; the epoch for a part
  */
+@NullMarked
 public record LogStep(Kind kind, List<StreamItem> items, long revision, Instant at) {
   /** What a copy has to do with a step. */
   public enum Kind {

@@ -9,8 +9,6 @@ import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.copy.RepositoryCopyRun;
 import io.lodestone.repository.detour.LineageReader;
 import io.lodestone.repository.files.FileSets;
-import io.lodestone.repository.follow.LogFeed;
-import io.lodestone.repository.follow.Successor;
 import io.lodestone.repository.format.BaseHeaderFields;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.WriterIdentity;
@@ -363,12 +361,17 @@ public final class Repository implements AutoCloseable {
   }
 
   /**
-   * Makes a comparison of a lineage with a copy of its cluster.
+   * Compares a copy of a cluster with what a restore of its revision would read. Describes a
+   * difference; empty if there is none. Fails if an object is damaged.
    *
+   * @param rows end at {@code revision}, and are compacted at {@code compactRevision}
    * @param spoolDirectory for what does not fit into memory
    */
-  public CopyComparison copyComparison(Lineage lineage, Path spoolDirectory) {
-    return new CopyComparison(log(lineage), spoolDirectory);
+  public Optional<String> findDifference(
+      Lineage lineage, long revision, long compactRevision, CopyRows rows, Path spoolDirectory)
+      throws IOException {
+    return new CopyComparison(log(lineage), spoolDirectory)
+        .findDifference(revision, compactRevision, rows);
   }
 
   /**

@@ -1,6 +1,5 @@
-package io.lodestone.repository.follow;
+package io.lodestone.repository;
 
-import io.lodestone.repository.Lineage;
 import io.lodestone.repository.lineage.LineageOutline;
 import io.lodestone.repository.notes.LineageOrigin;
 import io.lodestone.repository.notes.Origins;
@@ -9,8 +8,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
 
 /** A lineage that has taken the place of another. Immutable. */
+@NullMarked
 public record Successor(Lineage lineage, Continuity continuity) {
   /** Whether a successor has all revisions of its predecessor, the worst case first. */
   public enum Continuity {
@@ -30,7 +31,7 @@ public record Successor(Lineage lineage, Continuity continuity) {
    * Finds the successor of {@code lineage} among {@code all}, preferring one that continues it. A
    * lineage counts once its agent has recorded its origin.
    */
-  public static Optional<Successor> find(Origins origins, Lineage lineage, List<Lineage> all)
+  static Optional<Successor> find(Origins origins, Lineage lineage, List<Lineage> all)
       throws IOException {
     List<Successor> found = new ArrayList<>();
     for (Lineage other : all) {

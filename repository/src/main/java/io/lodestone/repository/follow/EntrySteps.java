@@ -1,5 +1,6 @@
 package io.lodestone.repository.follow;
 
+import io.lodestone.repository.LogStep;
 import io.lodestone.repository.chain.EntryContentStream;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.format.EntryHeader;
@@ -24,7 +25,7 @@ import java.util.Optional;
  * and the parts with newer rows, so a new base costs a copy that is up to date next to nothing.
  * Confined to one thread.
  */
-final class EntrySteps implements AutoCloseable {
+public final class EntrySteps implements AutoCloseable {
   private static final int MOST_ROWS = 1000;
   private static final long MOST_BYTES = 1 << 20;
 
@@ -41,9 +42,11 @@ final class EntrySteps implements AutoCloseable {
   private boolean ended;
 
   /**
+   * Opens the entry.
+   *
    * @param known the copy's revision. A base must not be compacted beyond it
    */
-  EntrySteps(EntryLog log, OpenedObject<EntryHeader> entry, long known) throws IOException {
+  public EntrySteps(EntryLog log, OpenedObject<EntryHeader> entry, long known) throws IOException {
     EntryHeader header = entry.header();
     this.entry = entry;
     this.complete = known;
@@ -63,7 +66,7 @@ final class EntrySteps implements AutoCloseable {
   }
 
   /** Returns the next step; empty at the end of the entry. */
-  Optional<LogStep> next() throws IOException {
+  public Optional<LogStep> next() throws IOException {
     if (ended) {
       return Optional.empty();
     }

@@ -1,6 +1,6 @@
 /**
- * Reads a backup log while it grows, for a copy that has everything up to some revision. Start at
- * {@code LogFeed}. Needs only read access, and runs on the caller's thread.
+ * Cuts the entries of a backup log into the steps that a copy lacks, for {@code LogFeed}. Needs
+ * only read access, and runs on the caller's thread.
  */
 @NullMarked
 package io.lodestone.repository.follow;

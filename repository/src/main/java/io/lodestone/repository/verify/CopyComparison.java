@@ -1,10 +1,10 @@
 package io.lodestone.repository.verify;
 
+import io.lodestone.repository.CopyRows;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.point.LogStream;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
-import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.files.ScratchDirectory;
 import io.lodestone.revisions.spill.SpillingMap;
 import java.io.IOException;
@@ -20,11 +20,6 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class CopyComparison {
   private static final long MEMORY_BYTES = 8 << 20;
-
-  /** Gives the rows of a copy in ascending order of revision. */
-  public interface CopyRows {
-    Optional<RevisionRecord> next() throws IOException;
-  }
 
   private final EntryLog log;
   private final Path spoolDirectory;
