@@ -86,7 +86,7 @@ public final class StandbyBench {
     try (MemberNetworks sites = new MemberNetworks(2);
         S3Server s3 = S3Server.start(Files.createDirectory(folder.resolve("s3")));
         FlakyTcpProxy door =
-            FlakyTcpProxy.at(sites.gateway() + ":9000", URI.create(s3.endpoint()).getAuthority())) {
+            FlakyTcpProxy.at(sites.gateway(), URI.create(s3.endpoint()).getAuthority())) {
       sites.mute(1, 2);
       new StandbyBench(folder, sites, s3, door).run(megabytes, rate, Duration.ofSeconds(seconds));
     }
