@@ -73,6 +73,7 @@ public final class Backup {
   private AgentListener listener = AgentListener.SILENT;
   private Clock clock = Clock.systemUTC();
   private boolean retries = true;
+  private boolean servesRequests;
   private boolean comparesSnapshots = true;
   private FileSelection files = FileSelection.NONE;
 
@@ -240,6 +241,16 @@ public final class Backup {
     return this;
   }
 
+  /**
+   * Makes a continuous backup take the bases that other processes ask for through the repository,
+   * which costs one read every five seconds.
+   */
+  @CanIgnoreReturnValue
+  public Backup serveBaseRequests() {
+    servesRequests = true;
+    return this;
+  }
+
   /** Reports progress to {@code listener}. */
   @CanIgnoreReturnValue
   public Backup listener(AgentListener listener) {
@@ -373,6 +384,9 @@ public final class Backup {
             listener);
     if (comparesSnapshots && prefix.isEmpty()) {
       wired.compareSnapshotsIn(follow.spoolDirectory());
+    }
+    if (servesRequests && stopCondition == StopCondition.FOLLOW) {
+      wired.serveBaseRequests();
     }
     agent = Optional.of(wired);
     if (stopped) {

@@ -73,6 +73,7 @@ public final class BackupAgent {
   private volatile Optional<BackupMonitor> monitor = Optional.empty();
   private volatile Optional<SnapshotComparisonScheduler> comparisons = Optional.empty();
   private volatile Optional<Path> comparisonDirectory = Optional.empty();
+  private volatile boolean servesRequests;
   private volatile boolean doubted;
   private volatile boolean ended;
 
@@ -262,6 +263,11 @@ public final class BackupAgent {
     comparisonDirectory = Optional.of(spoolDirectory);
   }
 
+  /** Makes the agent take the bases that other processes ask for. Call it before a run. */
+  void serveBaseRequests() {
+    servesRequests = true;
+  }
+
   private void baseTaken(Lineage lineage) {
     base.grant(true);
     monitor.ifPresent(running -> running.watch(lineage));
@@ -301,7 +307,7 @@ public final class BackupAgent {
     long target = stopCondition == StopCondition.CATCH_UP ? reasons.head() : Long.MAX_VALUE;
     WriterOpener opener =
         new WriterOpener(repository, connection.clusterId(), prefix, holder, writing);
-    try (RepositoryWriter writer = opener.open(timeout);
+    try (RepositoryWriter writer = opener.open(timeout, stopCondition);
         BackupMonitor audits = newMonitor(stopCondition);
         SnapshotComparisonScheduler comparing =
             new SnapshotComparisonScheduler(
@@ -312,12 +318,18 @@ public final class BackupAgent {
       if (stopCondition == StopCondition.FOLLOW && writer.resumeFrom().end().isPresent()) {
         comparing.compareSoon(writer.lineage());
       }
+      Optional<BaseRequestListener> requests =
+          servesRequests
+              ? Optional.of(new BaseRequestListener(repository, writer.lineage(), holder, this))
+              : Optional.empty();
       try {
         write(writer, stopCondition, target, progress);
       } catch (LodestoneException e) {
         Damage damage = Damage.orRethrow(e);
         repository.recordDamage(writer.lineage(), damage);
         throw new BackupDamagedException(writer.lineage(), damage.message());
+      } finally {
+        requests.ifPresent(BaseRequestListener::close);
       }
       if (stopCondition != StopCondition.FOLLOW && !mustEnd(writer)) {
         comparing.finish(this::isStopped);

@@ -33,12 +33,16 @@ record WriterOpener(
 
   /**
    * If the previous agent ran on this machine and its process has ended, takes over from it without
-   * waiting.
+   * waiting. A continuous backup also replaces a running process of the same agent. One that ends
+   * by itself does not, since nothing would back the cluster up afterwards.
    */
-  RepositoryWriter open(TakeoverTimeout timeout) throws IOException {
+  RepositoryWriter open(TakeoverTimeout timeout, StopCondition stopCondition) throws IOException {
     try {
       return openIntact(timeout);
     } catch (RepositoryHeldException e) {
+      if (stopCondition == StopCondition.FOLLOW && e.holder().isSameAgentAs(holder)) {
+        return openIntact(TakeoverTimeout.FORCED);
+      }
       boolean sameHost = e.holder().host().equals(holder.host());
       if (!sameHost || ProcessHandle.of(e.holder().pid()).isPresent()) {
         throw e;

@@ -121,6 +121,28 @@ final class AgentFaultsTest {
   }
 
   @Test
+  void aCommandThatEndsByItselfLeavesTheAgentOfTheSameMachineRunning() throws Exception {
+    String repository = "file:" + folder.resolve("repository");
+    try (EtcdCluster source =
+            EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("source")).start();
+        RunningAgent agent =
+            new RunningAgent(folder.resolve("agent.log"), source.endpoints(), repository)) {
+      String[] options = {"--endpoints", source.member(0).endpoint(), "--repository", repository};
+      agent.awaitDurable(1);
+      put(source.channel(0), 5);
+
+      Cli.run(Cli.words("backup snapshot", options)).succeeded();
+      assertThat(Cli.run(Cli.words("backup run --until-caught-up", options)).exitCode())
+          .isEqualTo(ExitCodes.HELD_BY_ANOTHER);
+
+      assertThat(Cli.report("backup", "describe", "--repository", repository).path("bases"))
+          .hasSize(2);
+      put(source.channel(0), 5);
+      agent.awaitDurable(11);
+    }
+  }
+
+  @Test
   void ofTwoAgentsOneWritesAndTheOtherSaysWhoDoes() throws Exception {
     String repository = "file:" + folder.resolve("repository");
     try (EtcdCluster source =

@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -110,12 +111,24 @@ public final class FencedLogWriter {
       return;
     }
     Duration age = note.get().age(clock.instant());
-    boolean restarted =
-        note.get().holder().agentId().equals(holder.agentId())
-            && note.get().holder().host().equals(holder.host());
-    if (!restarted && age.compareTo(timeout.silence()) < 0) {
+    if (!isRestart(note.get(), holder) && age.compareTo(timeout.silence()) < 0) {
       throw new RepositoryHeldException(lineage, note.get().holder(), age, timeout.silence());
     }
+  }
+
+  /** Whether {@code holder} is the writer of the note again, and no other process still is. */
+  private static boolean isRestart(WriterStatus note, WriterIdentity holder) {
+    WriterIdentity before = note.holder();
+    return before.isSameAgentAs(holder)
+        && (before.pid() == holder.pid() || !hasRunSince(before.pid(), note.heartbeat()));
+  }
+
+  /** A process that began later has only been given the same id. */
+  private static boolean hasRunSince(long pid, Instant time) {
+    return ProcessHandle.of(pid)
+        .flatMap(process -> process.info().startInstant())
+        .filter(time::isAfter)
+        .isPresent();
   }
 
   private static void checkNotClaimed(EntryHeader entry, Lineage lineage, TakeoverTimeout timeout) {

@@ -303,6 +303,7 @@ final class ClusterWorker {
               .following(follow)
               .clock(clock)
               .ignoreLease(lease.id())
+              .serveBaseRequests()
               .withoutRetries();
       plan.prefix().ifPresent(backup::prefix);
       if (!plan.comparesSnapshots()) {
@@ -356,7 +357,6 @@ final class ClusterWorker {
     private Optional<Lineage> withoutBase = Optional.empty();
 
     private Optional<DeletionAlarm> alarm = Optional.empty();
-    private Optional<BaseRequestListener> requests = Optional.empty();
 
     /**
      * @param waited whether this agent had to wait for another one
@@ -397,15 +397,7 @@ final class ClusterWorker {
 
     private void keepSchedules(Lineage lineage) {
       tasks.begin(lineage.clusterId(), current.orElseThrow());
-      if (requests.isEmpty()) {
-        requests =
-            Optional.of(
-                new BaseRequestListener(
-                    plan.name(),
-                    repository.baseRequests(lineage.clusterId()),
-                    holder,
-                    current.orElseThrow()));
-      }
+
       plan.schedules()
           .forEach(
               (task, schedule) -> {
@@ -481,7 +473,6 @@ final class ClusterWorker {
     @Override
     public void close() {
       alarm.ifPresent(DeletionAlarm::close);
-      requests.ifPresent(BaseRequestListener::close);
     }
   }
 }

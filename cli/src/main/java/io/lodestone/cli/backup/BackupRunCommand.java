@@ -86,7 +86,9 @@ public final class BackupRunCommand implements Callable<Integer> {
             .idle(idle)
             .atMost(sealSize)
             .hashed(new SourceHashPolicy(hashEvery(), hashMaxSize));
-    return plan.run(backup -> (untilCaughtUp ? backup.untilCaughtUp() : backup).flush(policy));
+    return plan.run(
+        backup ->
+            (untilCaughtUp ? backup.untilCaughtUp() : backup).flush(policy).serveBaseRequests());
   }
 
   private Optional<Duration> hashEvery() {

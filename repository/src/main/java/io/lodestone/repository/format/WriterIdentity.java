@@ -13,6 +13,11 @@ public record WriterIdentity(String agentId, String host, long pid) {
     return new WriterIdentity(agentId, ThisHost.name(), ProcessHandle.current().pid());
   }
 
+  /** Whether both have the same name and host, whichever their processes are. */
+  public boolean isSameAgentAs(WriterIdentity other) {
+    return agentId.equals(other.agentId) && host.equals(other.host);
+  }
+
   @Override
   public String toString() {
     return "agent " + agentId + " on " + host + " (process " + pid + ")";

@@ -1,9 +1,10 @@
-package io.lodestone.backup.daemon;
+package io.lodestone.backup;
 
 import com.google.protobuf.ByteString;
-import io.lodestone.backup.Backup;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.BaseRequests;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Repository;
 import io.lodestone.repository.format.WriterIdentity;
 import java.io.IOException;
 import java.time.Duration;
@@ -20,17 +21,17 @@ import org.slf4j.LoggerFactory;
 /**
  * Takes the bases that people ask a running backup for, on a thread of its own. Thread-safe.
  *
- * @see RequestedBase
+ * @see io.lodestone.backup.daemon.RequestedBase
  */
 @NullMarked
 final class BaseRequestListener implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BaseRequestListener.class);
   private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
 
-  private final String cluster;
+  private final Lineage lineage;
   private final BaseRequests requests;
   private final WriterIdentity agent;
-  private final Backup backup;
+  private final BackupAgent backup;
   private final ScheduledExecutorService thread;
 
   // Confined to that thread.
@@ -38,14 +39,13 @@ final class BaseRequestListener implements AutoCloseable {
   private Optional<ByteString> served = Optional.empty();
 
   /** Starts to listen for a backup that has begun to write. */
-  BaseRequestListener(String cluster, BaseRequests requests, WriterIdentity agent, Backup backup) {
-    this.cluster = cluster;
-    this.requests = requests;
+  BaseRequestListener(
+      Repository repository, Lineage lineage, WriterIdentity agent, BackupAgent backup) {
+    this.lineage = lineage;
+    this.requests = repository.baseRequests(lineage.clusterId());
     this.agent = agent;
     this.backup = backup;
-    this.thread =
-        Executors.newSingleThreadScheduledExecutor(
-            Threads.daemons("agent-" + cluster + "-requests"));
+    this.thread = Executors.newSingleThreadScheduledExecutor(Threads.daemons("backup-requests"));
     Future<?> unused =
         thread.scheduleWithFixedDelay(this::look, 0, LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS);
   }
@@ -59,7 +59,7 @@ final class BaseRequestListener implements AutoCloseable {
       Optional<ByteString> request = requests.waiting();
       // One that cannot be deleted must not cause a base every few seconds.
       if (request.isPresent() && !request.equals(served)) {
-        LOG.atInfo().addKeyValue("cluster", cluster).log("taking a base on request");
+        LOG.atInfo().addKeyValue("lineage", lineage).log("taking a base on request");
         boolean unused = backup.requestBase().get();
         served = request;
       }
@@ -70,7 +70,7 @@ final class BaseRequestListener implements AutoCloseable {
       Thread.currentThread().interrupt();
     } catch (IOException | ExecutionException | RuntimeException e) {
       // The backup itself reports a repository or a cluster that fails.
-      LOG.atDebug().setCause(e).addKeyValue("cluster", cluster).log("cannot serve requests now");
+      LOG.atDebug().setCause(e).addKeyValue("lineage", lineage).log("cannot serve requests now");
     }
   }
 
