@@ -1,6 +1,7 @@
 package io.lodestone.replica;
 
 import io.lodestone.api.ErrorCode;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.ClusterGrpc;
@@ -173,7 +174,7 @@ final class LearnerMembership {
           }
           silent.add(url);
         } catch (IOException e) {
-          silent.add(url + " (" + e.getMessage() + ")");
+          silent.add(url + " (" + FailureText.reason(e) + ")");
         }
       }
     }

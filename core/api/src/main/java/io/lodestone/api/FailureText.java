@@ -58,6 +58,8 @@ public final class FailureText {
               + "|\\w+\\(\\.\\.\\) failed(?: with error\\(-?\\d+\\))?: ");
 
   private static final Pattern POSITION = Pattern.compile("line:? (\\d+), column:? (\\d+)");
+  private static final Pattern EXPECTED_HOST =
+      Pattern.compile("(?:matching(?: ip address)?|hostname) (\\S+) (?:found|not verified)");
   private static final Pattern TLS_ALERT = Pattern.compile("received fatal alert: (\\w+)");
 
   private FailureText() {}
@@ -254,7 +256,10 @@ public final class FailureText {
       return "the TLS certificate is not signed by a trusted CA";
     }
     if (hasAny(text, "subject alternative", "no name matching", "not verified")) {
-      return "the TLS certificate is for a different host name";
+      Matcher host = EXPECTED_HOST.matcher(text);
+      return host.find()
+          ? "the TLS certificate is not valid for " + host.group(1)
+          : "the TLS certificate is for a different host name";
     }
     Matcher alert = TLS_ALERT.matcher(text);
     if (alert.find()) {

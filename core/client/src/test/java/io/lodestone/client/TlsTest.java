@@ -82,7 +82,7 @@ class TlsTest {
         EtcdConnection wrong = connect(open, trusting.withServerName("other.test"))) {
       assertThat(right.revision()).isPositive();
       assertThatThrownBy(wrong::revision)
-          .hasMessageEndingWith("failed: the TLS certificate is for a different host name")
+          .hasMessageEndingWith("failed: the TLS certificate is not valid for other.test")
           .isInstanceOfSatisfying(
               LodestoneException.class, e -> assertThat(e.hint()).contains("another name"));
     }

@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.HashKVRequest;
@@ -211,8 +212,8 @@ final class PeerServer implements AutoCloseable {
       out.write(part, 0, length);
     } catch (IOException e) {
       throw new LodestoneException(
-          "the leader's database cannot be stored in " + file + ": " + e.getMessage(),
-          "move the data directory to a disk with room for both the database and the copy,"
+          "the leader's database cannot be stored in " + file + ": " + FailureText.reason(e),
+          "free up space, or move the data directory to a disk with room for both the database and the copy,"
               + " and start again",
           e);
     }
