@@ -95,7 +95,7 @@ final class ContainerNamesTest {
   @ParameterizedTest
   @CsvSource({
     "project_etcd_1, learned up to 2",
-    "project_etcd_2, No subject alternative DNS name matching project_etcd_1.test found"
+    "project_etcd_2, the TLS certificate is not valid for project_etcd_1.test"
   })
   void itsCertificateIsVerifiedByThatName(String name, String outcome) throws Exception {
     CertificateAuthority authority = CertificateAuthority.named("peers", folder);

@@ -654,7 +654,7 @@ final class LearnerTest {
                 "--peer-trusted-ca-file=" + other.caFile())) {
       assertThat(replica.failure())
           .hasMessageContaining("no member answers at its peer URLs")
-          .hasMessageContaining("certification path");
+          .hasMessageContaining("the TLS certificate is not signed by a trusted CA");
       assertThat(source.memberList()).hasSize(1);
     }
   }
