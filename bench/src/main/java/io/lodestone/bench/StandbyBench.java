@@ -167,6 +167,9 @@ public final class StandbyBench {
         report("the same during a new base, s", longestLag(second, () -> !base.isAlive()));
         require(base.waitFor(1) == 0, base.output());
       }
+      report(
+          "the same until the agent has caught up, s",
+          longestLag(second, () -> writer.lastRevision() - durable() < 2L * rate));
       report("the same after it, s", longestLag(second, until(load)));
       sites.cut(1);
       TimeUnit.MILLISECONDS.sleep(NOTICED_AFTER.toMillis());
