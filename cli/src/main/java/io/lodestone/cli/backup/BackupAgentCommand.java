@@ -35,6 +35,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Backs up the clusters listed in a settings file until it is stopped (SIGTERM).",
+      "Use this in production: it also runs retention, test restores and alerts.",
       "SIGHUP reloads the file. Any number of agents can share the same settings:",
       "for each cluster, one of them writes and the others stand by."
     },

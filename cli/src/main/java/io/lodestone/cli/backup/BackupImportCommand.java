@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Imports snapshot files into a repository, each as one base, in revision order.",
-      "Snapshots may be packed with zip, gzip, bzip2, zstd, tar or age. Each cluster"
+      "Snapshots may be compressed (gzip, bzip2, zstd), in a zip or tar archive, or encrypted with age. Each cluster"
           + " gets its own lineage.",
       "Run it again to add new ones. Files that contain no snapshot are listed and skipped."
     },

@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
 public final class RepositoryOrSnapshotOption {
   public static final String HELP =
       RepositoryOption.HELP
-          + "; or a snapshot, which may be packed with zip, gzip, bzip2, zstd, tar or age";
+          + "; or a snapshot, which may be compressed (gzip, bzip2, zstd), in a zip or tar archive, or encrypted with age";
 
   @Option(
       names = "--repository",

@@ -75,6 +75,7 @@ final class ReportText {
           entry("stateOf", "state as of"),
           entry("timeFrom", "time taken from"),
           entry("toTime", "to"),
+          entry("writerStopped", "writer shut down cleanly"),
           entry("writersWaitedMillis", "writers waited"));
 
   private final Instant now;

@@ -74,7 +74,7 @@ public final class RecoverCommand implements Callable<Integer> {
   @Option(
       names = "--from-snapshot-file",
       paramLabel = "FILE",
-      description = "a snapshot, plain or packed, on disk or in a bucket")
+      description = "a snapshot on disk or in a bucket, which may be compressed or in an archive")
   private Optional<String> snapshot = Optional.empty();
 
   @Option(

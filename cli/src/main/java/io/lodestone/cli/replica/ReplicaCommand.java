@@ -130,10 +130,9 @@ public final class ReplicaCommand implements Callable<Integer> {
       names = "--from-repository",
       paramLabel = "URI",
       converter = Converters.Repository.class,
-      description = {
-        "the backup that a standby serves. A replica takes only its first base from it. The address is",
-        RepositoryOption.HELP
-      })
+      description =
+          RepositoryOption.HELP
+              + ". A standby serves this backup; any other replica takes only its first base from it")
   private Optional<String> fromRepository = Optional.empty();
 
   @Option(

@@ -37,8 +37,8 @@ public final class RestoreSourceOptions {
       paramLabel = "FILE",
       converter = Converters.Repository.class,
       description =
-          "an etcd v3 snapshot or a member's db file, which may be packed with zip, gzip,"
-              + " bzip2, zstd, tar or age; a path, '-' for standard input, or s3://bucket/name")
+          "an etcd v3 snapshot or a member's db file, which may be"
+              + " compressed (gzip, bzip2, zstd), in a zip or tar archive, or encrypted with age; a path, '-' for standard input, or s3://bucket/name")
   private Optional<String> snapshotFile = Optional.empty();
 
   @Option(

@@ -195,7 +195,7 @@ public final class RestoreTargetOptions {
     List<String> lines =
         new ArrayList<>(
             List.of(
-                "next:  start each member on exactly this directory, with its usual client and TLS flags:"));
+                "next:  start each member as follows, adding its client and TLS flags. With another --data-dir, etcd starts empty."));
     DataDirectories target = members();
     Map<String, Path> directories = target.dataDirectories();
     for (MemberSpec member : target.cluster().members()) {

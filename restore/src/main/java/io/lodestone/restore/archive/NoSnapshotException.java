@@ -9,7 +9,7 @@ final class NoSnapshotException extends LodestoneException {
   NoSnapshotException(String name) {
     super(
         name + " contains no etcd snapshot",
-        "specify a snapshot file, which may be packed with zip, gzip, bzip2, zstd, tar"
-            + " or age; unpack any other format first");
+        "specify a snapshot file, which may be"
+            + " compressed (gzip, bzip2, zstd), in a zip or tar archive, or encrypted with age; unpack any other format first");
   }
 }
