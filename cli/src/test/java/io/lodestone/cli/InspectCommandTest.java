@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A cluster and its backups, inspected from the command line. */
 @Tag("slow")
@@ -247,7 +247,7 @@ final class InspectCommandTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void withAuthenticationOnRootSeesAllAndOthersAreToldWhatTheyMayNot(String minor)
       throws Exception {
     Path password = Files.writeString(folder.resolve("password"), "secret");

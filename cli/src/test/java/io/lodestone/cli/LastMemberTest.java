@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Of a cluster whose majority is lost for good, the member that is left can be saved. */
 @Tag("slow")
@@ -28,7 +28,7 @@ final class LastMemberTest {
   @TempDir Path folder;
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void ofStockEtcd(String minor) throws Exception {
     try (EtcdCluster cluster =
         EtcdCluster.of(EtcdRelease.of(minor), folder.resolve("etcd")).members(3).start()) {

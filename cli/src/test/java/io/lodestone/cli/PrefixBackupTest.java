@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tenants who may read their own prefix and nothing else back it up, on real clusters. */
 @Tag("slow")
@@ -81,7 +81,7 @@ final class PrefixBackupTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void aTenantsKeysAreFollowedThroughAKillAndPutBack(String minor) throws Exception {
     String lineage;
     try (EtcdCluster cluster = cluster(minor)) {

@@ -31,7 +31,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 
 /** The restore command from every kind of source, into every kind of target, and its refusals. */
@@ -39,7 +39,7 @@ final class RestoreCommandTest {
   @TempDir Path folder;
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void aSnapshotFileOfOursIsAcceptedByTheStockTools(String minor) throws Exception {
     EtcdRelease release = EtcdRelease.of(minor);
     Path stock = stockSnapshot(release);
@@ -72,7 +72,7 @@ final class RestoreCommandTest {
 
   /** Stock etcd renews a lease with a remaining TTL to just that, unless it checkpoints leases. */
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void aRestoredLeaseIsRenewedToItsGrantedTtl(String minor) throws Exception {
     EtcdRelease release = EtcdRelease.of(minor);
     Path plain = folder.resolve("plain.db");
@@ -123,7 +123,7 @@ final class RestoreCommandTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void whatSurvivesOnALostQuorumsLastDiskComesBack(String minor) throws Exception {
     EtcdRelease release = EtcdRelease.of(minor);
     Sample last;

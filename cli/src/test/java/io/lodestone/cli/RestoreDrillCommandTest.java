@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Plans and drills on a repository of a real cluster, with leases, users and a compaction. */
 @Tag("slow")
@@ -67,7 +67,7 @@ final class RestoreDrillCommandTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void aDrillAgreesWithTheSourceAndIsKept(String minor) throws Exception {
     try (EtcdCluster cluster = cluster(minor, "etcd")) {
       write(cluster, 6);
@@ -102,7 +102,7 @@ final class RestoreDrillCommandTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void aSourceThatWasCompactedAtADeletionAgrees(String minor) throws Exception {
     try (EtcdCluster cluster = cluster(minor, "etcd")) {
       write(cluster, 6);
@@ -166,7 +166,7 @@ final class RestoreDrillCommandTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void whatTheSourceSaidAtCaptureIsFoundAgainWhenTheSourceIsGone(String minor) throws Exception {
     try (EtcdCluster cluster = cluster(minor, "etcd")) {
       write(cluster, 6);
@@ -255,7 +255,7 @@ final class RestoreDrillCommandTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void whoMayNotAskForTheHashFollowsWithout(String minor) throws Exception {
     Path password = Files.writeString(folder.resolve("password"), "secret");
     try (EtcdCluster cluster = cluster(minor, "etcd")) {

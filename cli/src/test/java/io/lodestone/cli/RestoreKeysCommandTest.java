@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A prefix was deleted and is brought back out of a repository. */
 @Tag("slow")
@@ -26,7 +26,7 @@ final class RestoreKeysCommandTest {
   @TempDir Path folder;
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void aDeletedPrefixComesBackAtTheRevisionBefore(String minor) throws Exception {
     try (EtcdCluster cluster =
         EtcdCluster.of(EtcdRelease.of(minor), folder.resolve("etcd")).start()) {

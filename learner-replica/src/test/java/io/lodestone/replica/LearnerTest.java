@@ -71,7 +71,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A replica that is a learner of real clusters, beside their members. */
 @Tag("slow")
@@ -120,7 +120,7 @@ final class LearnerTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void followsTheWholeLogThroughCompactionsAndANewLeader(String minor) throws Exception {
     try (EtcdCluster cluster = stock(minor, 3);
         EtcdConnection source = Keyspaces.connect(cluster.endpoints())) {
@@ -242,7 +242,7 @@ final class LearnerTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void leasesUsersAndAlarmsAreThoseOfAMember(String minor) throws Exception {
     try (EtcdCluster cluster = stock(minor, 3);
         EtcdConnection source = Keyspaces.connect(cluster.endpoints());
@@ -375,7 +375,7 @@ final class LearnerTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void tellsTheMembersItsNameAndItsHashAsAMemberDoes(String minor) throws Exception {
     try (EtcdCluster cluster = stock(minor, 3);
         EtcdConnection source = Keyspaces.connect(cluster.endpoints());

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A replica looks by itself whether it is what its source is. */
 @Timeout(120)
@@ -45,7 +45,7 @@ final class PeriodicVerificationTest {
   @TempDir Path folder;
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void aTrueCopyIsProvedAgainAndAgain(String minor) throws Exception {
     try (EtcdCluster source =
             EtcdCluster.of(EtcdRelease.of(minor), folder.resolve("source")).start();

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A replica of real clusters, beside its source. */
 @Tag("slow")
@@ -87,7 +87,7 @@ final class ReplicaTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void everyRevisionIsAsAtTheSourceAcrossRestarts(String minor) throws Exception {
     try (EtcdCluster cluster = stock(minor, 3);
         EtcdConnection source = Keyspaces.connect(cluster.endpoints())) {

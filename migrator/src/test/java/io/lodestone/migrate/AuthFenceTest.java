@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The fence that takes the permission to write away from every role. */
 @Tag("slow")
@@ -57,7 +57,7 @@ final class AuthFenceTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void writersAreRefusedReadersAreNotAndARollbackGivesAllBack(String minor) throws Exception {
     EtcdCluster source = source(minor);
     String before = permissions(source);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Moves to members of stock etcd that follow the migration as their Raft leader. */
 @Tag("once")
@@ -89,7 +89,7 @@ final class LogShippingTest {
 
   @Tag("slow")
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void whileNoRunLeadsNothingIsWrittenNoLeaseExpiresAndNewUsersArrive(String release)
       throws Exception {
     try (Move move = move(release, 1);

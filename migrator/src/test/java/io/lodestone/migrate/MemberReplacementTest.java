@@ -13,12 +13,15 @@ import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replaces the members of a cluster of stock etcd while a client writes. */
@@ -47,12 +50,19 @@ final class MemberReplacementTest {
                     || migration.report().state().phase().equals(Optional.of(phase)));
   }
 
-  @Test
-  void threeMembersOfOneReleaseAreReplacedByThreeOfTheNext() throws Exception {
+  static Stream<Arguments> successiveReleases() {
+    List<String> minors = EtcdRelease.testedMinors();
+    return IntStream.range(1, minors.size())
+        .mapToObj(i -> Arguments.of(minors.get(i - 1), minors.get(i)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("successiveReleases")
+  void threeMembersOfOneReleaseAreReplacedByThreeOfTheNext(String from, String to)
+      throws Exception {
     try (EtcdCluster source =
-            EtcdCluster.of(EtcdRelease.of("3.4"), folder.resolve("old")).members(3).start();
-        JoiningMembers joining =
-            new JoiningMembers(EtcdRelease.of("3.5"), 3, folder.resolve("new"));
+            EtcdCluster.of(EtcdRelease.of(from), folder.resolve("old")).members(3).start();
+        JoiningMembers joining = new JoiningMembers(EtcdRelease.of(to), 3, folder.resolve("new"));
         EtcdConnection old = Move.connect(source.endpoints());
         EtcdConnection all =
             Move.connect(

@@ -42,14 +42,18 @@ final class MigrationTest {
 
   /**
    * One pair with three members on each side, the others with one; with the property, all. The
-   * oldest source only where it is installed.
+   * oldest source and the newer destinations only where they are installed.
    */
   static Stream<Arguments> pairs() {
     int members = ALL ? 3 : 1;
     Stream<Arguments> old =
         EtcdRelease.find("3.3").stream().map(there -> Arguments.of("3.3", "3.5", members));
+    Stream<Arguments> newer =
+        EtcdRelease.testedMinors().stream()
+            .filter(minor -> minor.compareTo("3.5") > 0)
+            .map(minor -> Arguments.of("3.5", minor, members));
     return Stream.concat(
-        old,
+        Stream.concat(old, newer),
         Stream.of(
             Arguments.of("3.4", "3.5", 3),
             Arguments.of("3.4", "3.4", members),

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A release of stock etcd that is installed on this machine. It is in one of the folders {@code
@@ -59,6 +60,16 @@ public record EtcdRelease(String version, Path bin) {
   /** The release of one minor version if it is installed. */
   public static Optional<EtcdRelease> find(String minor) {
     return installed().stream().filter(release -> release.minor().equals(minor)).findFirst();
+  }
+
+  /**
+   * The minor versions that tests run against, oldest first: 3.4 and 3.5, which must be installed,
+   * and every newer one that is.
+   */
+  public static List<String> testedMinors() {
+    Stream<String> newer =
+        installed().stream().map(EtcdRelease::minor).filter(minor -> minor.compareTo(USUAL) > 0);
+    return Stream.concat(Stream.of("3.4", USUAL), newer).distinct().toList();
   }
 
   /** The newest installed release; empty if there is none. */

@@ -9,14 +9,14 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("once")
 final class WorkloadTest {
   @TempDir Path folder;
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void aClusterTakesWritesAndSurvivesTheDeathOfAMember(String minor) throws Exception {
     try (EtcdCluster cluster = EtcdCluster.of(EtcdRelease.of(minor), folder).members(3).start()) {
       try (Workload workload =

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** What an agent does where something outside is not as it should be. */
 @Tag("slow")
@@ -105,7 +105,7 @@ class AgentTroubleTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void usersThatChangedWhileNoAgentRanMakeANewBase(String minor) throws Exception {
     String repository = folder.resolve("repository").toString();
     try (EtcdCluster source =

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Forges histories on stock etcd, through its public API alone, held against what they hash to. */
@@ -121,7 +122,7 @@ final class HistorySynthesizerTest {
 
   /** Each attempt is of a later base, as a source that lives on gives it. */
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void brokenOffAnywhereItGoesOnWithALaterBase(String minor) throws Exception {
     RandomHistory history = new RandomHistory(21);
     try (Destination destination = fresh(minor)) {

@@ -17,7 +17,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Requests that make whichever revision is next, against stock etcd. */
 final class RevisionBatchTest {
@@ -35,7 +35,7 @@ final class RevisionBatchTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void requestsInAnyOrderMakeRevisionsInTheirs(String minor) throws Exception {
     MadeHistory history = new MadeHistory();
     List<List<RevisionRecord>> revisions =

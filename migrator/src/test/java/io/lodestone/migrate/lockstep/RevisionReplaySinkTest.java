@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Replays into stock etcd, held against what the history itself hashes to. */
 @Tag("slow")
@@ -128,7 +128,7 @@ final class RevisionReplaySinkTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void oneRevisionOfNineThousandChangesNeedsNoLargerLimits(String minor) throws Exception {
     MadeHistory history = new MadeHistory();
     try (Destination destination = fresh(minor);
@@ -243,7 +243,7 @@ final class RevisionReplaySinkTest {
 
   /** Any order of requests in progress together, of keys that look the same in several states. */
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void keysThatComeAndGoInEachRevisionAreRepeatedInOrder(String minor) throws Exception {
     Random random = new Random(7);
     MadeHistory history = new MadeHistory();

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Data directories that exist before they are written, as the root of a volume does: it can be
@@ -54,7 +54,7 @@ final class ExistingMemberDirectoryTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void aDirectoryWithLostAndFoundIsFilledWhereItIs(String minor) throws Exception {
     EtcdCluster.Plan plan = EtcdCluster.of(EtcdRelease.of(minor), folder).members(2);
     Path first = emptyVolume(plan.dataDir("m1"));
@@ -72,7 +72,7 @@ final class ExistingMemberDirectoryTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void etcdDoesNotStartOnWhatAKilledRunHasLeftAndTheNextRunFillsIt(String minor) throws Exception {
     EtcdCluster.Plan plan = EtcdCluster.of(EtcdRelease.of(minor), folder.resolve("killed"));
     EtcdCluster.Plan other = EtcdCluster.of(EtcdRelease.of(minor), folder);

@@ -53,7 +53,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Directories that a killed etcd left behind: we must read what it serves when it boots again. */
 @Tag("slow")
@@ -67,7 +67,7 @@ class KilledMemberTest {
   @TempDir Path folder;
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void aRandomWorkloadIsReadAsEtcdServesItAfterwards(String minor) throws Exception {
     EtcdCluster.Plan plan = plan(minor);
     try (EtcdCluster cluster = plan.start()) {
@@ -83,7 +83,7 @@ class KilledMemberTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void conditionalWritesAreDecidedAsEtcdDecidesThem(String minor) throws Exception {
     EtcdCluster.Plan plan = plan(minor);
     try (EtcdCluster cluster = plan.start()) {
@@ -100,7 +100,7 @@ class KilledMemberTest {
    * out the reads of a transaction and so lets some pass that it refused the first time.
    */
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void aTransactionWhoseReadFailsHasNoEffect(String minor) throws Exception {
     EtcdCluster.Plan plan = plan(minor);
     long revision;
@@ -118,7 +118,7 @@ class KilledMemberTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void aTornLogIsCutWhereEtcdCutsIt(String minor) throws Exception {
     EtcdCluster.Plan plan = plan(minor);
     try (EtcdCluster cluster = plan.start()) {
@@ -138,7 +138,7 @@ class KilledMemberTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void writesWithoutPermissionHaveNoEffect(String minor) throws Exception {
     EtcdCluster.Plan plan = plan(minor);
     try (EtcdCluster cluster = plan.start()) {
@@ -200,7 +200,7 @@ class KilledMemberTest {
 
   /** They were in the log only; 3.4 has their passwords there in clear, and we hash them. */
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void usersOfTheTailCanLogInToTheRestoredCluster(String minor) throws Exception {
     EtcdCluster.Plan plan = plan(minor);
     try (EtcdCluster cluster = plan.start()) {
@@ -236,7 +236,7 @@ class KilledMemberTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void writesUnderAnAlarmHaveTheEffectThatEtcdLeavesThem(String minor) throws Exception {
     EtcdCluster.Plan plan = plan(minor);
     try (EtcdCluster cluster = plan.start()) {

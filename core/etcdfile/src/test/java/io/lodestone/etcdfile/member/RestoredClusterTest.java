@@ -54,7 +54,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Directories written by us, served by stock etcd. */
 @Tag("slow")
@@ -114,7 +114,7 @@ class RestoredClusterTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void stockToolsAcceptOurSnapshotFiles(String minor) throws Exception {
     EtcdRelease release = EtcdRelease.of(minor);
     Captured source = capture(release);
@@ -187,7 +187,7 @@ class RestoredClusterTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void aBumpedClusterContinuesAboveWhatClientsHaveSeen(String minor) throws Exception {
     EtcdRelease release = EtcdRelease.of(minor);
     Captured source = capture(release);

@@ -17,7 +17,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** etcdctl carries keys from the candidate to the reference, and the other way. */
 @Tag("once")
@@ -27,7 +27,7 @@ final class MirrorTest {
   @TempDir Path folder;
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
+  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void keysAreMirroredBothWays(String minor) throws Exception {
     EtcdRelease tools = EtcdRelease.of(minor);
     try (Contestant reference = Contestants.REFERENCE.start(folder.resolve("reference"));
