@@ -12,6 +12,7 @@ import io.lodestone.cli.ctl.CtlCommand;
 import io.lodestone.cli.hint.Hints;
 import io.lodestone.cli.process.Shutdown;
 import io.lodestone.cli.store.ServedStore;
+import io.lodestone.client.ProcessEventLoop;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.ctl.Ctl;
 import io.lodestone.ctl.ProcessHost;
@@ -88,6 +89,7 @@ public final class ClassArchiveTraining {
     store(store, folder);
     help();
     cluster(folder.resolve("cluster"));
+    ProcessEventLoop.stop();
   }
 
   /** Prints the help of every command. */
@@ -136,6 +138,10 @@ public final class ClassArchiveTraining {
     put(endpoint, 1);
     String repository = "file:" + folder.resolve("backups");
     run("backup", "snapshot", "--endpoints", endpoint, "--repository", repository);
+    run("backup", "get", "some", "--repository", repository);
+    run("backup", "describe", "--repository", repository);
+    run("restore", "--repository", repository, "--data-dir", folder.resolve("restored").toString());
+    ProcessEventLoop.useForAllChannels();
     ctl(endpoint, folder);
     replica(endpoint, folder.resolve("replica"));
     store.stop();

@@ -11,6 +11,7 @@ import io.lodestone.cli.process.Program;
 import io.lodestone.cli.process.Shutdown;
 import io.lodestone.cli.process.StandardOutput;
 import io.lodestone.cli.setup.SettingsDefaults;
+import io.lodestone.client.ProcessEventLoop;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.settings.SmartPunctuation;
 import java.io.PrintWriter;
@@ -60,6 +61,10 @@ public final class Lodestone implements Program {
   /** The character by which Java replaces each byte that the system's encoding does not have. */
   private static final String UNREADABLE = "\uFFFD";
 
+  /** Commands that talk to a cluster, and whose users wait for their end. */
+  private static final List<String> SHORT_LIVED_CLIENTS =
+      List.of(CtlCommand.NAME, "backup snapshot", "inspect", "restore", "status");
+
   private final Shutdown shutdown;
   private final SettingsLocation location;
   private final SettingsDefaults defaults;
@@ -85,14 +90,26 @@ public final class Lodestone implements Program {
     if (!onlyAsksForHelp(arguments)) {
       DnsCacheSettings.keepShortly(); // makes the JDK search every jar for a logger
     }
+    if (isShortLivedClient(arguments)) {
+      ProcessEventLoop.useForAllChannels();
+    }
     if (arguments.length > 0 && arguments[0].equals(CtlCommand.NAME)) {
-      System.exit(CtlCommand.run(List.of(arguments).subList(1, arguments.length)));
+      int code = CtlCommand.run(List.of(arguments).subList(1, arguments.length));
+      ProcessEventLoop.stop();
+      System.exit(code);
     }
     PrintWriter out = new PrintWriter(new StandardOutput(), false, StandardCharsets.UTF_8);
     PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
     Shutdown shutdown = new Shutdown();
     shutdown.listen();
-    shutdown.exit(isUnreadable(arguments) ? refuse(err) : run(shutdown, out, err, arguments));
+    int code = isUnreadable(arguments) ? refuse(err) : run(shutdown, out, err, arguments);
+    ProcessEventLoop.stop();
+    shutdown.exit(code);
+  }
+
+  private static boolean isShortLivedClient(String... arguments) {
+    String line = String.join(" ", arguments) + " ";
+    return SHORT_LIVED_CLIENTS.stream().anyMatch(command -> line.startsWith(command + " "));
   }
 
   /** Whether the arguments are the name of a command and {@code --help} or {@code --version}. */

@@ -85,9 +85,12 @@ public final class Channels {
   }
 
   private static NettyChannelBuilder to(Endpoint endpoint) {
-    if (endpoint.socket().isPresent()) {
-      return UnixChannels.to(endpoint.socket().get());
-    }
+    return endpoint.socket().isPresent()
+        ? UnixChannels.to(endpoint.socket().get())
+        : ProcessEventLoop.applyToTcp(toHost(endpoint));
+  }
+
+  private static NettyChannelBuilder toHost(Endpoint endpoint) {
     if (endpoint.hasUsualName()) {
       return NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port());
     }
