@@ -42,7 +42,7 @@ final class LauncherTest {
   void aSubcommandHasItsOwnProfileOrThatOfItsCommandOrTheDefault() throws Exception {
     assertThat(flags("", "backup", "agent")).contains(maxHeap(76));
     assertThat(flags("", "restore", "keys")).contains(maxHeap(112), "MaxInlineLevel=6");
-    assertThat(flags("", "backup", "list")).contains(maxHeap(112)).doesNotContain("MaxInline");
+    assertThat(flags("", "inspect", "keys")).contains(maxHeap(112)).doesNotContain("MaxInline");
   }
 
   @Test
