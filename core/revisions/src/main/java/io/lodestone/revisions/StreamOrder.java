@@ -154,7 +154,9 @@ public final class StreamOrder {
           case CHANGES -> isTailComplete(mark.revision(), Math.max(last.main(), complete));
           case START, COMPACTION, ENDED -> false;
         };
-    require(legal, "the last record being " + last + ", the stream is called complete", mark);
+    if (!legal) {
+      throw outOfPlace("the last record being " + last + ", the stream is called complete", mark);
+    }
     complete = mark.revision();
     last = new Revision(complete, Long.MAX_VALUE);
     phase = Phase.CHANGES;
@@ -182,13 +184,17 @@ public final class StreamOrder {
 
   private void require(boolean legal, String what, StreamItem item) {
     if (!legal) {
-      throw new BrokenStreamException(
-          what
-              + " out of place (in "
-              + phase
-              + "): "
-              + item.getClass().getSimpleName()
-              + (item instanceof Complete mark ? " at " + mark.revision() : ""));
+      throw outOfPlace(what, item);
     }
+  }
+
+  private BrokenStreamException outOfPlace(String what, StreamItem item) {
+    return new BrokenStreamException(
+        what
+            + " out of place (in "
+            + phase
+            + "): "
+            + item.getClass().getSimpleName()
+            + (item instanceof Complete mark ? " at " + mark.revision() : ""));
   }
 }

@@ -46,4 +46,10 @@ public interface ContentCipher {
    * CorruptDataException if content or header were changed.
    */
   byte[] open(String object, Encryption encryption, ByteString sealed, ByteString head);
+
+  /** The same, with less copying if the content has {@code expectedBytes}. */
+  default byte[] open(
+      String object, Encryption encryption, ByteString sealed, ByteString head, int expectedBytes) {
+    return open(object, encryption, sealed, head);
+  }
 }

@@ -1,9 +1,6 @@
 package io.lodestone.repository.format;
 
-import com.github.luben.zstd.Zstd;
-import com.github.luben.zstd.ZstdCompressCtx;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
@@ -16,7 +13,6 @@ import io.lodestone.revisions.StreamItem.LeaseState;
 import io.lodestone.revisions.StreamItem.MemberState;
 import io.lodestone.revisions.StreamItem.RoleState;
 import io.lodestone.revisions.StreamItem.UserState;
-import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,17 +27,20 @@ public final class FrameWriter implements AutoCloseable {
   /** Kind byte and the varints of the longest item, without its bytes. */
   private static final int MAX_OVERHEAD = 1 + 10 * 4;
 
-  private final ZstdCompressCtx zstd;
-  private final CRC32C crc = new CRC32C();
+  private final FrameCompressor compressor;
   private final int targetBytes;
   private byte[] plain;
-  private byte[] packed = new byte[0];
+
+  /** The buffer of the frame that is being compressed; afterwards free for the next but one. */
+  private byte[] spare = new byte[0];
+
   private int length;
   private long lastMain;
   private long lastSeconds;
 
   private final List<ByteString> frames = new ArrayList<>();
   private long bytes;
+  private int lastFrameBytes;
   private long records;
   private long items;
   private long uncompressedBytes;
@@ -52,8 +51,7 @@ public final class FrameWriter implements AutoCloseable {
    * @param level of zstd's compression
    */
   public FrameWriter(int targetBytes, int level) {
-    ZstdLibrary.load();
-    this.zstd = new ZstdCompressCtx().setLevel(level);
+    this.compressor = new FrameCompressor(level);
     this.targetBytes = targetBytes;
     this.plain = new byte[targetBytes + MAX_OVERHEAD];
   }
@@ -118,9 +116,12 @@ public final class FrameWriter implements AutoCloseable {
     bytes(message);
   }
 
-  /** Stored bytes of the frames finished so far. */
+  /**
+   * Stored bytes of the full frames. One that is still being compressed counts like the one before
+   * it.
+   */
   public long bytes() {
-    return bytes;
+    return bytes + (compressor.isStarted() ? lastFrameBytes : 0);
   }
 
   public boolean isEmpty() {
@@ -152,7 +153,7 @@ public final class FrameWriter implements AutoCloseable {
           "find the key with this value and split it; etcd's own default limit is 1.5 MiB");
     }
     if (length + most > targetBytes) {
-      finishFrame();
+      finishFullFrame();
     }
     if (most > plain.length) {
       plain = new byte[most];
@@ -160,32 +161,41 @@ public final class FrameWriter implements AutoCloseable {
     plain[length++] = kind;
   }
 
-  private void finishFrame() {
-    if (length == 0) {
+  /** Compresses the frame while the next one is filled, unless it holds an oversized item. */
+  private void finishFullFrame() {
+    if (length == 0 || plain.length > targetBytes + MAX_OVERHEAD) {
+      finishFrame();
       return;
     }
-    int bound = Math.toIntExact(Zstd.compressBound(length));
-    if (packed.length < bound) {
-      packed = new byte[bound];
-    }
-    int packedLength = zstd.compressByteArray(packed, 0, packed.length, plain, 0, length);
-    byte[] frame = new byte[CompressedFrames.HEADER_LENGTH + packedLength];
-    System.arraycopy(packed, 0, frame, CompressedFrames.HEADER_LENGTH, packedLength);
-    ByteBuffer header = ByteBuffer.wrap(frame).putInt(packedLength).putInt(length);
-    header.putInt(checksum(crc, frame, 0, packedLength));
-    frames.add(UnsafeByteOperations.unsafeWrap(frame));
-    bytes += frame.length;
-    uncompressedBytes += length;
+    compressor.await().ifPresent(this::collect);
+    compressor.start(plain, length);
+    byte[] free = spare.length == 0 ? new byte[plain.length] : spare;
+    spare = plain;
+    plain = free;
     beginFrame();
   }
 
+  private void finishFrame() {
+    compressor.await().ifPresent(this::collect);
+    if (length > 0) {
+      collect(compressor.compress(plain, length));
+      beginFrame();
+    }
+  }
+
+  private void collect(ByteString frame) {
+    frames.add(frame);
+    bytes += frame.size();
+    lastFrameBytes = frame.size();
+  }
+
   private void beginFrame() {
+    uncompressedBytes += length;
     length = 0;
     lastMain = 0;
     lastSeconds = 0;
     if (plain.length > targetBytes + MAX_OVERHEAD) {
       plain = new byte[targetBytes + MAX_OVERHEAD];
-      packed = new byte[0];
     }
   }
 
@@ -218,6 +228,6 @@ public final class FrameWriter implements AutoCloseable {
 
   @Override
   public void close() {
-    zstd.close();
+    compressor.close();
   }
 }

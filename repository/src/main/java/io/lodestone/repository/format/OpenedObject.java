@@ -284,7 +284,8 @@ public final class OpenedObject<H extends ObjectHeader> {
       ByteString all = UnsafeByteOperations.unsafeWrap(bytes);
       ByteString head = all.substring(0, framesOffset - SealedObject.CHECKSUM_LENGTH);
       ByteString sealed = all.substring(framesOffset, bytes.length - Sha256.LENGTH);
-      byte[] content = cipher.open(name, header.encryption().orElseThrow(), sealed, head);
+      int expected = (int) Math.max(0, Math.min(header.content().bytes(), sealed.size()));
+      byte[] content = cipher.open(name, header.encryption().orElseThrow(), sealed, head, expected);
       if (content.length != header.content().bytes()) {
         throw CorruptionErrors.corrupt(
             name,

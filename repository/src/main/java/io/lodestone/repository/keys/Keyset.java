@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.primitives.Bytes;
 import com.google.crypto.tink.InsecureSecretKeyAccess;
 import com.google.crypto.tink.KeyStatus;
 import com.google.crypto.tink.KeysetHandle;
@@ -25,6 +26,7 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -251,6 +253,12 @@ public final class Keyset implements ContentCipher {
 
   @Override
   public byte[] open(String object, Encryption encryption, ByteString sealed, ByteString head) {
+    return open(object, encryption, sealed, head, 0);
+  }
+
+  @Override
+  public byte[] open(
+      String object, Encryption encryption, ByteString sealed, ByteString head, int expectedBytes) {
     Keys keys = current.get();
     if (!keys.ids().contains(encryption.keyId())) {
       throw new LodestoneException(
@@ -264,7 +272,13 @@ public final class Keyset implements ContentCipher {
               + " data is encrypted with it");
     }
     try (var plain = keys.aead().newDecryptingStream(sealed.newInput(), head.toByteArray())) {
-      return plain.readAllBytes();
+      byte[] content = new byte[expectedBytes];
+      int length = plain.readNBytes(content, 0, expectedBytes);
+      // Also proves that the content was not cut off.
+      byte[] rest = plain.readAllBytes();
+      return length == expectedBytes && rest.length == 0
+          ? content
+          : Bytes.concat(Arrays.copyOf(content, length), rest);
     } catch (GeneralSecurityException | IOException e) {
       throw CorruptionErrors.corrupt(
           object,

@@ -1,0 +1,73 @@
+package io.lodestone.repository.format;
+
+import com.github.luben.zstd.Zstd;
+import com.github.luben.zstd.ZstdCompressCtx;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.lodestone.concurrent.Threads;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Compresses frames, one at a time. It can do so on a thread of its own, while the caller fills the
+ * next frame. Holds native memory until closed. Confined to one caller.
+ */
+@NullMarked
+final class FrameCompressor implements AutoCloseable {
+  private final ZstdCompressCtx zstd;
+  private final CRC32C crc = new CRC32C();
+  private final ExecutorService background =
+      Executors.newSingleThreadExecutor(Threads.daemons("repository-zstd"));
+  private byte[] packed = new byte[0];
+  private Optional<CompletableFuture<ByteString>> started = Optional.empty();
+
+  FrameCompressor(int level) {
+    ZstdLibrary.load();
+    this.zstd = new ZstdCompressCtx().setLevel(level);
+  }
+
+  /** Begins to compress a frame. {@code plain} must stay unchanged until {@link #await}. */
+  void start(byte[] plain, int length) {
+    started = Optional.of(CompletableFuture.supplyAsync(() -> compress(plain, length), background));
+  }
+
+  boolean isStarted() {
+    return started.isPresent();
+  }
+
+  /** Waits for the frame that was started, if any. */
+  Optional<ByteString> await() {
+    Optional<CompletableFuture<ByteString>> awaited = started;
+    started = Optional.empty();
+    return awaited.map(CompletableFuture::join);
+  }
+
+  /** Returns the stored form of a frame. No other frame may be in progress. */
+  ByteString compress(byte[] plain, int length) {
+    int bound = Math.toIntExact(Zstd.compressBound(length));
+    byte[] buffer = packed.length < bound ? new byte[bound] : packed;
+    if (bound <= 2 * CompressedFrames.TARGET_BYTES) {
+      packed = buffer;
+    }
+    int packedLength = zstd.compressByteArray(buffer, 0, buffer.length, plain, 0, length);
+    byte[] frame = new byte[CompressedFrames.HEADER_LENGTH + packedLength];
+    System.arraycopy(buffer, 0, frame, CompressedFrames.HEADER_LENGTH, packedLength);
+    ByteBuffer header = ByteBuffer.wrap(frame).putInt(packedLength).putInt(length);
+    header.putInt(FrameWriter.checksum(crc, frame, 0, packedLength));
+    return UnsafeByteOperations.unsafeWrap(frame);
+  }
+
+  @Override
+  public void close() {
+    try (zstd) {
+      await();
+    } finally {
+      background.shutdown();
+    }
+  }
+}
