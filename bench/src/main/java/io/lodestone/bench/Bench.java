@@ -1,5 +1,6 @@
 package io.lodestone.bench;
 
+import io.lodestone.json.JsonMappers;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
@@ -19,12 +20,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Compares capture and restore with etcd's own tools, on a database of about 1 GiB and a tail of a
- * million events.
+ * Compares capture, restore and single reads with etcd's own tools, on a database of 1.3 GiB and a
+ * tail of a million events.
  *
  * <p>Arguments: the folder to work in (default {@code bench/target/work}), a divisor that makes
- * everything smaller (default 1), and which of {@code capture}, {@code restore} and {@code tail} to
- * measure (default all). Exit code 0 when every promise held.
+ * everything smaller (default 1), and which of {@code capture}, {@code restore}, {@code get} and
+ * {@code tail} to measure (default all). Exit code 0 when every goal for the full size was met.
  */
 public final class Bench {
   private static final int ROUNDS = 5;
@@ -57,7 +58,7 @@ public final class Bench {
     List<String> wanted =
         arguments.length > 2
             ? List.of(arguments).subList(2, arguments.length)
-            : List.of("capture", "restore", "tail");
+            : List.of("capture", "restore", "get", "tail");
     boolean held = new Bench(home, folder.toAbsolutePath(), divisor, System.out).run(wanted);
     delete(folder);
     System.exit(held ? 0 : 1);
@@ -71,18 +72,28 @@ public final class Bench {
             .flags("--quota-backend-bytes=17179869184");
     try (EtcdCluster source = plan.start()) {
       new Load(source.channel(0)).fill(keys, 1024, 128);
+      String endpoint = source.member(0).endpoint();
+      Path snapshot = folder.resolve("snapshot.db");
+      String repository = "file:" + folder.resolve("repository");
+      source.etcdctl("snapshot", "save", snapshot.toString());
+      backUp(endpoint, repository);
+      out.println(keys + " keys of 1 KiB, " + size(snapshot));
       if (wanted.contains("capture")) {
-        comparisons.add(capture(source));
+        comparisons.add(capture(endpoint));
       }
       if (wanted.contains("restore")) {
-        comparisons.add(restore(source));
+        comparisons.add(restore(snapshot, "--repository", repository, 2));
+        comparisons.add(restore(snapshot, "--from-snapshot-file", snapshot.toString(), 1));
+      }
+      if (wanted.contains("get")) {
+        comparisons.add(get(endpoint, "backup", "--repository=" + repository));
+        comparisons.add(get(endpoint, "ctl", "--endpoints=" + endpoint));
       }
     }
     if (wanted.contains("tail")) {
       comparisons.add(tail());
     }
-    out.println(
-        "| what | ours: median (range) | peer | peer/ours | our peak memory | promise held |");
+    out.println("| what | ours: median (range) | peer | peer/ours | our peak memory | goal met |");
     out.println("|---|---|---|---|---|---|");
     comparisons.forEach(comparison -> out.println(comparison.row()));
     return comparisons.stream().allMatch(Bench::held);
@@ -93,43 +104,45 @@ public final class Bench {
         && comparison.ours().stream().allMatch(run -> run.peakBytes() <= MEMORY_PROMISE);
   }
 
-  private PeerComparison capture(EtcdCluster source) throws IOException, InterruptedException {
-    Path snapshot = folder.resolve("peer.db");
-    String endpoint = source.member(0).endpoint();
-    String save = release.etcdctl() + " --endpoints " + endpoint + " snapshot save " + snapshot;
-    List<MeasuredProcess> ours = new ArrayList<>();
-    List<MeasuredProcess> theirs = new ArrayList<>();
-    for (int round = 0; round < ROUNDS; round++) {
-      Path repository = folder.resolve("repository" + round);
-      ours.add(
-          MeasuredProcess.of(
-              folder,
-              lodestone(),
-              "backup",
-              "snapshot",
-              "--endpoints",
-              endpoint,
-              "--repository",
-              "file:" + repository));
-      Files.deleteIfExists(snapshot);
-      Files.deleteIfExists(folder.resolve("peer.db.gz"));
-      theirs.add(MeasuredProcess.of(folder, "/bin/sh", "-c", save + " && gzip -1 " + snapshot));
-    }
-    return new PeerComparison(
-        "capture of a base, " + keys + " keys of 1 KiB",
-        "snapshot save + gzip -1",
-        ours,
-        theirs,
-        1);
+  private MeasuredProcess backUp(String endpoint, String repository)
+      throws IOException, InterruptedException {
+    return MeasuredProcess.of(
+        folder,
+        lodestone(),
+        "backup",
+        "snapshot",
+        "--endpoints",
+        endpoint,
+        "--repository",
+        repository);
   }
 
-  private PeerComparison restore(EtcdCluster source) throws IOException, InterruptedException {
-    Path snapshot = folder.resolve("snapshot.db");
-    source.etcdctl("snapshot", "save", snapshot.toString());
+  private MeasuredProcess etcdctl(String endpoint, String... arguments)
+      throws IOException, InterruptedException {
+    Stream<String> program = Stream.of(release.etcdctl().toString(), "--endpoints", endpoint);
+    return MeasuredProcess.of(
+        folder, Stream.concat(program, Stream.of(arguments)).toArray(String[]::new));
+  }
+
+  private PeerComparison capture(String endpoint) throws IOException, InterruptedException {
+    Path target = folder.resolve("captured");
     List<MeasuredProcess> ours = new ArrayList<>();
     List<MeasuredProcess> theirs = new ArrayList<>();
     for (int round = 0; round < ROUNDS; round++) {
-      ours.add(restored(lodestone(), "restore", "--from-snapshot-file", snapshot.toString()));
+      ours.add(backUp(endpoint, "file:" + target));
+      delete(target);
+      theirs.add(etcdctl(endpoint, "snapshot", "save", target.toString()));
+      delete(target);
+    }
+    return new PeerComparison("backup snapshot", "snapshot save", ours, theirs, 0.9);
+  }
+
+  private PeerComparison restore(Path snapshot, String option, String source, double goal)
+      throws IOException, InterruptedException {
+    List<MeasuredProcess> ours = new ArrayList<>();
+    List<MeasuredProcess> theirs = new ArrayList<>();
+    for (int round = 0; round < ROUNDS; round++) {
+      ours.add(restored(lodestone(), "restore", option, source));
       theirs.add(
           restored(
               release.snapshotTool().toString(),
@@ -139,8 +152,20 @@ public final class Bench {
               "--initial-advertise-peer-urls",
               PEER_URL));
     }
-    return new PeerComparison(
-        "restore of a snapshot file, " + size(snapshot), "snapshot restore", ours, theirs, 1);
+    return new PeerComparison("restore " + option, "snapshot restore", ours, theirs, goal);
+  }
+
+  /** No JVM starts as quickly as etcdctl, so this comparison has no goal. */
+  private PeerComparison get(String endpoint, String command, String source)
+      throws IOException, InterruptedException {
+    String key = Load.key(keys / 2);
+    List<MeasuredProcess> ours = new ArrayList<>();
+    List<MeasuredProcess> theirs = new ArrayList<>();
+    for (int round = 0; round < ROUNDS; round++) {
+      ours.add(MeasuredProcess.of(folder, lodestone(), command, "get", source, key));
+      theirs.add(etcdctl(endpoint, "get", key));
+    }
+    return new PeerComparison(command + " get", "etcdctl get", ours, theirs, 0);
   }
 
   /** Runs a restore, of ours or of the peer, into the data directory of a cluster's only member. */
@@ -165,15 +190,7 @@ public final class Bench {
             .flags("--quota-backend-bytes=17179869184");
     try (EtcdCluster small = plan.start()) {
       String endpoint = small.member(0).endpoint();
-      MeasuredProcess.of(
-          folder,
-          lodestone(),
-          "backup",
-          "snapshot",
-          "--endpoints",
-          endpoint,
-          "--repository",
-          "file:" + repository);
+      backUp(endpoint, "file:" + repository);
       try (ChildProcess agent =
           ChildProcess.start(
               List.of(
@@ -221,13 +238,15 @@ public final class Bench {
   private long durable(Path repository) throws IOException, InterruptedException {
     String described =
         ProgramRunner.run(
-            List.of(lodestone(), "backup", "describe", "--repository", "file:" + repository));
-    return described
-        .lines()
-        .filter(line -> line.startsWith("last revision"))
-        .mapToLong(line -> Long.parseLong(line.replaceAll("[^0-9]", "")))
-        .findFirst()
-        .orElse(0);
+            List.of(
+                lodestone(),
+                "backup",
+                "describe",
+                "--repository",
+                "file:" + repository,
+                "--output",
+                "json"));
+    return JsonMappers.plain().readTree(described).path("lastRevision").asLong();
   }
 
   private MeasuredProcess replay() throws IOException, InterruptedException, ExecutionException {

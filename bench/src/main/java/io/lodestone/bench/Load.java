@@ -63,15 +63,17 @@ final class Load {
     }
   }
 
+  static String key(int number) {
+    return String.format(Locale.ROOT, "/registry/pods/ns-%03d/object-%08d", number % 500, number);
+  }
+
   private PutRequest put(int key, int valueSize) {
     byte[] value = new byte[valueSize];
     byte[] noise = new byte[valueSize / 2];
     random.nextBytes(noise);
     System.arraycopy(noise, 0, value, 0, noise.length);
     return PutRequest.newBuilder()
-        .setKey(
-            ByteString.copyFromUtf8(
-                String.format(Locale.ROOT, "/registry/pods/ns-%03d/object-%08d", key % 500, key)))
+        .setKey(ByteString.copyFromUtf8(key(key)))
         .setValue(ByteString.copyFrom(value))
         .build();
   }

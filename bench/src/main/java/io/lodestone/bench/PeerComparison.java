@@ -6,7 +6,7 @@ import java.util.Locale;
 /**
  * One thing measured on both sides, several rounds of each in turns.
  *
- * @param floor the least ratio peer/ours that we promise
+ * @param floor the least ratio peer/ours that meets the goal; 0 if there is none
  */
 record PeerComparison(
     String what,
@@ -51,6 +51,13 @@ record PeerComparison(
         spread(theirs),
         ratio(),
         peak / 1048576.0,
-        holds() ? "yes" : "**no**");
+        verdict());
+  }
+
+  private String verdict() {
+    if (floor == 0) {
+      return "";
+    }
+    return holds() ? "yes" : "**no**";
   }
 }

@@ -53,7 +53,7 @@ public final class ReplicaBulkBench {
   private final int changes;
   private final PrintStream out;
 
-  private ReplicaBulkBench(Path lodestone, Path folder, int changes, PrintStream out) {
+  ReplicaBulkBench(Path lodestone, Path folder, int changes, PrintStream out) {
     this.lodestone = lodestone;
     this.folder = folder;
     this.changes = changes;
@@ -138,7 +138,7 @@ public final class ReplicaBulkBench {
   }
 
   /** Starts a replica and stops it once it has what the source had; the time is until then. */
-  private MeasuredProcess serve(EtcdCluster source, String mode, int port, String peer)
+  MeasuredProcess serve(EtcdCluster source, String mode, int port, String peer)
       throws IOException, InterruptedException {
     ManagedChannel channel =
         NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();

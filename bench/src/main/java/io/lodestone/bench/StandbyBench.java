@@ -142,10 +142,9 @@ public final class StandbyBench {
               second,
               rate,
               load,
+              copy,
               () -> start(1, "base", lodestone, "backup snapshot" + backup));
-          report(
-              "peak memory of the standby, MiB",
-              MeasuredProcess.highWaterMark(copy.pid()) / 1048576.0);
+          reportPeak("the same with the promotion and HashKV, MiB", copy);
         }
         agent.kill();
       } finally {
@@ -159,6 +158,7 @@ public final class StandbyBench {
       EtcdConnection second,
       int rate,
       Duration load,
+      ChildProcess copy,
       Callable<ChildProcess> newBase)
       throws Exception {
     try (PacedWriter writer = new PacedWriter(lost.channelWithoutLogin(), rate)) {
@@ -171,6 +171,7 @@ public final class StandbyBench {
           "the same until the agent has caught up, s",
           longestLag(second, () -> writer.lastRevision() - durable() < 2L * rate));
       report("the same after it, s", longestLag(second, until(load)));
+      reportPeak("peak memory of the standby, MiB", copy);
       sites.cut(1);
       TimeUnit.MILLISECONDS.sleep(NOTICED_AFTER.toMillis());
       long common = durable();
@@ -287,6 +288,10 @@ public final class StandbyBench {
     if (!holds) {
       throw new IOException(otherwise);
     }
+  }
+
+  private static void reportPeak(String what, ChildProcess process) {
+    report(what, MeasuredProcess.highWaterMark(process.pid()) / 1048576.0);
   }
 
   private static void report(String what, double value) {

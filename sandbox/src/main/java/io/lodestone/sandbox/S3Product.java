@@ -72,6 +72,8 @@ public enum S3Product {
               "off",
               "MINIO_KMS_SECRET_KEY",
               KMS_KEY + ":" + "A".repeat(43) + "=",
+              "MINIO_PROMETHEUS_AUTH_TYPE",
+              "public",
               "MINIO_UPDATE",
               "off");
       return ChildProcess.start(command, environment, settings.log());
