@@ -3,6 +3,7 @@ package io.lodestone.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Streams;
@@ -27,6 +28,7 @@ import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.sandbox.FreePorts;
+import io.lodestone.sandbox.ProgramRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -154,6 +156,23 @@ final class RangeStreamTest {
   @Test
   void atAStore() {
     assertEqualsRangeOfEtcd(store.channel());
+  }
+
+  @Test
+  void etcdKeepsTheSameRulesAndItsClientReadsOurStream() throws Exception {
+    assumeTrue(EtcdRelease.testedMinors().contains("3.7"), "etcd 3.7 is not installed");
+    EtcdRelease release = EtcdRelease.of("3.7");
+    try (EtcdCluster newest = EtcdCluster.of(release, folder.resolve("newest")).start()) {
+      fill(newest.channel(0));
+      assertEqualsRangeOfEtcd(newest.channel(0));
+      String get = " get k/ --prefix --keys-only --stream --command-timeout 1m --endpoints ";
+      String etcdctl =
+          ProgramRunner.run(List.of((release.etcdctl() + get + store.endpoint()).split(" ", -1)));
+
+      assertThat(etcdctl)
+          .contains("k/1499")
+          .isEqualToIgnoringNewLines(ctl("ctl" + get + newest.endpoints().get(0)));
+    }
   }
 
   @Test
