@@ -40,9 +40,14 @@ public final class ScaleBench {
   }
 
   private void run(int keys) throws Exception {
+    // etcd derives its timeout for requests from that for elections, and stalls at times while it
+    // is filled.
     EtcdCluster.Plan plan =
         EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("source"))
-            .flags("--quota-backend-bytes=" + (64L << 30));
+            .flags(
+                "--quota-backend-bytes=" + (64L << 30),
+                "--election-timeout=40000",
+                "--unsafe-no-fsync");
     try (EtcdCluster source = plan.start()) {
       Load load = new Load(source.channel(0));
       load.fill(keys, 1024, 128);
