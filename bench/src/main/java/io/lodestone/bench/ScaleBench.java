@@ -44,10 +44,7 @@ public final class ScaleBench {
     // is filled.
     EtcdCluster.Plan plan =
         EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("source"))
-            .flags(
-                "--quota-backend-bytes=" + (64L << 30),
-                "--election-timeout=40000",
-                "--unsafe-no-fsync");
+            .flags("--quota-backend-bytes=" + (64L << 30), "--snapshot-count=1000");
     try (EtcdCluster source = plan.start()) {
       Load load = new Load(source.channel(0));
       load.fill(keys, 1024, 128);
