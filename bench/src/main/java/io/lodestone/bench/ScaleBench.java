@@ -40,8 +40,7 @@ public final class ScaleBench {
   }
 
   private void run(int keys) throws Exception {
-    // etcd derives its timeout for requests from that for elections, and stalls at times while it
-    // is filled.
+    // By default, etcd would keep all of these large Raft entries in memory.
     EtcdCluster.Plan plan =
         EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("source"))
             .flags("--quota-backend-bytes=" + (64L << 30), "--snapshot-count=1000");
