@@ -19,6 +19,7 @@ import io.lodestone.restore.StreamTransfer;
 import io.lodestone.restore.TransferReport;
 import io.lodestone.restore.drill.DrillReport.CapturedHash;
 import io.lodestone.restore.drill.DrillReport.SourceAnswer;
+import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionSink;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StoreImportOptions;
@@ -152,7 +153,10 @@ public final class Drill {
       throws IOException, InterruptedException {
     NonKeyStateSummary found = new NonKeyStateSummary();
     try (RevisionStream rows = new SnapshotFileSource(database).openAtBase(Reason.INITIAL)) {
-      for (StreamItem item = rows.next(); !(item instanceof End); item = rows.next()) {
+      // In a database, all side state comes before the first record.
+      for (StreamItem item = rows.next();
+          !(item instanceof End || item instanceof RevisionRecord);
+          item = rows.next()) {
         found.accept(item);
       }
     }
