@@ -19,6 +19,7 @@ import javax.net.ssl.SSLException;
 /** Turns the status of a failed gRPC call into an exception with a hint for the user. */
 final class CallFailures {
   private static final String PROPOSAL_DROPPED = "raft proposal dropped";
+  private static final String RAFT_STOPPED = "raft: stopped";
   private static final String SERVER_GAVE_UP = "context deadline exceeded";
   private static final String SERVER_STOPPED = "context canceled";
 
@@ -78,6 +79,7 @@ final class CallFailures {
     boolean brokeOff =
         causeOf(status, IOException.class).isPresent()
             || said.contains(PROPOSAL_DROPPED)
+            || said.contains(RAFT_STOPPED)
             || said.contains(SERVER_STOPPED);
     return brokeOff ? Status.Code.INTERNAL : Status.Code.UNKNOWN;
   }

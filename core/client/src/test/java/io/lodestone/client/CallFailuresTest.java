@@ -23,9 +23,15 @@ class CallFailuresTest {
     assertThat(((UnavailableException) failure).neverSent()).isFalse();
   }
 
-  /** etcd 3.4 without a quorum says so of a linearizable read. */
+  /** What etcd says without a quorum, or while a removed member stops. */
   @ParameterizedTest
-  @ValueSource(strings = {"context deadline exceeded", "context canceled", "raft proposal dropped"})
+  @ValueSource(
+      strings = {
+        "context deadline exceeded",
+        "context canceled",
+        "raft proposal dropped",
+        "raft: stopped"
+      })
   void aMemberThatGivesUpIsAway(String said) {
     Status status = Status.UNKNOWN.withDescription(said);
 
