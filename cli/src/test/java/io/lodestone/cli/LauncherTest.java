@@ -40,6 +40,8 @@ final class LauncherTest {
 
   @Test
   void aSubcommandHasItsOwnProfileOrThatOfItsCommandOrTheDefault() throws Exception {
+    assertThat(flags("", "replica", "--follow")).contains("MinHeapFreeRatio=10");
+    assertThat(flags("", "replica")).doesNotContain("MinHeapFreeRatio");
     assertThat(flags("", "backup", "agent")).contains(maxHeap(76));
     assertThat(flags("", "restore", "keys")).contains(maxHeap(112), "MaxInlineLevel=6");
     assertThat(flags("", "inspect", "keys")).contains(maxHeap(112)).doesNotContain("MaxInline");
