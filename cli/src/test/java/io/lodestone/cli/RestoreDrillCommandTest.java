@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Plans and drills on a repository of a real cluster, with leases, users and a compaction. */
 @Tag("slow")
@@ -254,8 +255,9 @@ final class RestoreDrillCommandTest {
         .isFalse();
   }
 
+  /** From 3.7 on, such a user may not take a snapshot either. */
   @ParameterizedTest
-  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
+  @ValueSource(strings = {"3.4", "3.5"})
   void whoMayNotAskForTheHashFollowsWithout(String minor) throws Exception {
     Path password = Files.writeString(folder.resolve("password"), "secret");
     try (EtcdCluster cluster = cluster(minor, "etcd")) {

@@ -54,6 +54,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Directories that a killed etcd left behind: we must read what it serves when it boots again. */
 @Tag("slow")
@@ -117,8 +118,9 @@ class KilledMemberTest {
     assertThat(ours.hash(EtcdRelease.of(minor), revision)).isEqualTo(told.getHash());
   }
 
+  /** etcd 3.6.14 did not become ready on such a log, so it gives nothing to compare with. */
   @ParameterizedTest
-  @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
+  @ValueSource(strings = {"3.4", "3.5"})
   void aTornLogIsCutWhereEtcdCutsIt(String minor) throws Exception {
     EtcdCluster.Plan plan = plan(minor);
     try (EtcdCluster cluster = plan.start()) {
