@@ -65,6 +65,9 @@ public final class SoakBench {
     Path folder = Files.createDirectory(Path.of(arguments[0]).toAbsolutePath().normalize());
     int minutes = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 120;
     int rate = arguments.length > 2 ? Integer.parseInt(arguments[2]) : 200;
+    if (minutes < 4 * BETWEEN_SAMPLES.toMinutes()) {
+      throw new IllegalArgumentException("less than 20 minutes cannot show growth");
+    }
     boolean held;
     try (S3Server s3 =
         S3Server.start(S3Product.MINIO, Files.createDirectory(folder.resolve("s3")))) {

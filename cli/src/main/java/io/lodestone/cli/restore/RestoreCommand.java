@@ -43,7 +43,7 @@ import picocli.CommandLine.Spec;
       "Restores any revision or time in a backup into data directories for stock etcd,"
           + " a store, or a snapshot file.",
       "It prints the command that starts each member. It works around damaged objects"
-          + "  where it can.",
+          + " where it can.",
       "If the backup has several histories (lineages), for example because etcd restarted empty, it asks for --lineage.",
       "The target must be new or empty, and appears atomically, even on a mounted volume."
     },
