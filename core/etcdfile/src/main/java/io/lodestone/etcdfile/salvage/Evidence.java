@@ -32,6 +32,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.stream.Stream;
 
@@ -64,15 +65,21 @@ final class Evidence implements AutoCloseable {
   Witness addDatabase(Path path) throws IOException {
     int number = nextNumber();
     try (DamagedDatabase database = DamagedDatabase.open(path)) {
+      AtomicBoolean hasOverwrittenValues = new AtomicBoolean();
       Optional<DamagedDatabase.Tree> tree =
           database.readTree(
-              (row, overwritten) -> add(row, number, FoundRows.Trust.REACHED, overwritten));
+              (row, overwritten) -> {
+                hasOverwrittenValues.compareAndSet(false, overwritten);
+                add(row, number, FoundRows.Trust.REACHED, overwritten);
+              });
       Witness witness = tree.map(Witness::of).orElse(Witness.NONE);
       if (!isWhole(witness)) {
         long newestStray = addStrays(database, number);
         if (tree.filter(found -> found.searched() && newestStray > found.revision()).isPresent()) {
           witness = witness.withOutdatedTree();
         }
+      } else if (hasOverwrittenValues.get()) {
+        addOlderCopies(database, number, witness.revision());
       }
       witnesses.set(number, witness);
       return witness;
@@ -93,6 +100,20 @@ final class Evidence implements AutoCloseable {
           }
         });
     return newest.get();
+  }
+
+  /**
+   * Freed pages may have values that a whole tree has lost. Newer rows in them were never
+   * committed.
+   */
+  private void addOlderCopies(DamagedDatabase database, int number, long upTo) throws IOException {
+    database.readStrays(
+        (row, overwritten) -> {
+          if (row.main() <= upTo) {
+            add(row, number, FoundRows.Trust.STRAY, overwritten);
+          }
+        },
+        intact -> {});
   }
 
   static boolean isWhole(Witness witness) {

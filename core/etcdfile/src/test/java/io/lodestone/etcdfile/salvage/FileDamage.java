@@ -22,6 +22,7 @@ import java.util.stream.IntStream;
 final class FileDamage {
   static final int PAGE = 4096;
   private static final int SECTOR = 512;
+  private static final int UNNOTICED_ZEROS = 7;
 
   private final Original file;
   private final byte[] original;
@@ -122,6 +123,25 @@ final class FileDamage {
     return this;
   }
 
+  /** Zeroes a sector inside each copy of a long value. */
+  FileDamage zeroSectorIn(ByteString value) {
+    for (int place : places(value)) {
+      int at = (place / SECTOR + 1) * SECTOR;
+      Arrays.fill(bytes, at, at + SECTOR, (byte) 0);
+      touch("zeroed a sector of", at / PAGE);
+    }
+    return this;
+  }
+
+  /** Adds an intact copy of the page with this value, as one that bbolt has freed. */
+  FileDamage addFreedPageWith(ByteString value) {
+    int freed = heads.length;
+    bytes = Arrays.copyOf(bytes, (freed + 1) * PAGE);
+    System.arraycopy(original, places(value).get(0) / PAGE * PAGE, bytes, freed * PAGE, PAGE);
+    ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).putLong(freed * PAGE, freed);
+    return this;
+  }
+
   private void swap(int one, int other) {
     if (touched.get(one) || touched.get(other)) {
       return;
@@ -132,15 +152,24 @@ final class FileDamage {
     touch("with", other);
   }
 
-  /** Nothing can tell other garbage than zeros from the middle of a long value. */
+  /**
+   * Nothing can tell other garbage than zeros from the middle of a long value, or a few zeros from
+   * the end of any value.
+   */
   private void tear(int page) {
     byte[] rest = new byte[SECTOR * (1 + random.nextInt(PAGE / SECTOR - 1))];
     boolean garbage = random.nextBoolean() && hasHeader(page) && overflow(page) == 0;
     if (garbage) {
       random.nextBytes(rest);
+    } else if (isPadding((page + 1) * PAGE - rest.length + UNNOTICED_ZEROS, (page + 1) * PAGE)) {
+      return;
     }
     System.arraycopy(rest, 0, bytes, (page + 1) * PAGE - rest.length, rest.length);
     touch((garbage ? "garbled " : "zeroed ") + rest.length + " bytes of", page);
+  }
+
+  private boolean isPadding(int from, int to) {
+    return IntStream.range(from, to).allMatch(at -> original[at] == 0);
   }
 
   private void cut(int length) {

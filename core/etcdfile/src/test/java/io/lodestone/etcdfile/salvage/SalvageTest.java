@@ -9,6 +9,7 @@ import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.etcdserverpb.CompactionRequest;
 import io.lodestone.api.etcdserverpb.KVGrpc;
+import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.api.etcdserverpb.TxnRequest;
 import io.lodestone.api.mvccpb.KeyValue;
@@ -211,6 +212,27 @@ final class SalvageTest {
 
     assertComplete(
         salvage(written(one), Files.write(folder.resolve("other"), other.bytes())), served);
+  }
+
+  @Test
+  void aFreedPageGivesBackAValueThatTheTreeHasLost() throws Exception {
+    byte[] random = new byte[1500];
+    new Random(1).nextBytes(random);
+    ByteString value = ByteString.copyFrom(random);
+    Path file = folder.resolve("one-key.db");
+    Map<ByteString, KeyValue> keys;
+    try (EtcdCluster etcd = plan(folder).start()) {
+      KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(etcd.channel(0));
+      kv.put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).setValue(value).build());
+
+      etcd.etcdctl("snapshot", "save", file.toString());
+      keys = served(kv);
+    }
+    FileDamage damage =
+        new FileDamage(new FileDamage.Original(file), new Random(0)).zeroSectorIn(value);
+    assertThat(salvage(written(damage)).doubts()).containsValue(KeyDoubt.Kind.VALUE_LOST);
+
+    assertComplete(salvage(written(damage.addFreedPageWith(value))), keys);
   }
 
   @Test
