@@ -1,46 +1,61 @@
 package io.lodestone.bench.migrate;
 
-import com.google.common.util.concurrent.RateLimiter;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.StreamObserver;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.PutRequest;
+import io.lodestone.api.etcdserverpb.PutResponse;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * Clients that write at a steady pace, one request at a time each. One that the source refuses for
  * good waits until the clients may move, and sends the same request to the destination.
+ *
+ * <p>All run on one event loop, so that they leave the cores to what is measured. Thread-safe.
  */
 final class MovingWriters implements AutoCloseable {
   private static final long DEADLINE_SECONDS = 10;
   private static final double NANOS_PER_MILLI = 1e6;
+  private static final double NANOS_PER_SECOND = 1e9;
 
+  private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
   private final List<ManagedChannel> source;
   private final List<ManagedChannel> destination;
   private final Path moved;
   private final Supplier<PutRequest> requests;
-  private final RateLimiter pace;
-  private final CountDownLatch refused = new CountDownLatch(1);
-  private final CountDownLatch open = new CountDownLatch(1);
+  private final double perSecond;
+  private final List<Writer> writers;
   private final CountDownLatch arrived;
-  private final AtomicLongArray lastAtSource;
-  private final AtomicLongArray firstAtDestination;
+  private final CountDownLatch ended;
   private final AtomicLong acknowledged = new AtomicLong();
-  private final List<Thread> threads = new ArrayList<>();
   private final AcknowledgedWrites writes = new AcknowledgedWrites();
+  private final CompletableFuture<Void> failure = new CompletableFuture<>();
   private volatile boolean stopped;
+
+  // Confined to the loop.
+  private final Deque<Writer> idle = new ArrayDeque<>();
+  private final Deque<Writer> refused = new ArrayDeque<>();
+  private long tickNanos;
+  private double permits;
+  private boolean open;
 
   /** How long clients went without an acknowledged write, in milliseconds. */
   record Waits(double betweenAll, double slowest) {}
@@ -52,33 +67,32 @@ final class MovingWriters implements AutoCloseable {
       List<String> from,
       List<String> to,
       Path moved,
-      int writers,
+      int count,
       double perSecond,
       Supplier<PutRequest> requests) {
-    this.source = channels(from);
-    this.destination = channels(to);
+    this.source = from.stream().map(this::channel).toList();
+    this.destination = to.stream().map(this::channel).toList();
     this.moved = moved;
     this.requests = requests;
-    this.pace = RateLimiter.create(perSecond);
-    this.arrived = new CountDownLatch(writers);
-    this.lastAtSource = new AtomicLongArray(writers);
-    this.firstAtDestination = new AtomicLongArray(writers);
-    for (int i = 0; i < writers; i++) {
-      int number = i;
-      threads.add(new Thread(() -> write(number), "writer-" + number));
-    }
-    threads.add(new Thread(this::lookForMove, "look-for-move"));
+    this.perSecond = perSecond;
+    this.arrived = new CountDownLatch(count);
+    this.ended = new CountDownLatch(count);
+    this.writers = IntStream.range(0, count).mapToObj(Writer::new).toList();
+    idle.addAll(writers);
   }
 
-  private static List<ManagedChannel> channels(List<String> endpoints) {
-    return endpoints.stream()
-        .map(endpoint -> NettyChannelBuilder.forTarget(endpoint).usePlaintext().build())
-        .map(ManagedChannel.class::cast)
-        .toList();
+  private ManagedChannel channel(String endpoint) {
+    return NettyChannelBuilder.forTarget(endpoint)
+        .usePlaintext()
+        .eventLoopGroup(loop)
+        .channelType(NioSocketChannel.class)
+        .directExecutor()
+        .build();
   }
 
   MovingWriters start() {
-    threads.forEach(Thread::start);
+    tickNanos = System.nanoTime();
+    var unused = loop.scheduleAtFixedRate(this::tick, 0, 1, TimeUnit.MILLISECONDS);
     return this;
   }
 
@@ -90,64 +104,78 @@ final class MovingWriters implements AutoCloseable {
     return acknowledged.get();
   }
 
-  private void write(int number) {
-    boolean there = false;
-    while (!stopped) {
-      double unused = pace.acquire();
-      PutRequest put = requests.get();
-      boolean done = false;
-      while (!done && !stopped) {
-        try {
-          writes.add(
-              stub(there ? destination : source, number).put(put).getHeader().getRevision(),
-              put.getKey());
-          done = true;
-          note(number, there);
-        } catch (StatusRuntimeException e) {
-          if (!there && e.getStatus().getCode() == Status.Code.DATA_LOSS) {
-            refused.countDown();
-            there = isOpenInTime();
-          }
-        }
-      }
-    }
-  }
-
-  private static KVGrpc.KVBlockingStub stub(List<ManagedChannel> members, int number) {
-    return KVGrpc.newBlockingStub(members.get(number % members.size()))
-        .withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS);
-  }
-
-  private void note(int number, boolean there) {
+  private void tick() {
     long now = System.nanoTime();
-    acknowledged.incrementAndGet();
-    if (!there) {
-      lastAtSource.set(number, now);
-    } else if (firstAtDestination.compareAndSet(number, 0, now)) {
-      arrived.countDown();
+    permits = Math.min(writers.size(), permits + (now - tickNanos) * perSecond / NANOS_PER_SECOND);
+    tickNanos = now;
+    open = open || (!refused.isEmpty() && Files.exists(moved));
+    while ((open || stopped) && !refused.isEmpty()) {
+      refused.remove().move();
+    }
+    while ((permits >= 1 || stopped) && !idle.isEmpty()) {
+      permits--;
+      idle.remove().write(requests.get());
     }
   }
 
-  /** False where the source may take writes again. */
-  private boolean isOpenInTime() {
-    try {
-      return open.await(DEADLINE_SECONDS, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
-  }
+  /** One client. Confined to the loop, until it has arrived. */
+  private final class Writer implements StreamObserver<PutResponse> {
+    private final int number;
+    private PutRequest put = PutRequest.getDefaultInstance();
+    private boolean there;
+    private long lastAtSource;
+    private long firstAtDestination;
 
-  private void lookForMove() {
-    try {
-      refused.await();
-      destination.forEach(channel -> channel.getState(true)); // connects meanwhile
-      while (!Files.exists(moved)) {
-        TimeUnit.MILLISECONDS.sleep(1);
+    Writer(int number) {
+      this.number = number;
+    }
+
+    void move() {
+      there = true;
+      write(put);
+    }
+
+    void write(PutRequest request) {
+      if (stopped) {
+        ended.countDown();
+        return;
       }
-      open.countDown();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      put = request;
+      List<ManagedChannel> members = there ? destination : source;
+      KVGrpc.newStub(members.get(number % members.size()))
+          .withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS)
+          .put(put, this);
+    }
+
+    @Override
+    public void onNext(PutResponse response) {
+      acknowledged.incrementAndGet();
+      try {
+        writes.add(response.getHeader().getRevision(), put.getKey());
+      } catch (IllegalStateException e) {
+        failure.completeExceptionally(e);
+      }
+      if (!there) {
+        lastAtSource = System.nanoTime();
+      } else if (firstAtDestination == 0) {
+        firstAtDestination = System.nanoTime();
+        arrived.countDown();
+      }
+    }
+
+    @Override
+    public void onCompleted() {
+      idle.add(this);
+    }
+
+    @Override
+    public void onError(Throwable cause) {
+      if (!there && Status.fromThrowable(cause).getCode() == Status.Code.DATA_LOSS) {
+        refused.add(this);
+        destination.get(number % destination.size()).getState(true); // connects meanwhile
+      } else {
+        loop.execute(() -> write(put));
+      }
     }
   }
 
@@ -159,25 +187,26 @@ final class MovingWriters implements AutoCloseable {
     long last = Long.MIN_VALUE;
     long first = Long.MAX_VALUE;
     long slowest = 0;
-    for (int i = 0; i < lastAtSource.length(); i++) {
-      last = Math.max(last, lastAtSource.get(i));
-      first = Math.min(first, firstAtDestination.get(i));
-      slowest = Math.max(slowest, firstAtDestination.get(i) - lastAtSource.get(i));
+    for (Writer writer : writers) {
+      last = Math.max(last, writer.lastAtSource);
+      first = Math.min(first, writer.firstAtDestination);
+      slowest = Math.max(slowest, writer.firstAtDestination - writer.lastAtSource);
     }
     return new Waits((first - last) / NANOS_PER_MILLI, slowest / NANOS_PER_MILLI);
   }
 
-  /** When this returns, nothing more is written. */
+  /** When this returns, nothing more is written. Fails if a revision was acknowledged twice. */
   void stop() {
     stopped = true;
-    threads.forEach(Thread::interrupt);
-    threads.forEach(Uninterruptibles::joinUninterruptibly);
+    Uninterruptibles.awaitUninterruptibly(ended);
+    failure.getNow(null);
   }
 
   @Override
   public void close() {
-    stop();
+    stopped = true;
     source.forEach(ManagedChannel::shutdownNow);
     destination.forEach(ManagedChannel::shutdownNow);
+    var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
   }
 }
