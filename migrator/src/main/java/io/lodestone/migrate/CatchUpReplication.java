@@ -41,6 +41,11 @@ final class CatchUpReplication {
 
   private static final double NANOS = 1e9;
 
+  /** For a destination that already takes revisions in the fastest way. */
+  private static final String WAIT_HINT =
+      "the backlog waits on disk; if it keeps growing, wait for quieter hours, or check the"
+          + " destination's disks";
+
   private final RevisionStream stream;
   private final RevisionReceiver receiver;
   private final RevisionTransfer transfer;
@@ -235,7 +240,7 @@ final class CatchUpReplication {
           .addKeyValue("writtenPerSecond", outrun.writtenPerSecond())
           .addKeyValue("replayedPerSecond", outrun.replayedPerSecond())
           .addKeyValue("lagRevisions", last.lag())
-          .addKeyValue("hint", outrun.hint())
+          .addKeyValue("hint", receiver instanceof DestinationReplay ? outrun.hint() : WAIT_HINT)
           .log("the source writes faster than the destination can follow");
     }
   }
