@@ -92,7 +92,7 @@ public final class Drill {
         ClusterSpec.of(List.of(new MemberSpec(MEMBER, List.of("http://127.0.0.1:2380"))));
     NonKeyStateSummary told = new NonKeyStateSummary();
     TransferReport transfer;
-    try (EngineSink first = new EngineSink(store, StoreImportOptions.EXACT, CACHE_BYTES);
+    try (EngineSink first = EngineSink.forHashing(store, CACHE_BYTES);
         MemberDirectorySink second =
             new MemberDirectorySink(cluster, Map.of(MEMBER, member), StoreImportOptions.EXACT)) {
       transfer =

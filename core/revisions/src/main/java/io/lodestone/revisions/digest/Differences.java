@@ -45,6 +45,9 @@ public final class Differences {
     List<ByteString> splits = List.of();
     while (true) {
       Open open = differing(splits);
+      if (open.ranges.isEmpty()) {
+        return List.of();
+      }
       List<ByteString> finer = open.rows <= ROWS_IN_HAND ? splits : splitsWithin(open.ranges);
       if (finer.equals(splits)) {
         return differingKeys(open.ranges).stream().limit(limit).toList();

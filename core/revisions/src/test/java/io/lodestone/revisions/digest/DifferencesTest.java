@@ -6,9 +6,11 @@ import com.google.protobuf.ByteString;
 import io.lodestone.api.Revision;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.revisions.RevisionRecord;
+import io.lodestone.revisions.RowScan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -17,9 +19,17 @@ final class DifferencesTest {
   private static final int KEYS = 60_000;
 
   @Test
-  void equalKeyspacesHaveNone() throws Exception {
-    List<RevisionRecord> rows = keyspace();
-    assertThat(differences(rows, rows)).isEmpty();
+  void equalKeyspacesHaveNoneAndAreReadOnce() throws Exception {
+    RowScan rows = HashKvTest.scan(keyspace());
+    AtomicInteger scans = new AtomicInteger();
+    RowScan counted =
+        visitor -> {
+          scans.incrementAndGet();
+          rows.scan(visitor);
+        };
+
+    assertThat(new Differences(counted, rows, -1, Long.MAX_VALUE).keys(20)).isEmpty();
+    assertThat(scans).hasValue(1);
   }
 
   @Test

@@ -105,11 +105,14 @@ public final class CurrentKeyValue {
 
   /** The value of this key's row in the {@code head} family. */
   public ByteString stored() {
-    int position = Math.toIntExact(sub);
-    if (hasValue && metadata().getValue().size() < LONG_VALUE_BYTES) {
-      return KeyValues.followedBy(encoded, position);
-    }
-    return KeyValues.followedBy(withoutValue(), position | VALUE_IN_HISTORY);
+    return hasValue && metadata().getValue().size() < LONG_VALUE_BYTES
+        ? KeyValues.followedBy(encoded, Math.toIntExact(sub))
+        : storedWithoutValue();
+  }
+
+  /** Like {@link #stored}, but leaves a short value in the history too. */
+  public ByteString storedWithoutValue() {
+    return KeyValues.followedBy(withoutValue(), Math.toIntExact(sub) | VALUE_IN_HISTORY);
   }
 
   /** The encoded KeyValue without its value, for a request that wants keys only. */

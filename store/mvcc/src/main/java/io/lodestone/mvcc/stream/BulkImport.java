@@ -23,6 +23,7 @@ import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StoreImportOptions;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.Function;
 
 /**
  * Fills a new store with rows and their revisions. The rows of the key history arrive in order and
@@ -45,10 +46,16 @@ final class BulkImport implements AutoCloseable {
   private final UnsortedBulkLoad heads;
   private final UnsortedBulkLoad index;
   private final WriteBatchBuilder batch;
+  private final Function<CurrentKeyValue, ByteString> head;
   private BoltLeafPageSize pages = BoltLeafPageSize.NONE;
   private boolean usesLeases;
 
-  BulkImport(Path directory, RocksSettings settings) throws IOException {
+  /**
+   * @param head gives a live key's row in the {@code head} family
+   */
+  BulkImport(Path directory, RocksSettings settings, Function<CurrentKeyValue, ByteString> head)
+      throws IOException {
+    this.head = head;
     store = RocksStore.open(directory, settings);
     history = store.sortedLoad(ColumnFamily.REVISIONS);
     heads = unsorted(ColumnFamily.HEAD, settings.cacheBytes() / HEADS_SHARE);
@@ -75,7 +82,7 @@ final class BulkImport implements AutoCloseable {
       CurrentKeyValue current = CurrentKeyValue.ofRow(row.value(), row.revision().sub());
       usesLeases |= current.lease() != 0;
       index.put(indexKey, ByteString.EMPTY);
-      heads.put(key, current.stored());
+      heads.put(key, head.apply(current));
     }
   }
 

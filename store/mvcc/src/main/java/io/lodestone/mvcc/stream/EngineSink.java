@@ -1,6 +1,8 @@
 package io.lodestone.mvcc.stream;
 
+import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.mvcc.keyspace.CurrentKeyValue;
 import io.lodestone.mvcc.rocks.RocksSettings;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionSink;
@@ -13,6 +15,7 @@ import io.lodestone.revisions.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -31,6 +34,7 @@ public final class EngineSink implements RevisionSink {
   private final Path temporary;
   private final StoreImportOptions rules;
   private final RocksSettings settings;
+  private final Function<CurrentKeyValue, ByteString> head;
   private final StreamOrder order = StreamOrder.atBase();
   private BulkImport rows;
   private NonKeyRows nonKeyRows = new NonKeyRows();
@@ -50,14 +54,34 @@ public final class EngineSink implements RevisionSink {
    *     is sorted on disk
    */
   public EngineSink(Path target, StoreImportOptions rules, long cacheBytes) throws IOException {
+    this(target, rules, cacheBytes, CurrentKeyValue::stored);
+  }
+
+  /**
+   * Makes a sink for a store that will be hashed or compared, but not serve ranges. Values are
+   * written only to the history. So they are not sorted by key, which with a small cache takes more
+   * than linear time. A range of such a store is correct, but slow.
+   */
+  public static EngineSink forHashing(Path target, long cacheBytes) throws IOException {
+    return new EngineSink(
+        target, StoreImportOptions.EXACT, cacheBytes, CurrentKeyValue::storedWithoutValue);
+  }
+
+  private EngineSink(
+      Path target,
+      StoreImportOptions rules,
+      long cacheBytes,
+      Function<CurrentKeyValue, ByteString> head)
+      throws IOException {
     DurableFiles.requireAbsent(target);
+    this.head = head;
     this.target = target;
     this.rules = rules;
     this.settings = RocksSettings.loading(cacheBytes);
     this.temporary =
         Files.createTempDirectory(DurableFiles.parent(target), target.getFileName() + ".partial-");
     try {
-      this.rows = new BulkImport(temporary, settings);
+      this.rows = new BulkImport(temporary, settings, head);
     } catch (IOException | RuntimeException e) {
       DurableFiles.deleteTree(temporary);
       throw e;
@@ -96,7 +120,7 @@ public final class EngineSink implements RevisionSink {
         Files.delete(file);
       }
     }
-    rows = new BulkImport(temporary, settings);
+    rows = new BulkImport(temporary, settings, head);
     nonKeyRows = new NonKeyRows();
     lastRow = 0;
   }

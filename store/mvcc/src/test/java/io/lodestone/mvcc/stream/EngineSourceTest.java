@@ -27,6 +27,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A running engine told as a stream while it is written to. */
 final class EngineSourceTest {
@@ -66,13 +68,17 @@ final class EngineSourceTest {
     return items;
   }
 
-  @Test
-  void whatIsFollowedAndWrittenElsewhereIsTheSame() throws Exception {
+  @ParameterizedTest(name = "for hashing: {0}")
+  @ValueSource(booleans = {false, true})
+  void whatIsFollowedAndWrittenElsewhereIsTheSame(boolean forHashing) throws Exception {
     change(new Random(1), 50);
     Path copy = folder.resolve("copy");
     try (RevisionStream stream =
             new CheckedStream(source.openAtBase(Reason.REQUESTED), StreamOrder.atBase());
-        EngineSink sink = new EngineSink(copy, StoreImportOptions.EXACT)) {
+        EngineSink sink =
+            forHashing
+                ? EngineSink.forHashing(copy, 8 << 20)
+                : new EngineSink(copy, StoreImportOptions.EXACT)) {
       for (int round = 0; round < 5; round++) {
         for (StreamItem item : readUpTo(stream, engine.revision())) {
           sink.accept(item);
