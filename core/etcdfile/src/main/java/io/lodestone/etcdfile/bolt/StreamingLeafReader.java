@@ -21,7 +21,7 @@ import java.util.function.Predicate;
  * leaves in key order. This assumption is right if bbolt has only appended pages to the file: if
  * nothing was deleted, or if etcd has defragmented the file. At the first key out of order, it is
  * wrong, and the reader emits no more leaves. Once the file is complete, {@link #areFirstOf} checks
- * the emitted leaves against the bucket's real tree. Memory: some hundred keys. Not thread-safe.
+ * the emitted leaves against the bucket's real tree. Not thread-safe.
  */
 public final class StreamingLeafReader implements AutoCloseable {
   private static final Comparator<ByteString> BY_KEY =
@@ -39,6 +39,12 @@ public final class StreamingLeafReader implements AutoCloseable {
    */
   private static final int MOST_AT_ONCE = 16 << 10;
 
+  /** Bounds the memory if leaves arrive faster than they are read. Later ones wait in the file. */
+  static final int MOST_NOTED = 2 * MOST_AT_ONCE;
+
+  /** A multiple of every page size. */
+  private static final int SCAN_BYTES = 256 << 10;
+
   private final RawFile file;
   private final BoltMeta meta;
   private final Predicate<ByteString> isKey;
@@ -47,6 +53,10 @@ public final class StreamingLeafReader implements AutoCloseable {
   private long emittedLeaves;
   private ByteString lastEmittedKey = ByteString.EMPTY;
   private long arrivedBytes;
+
+  /** How far the file was searched for leaves. */
+  private long scannedBytes;
+
   private boolean ordered = true;
 
   private record Leaf(long id, long endByte) {}
@@ -78,13 +88,38 @@ public final class StreamingLeafReader implements AutoCloseable {
    * not in the same piece.
    */
   public void arrived(ByteBuffer piece) {
-    ByteBuffer bytes = piece.slice().order(ByteOrder.LITTLE_ENDIAN);
-    long firstPage = (arrivedBytes + meta.pageSize() - 1) / meta.pageSize();
-    long at = firstPage * meta.pageSize() - arrivedBytes;
-    for (long id = firstPage; ordered && at < bytes.limit(); id++, at += meta.pageSize()) {
+    if (scannedBytes == arrivedBytes) {
+      scan(piece.slice());
+    }
+    arrivedBytes += piece.remaining();
+  }
+
+  /** Notes the leaves in the bytes after {@link #scannedBytes}, as long as there is room. */
+  private void scan(ByteBuffer bytes) {
+    bytes.order(ByteOrder.LITTLE_ENDIAN);
+    long id = (scannedBytes + meta.pageSize() - 1) / meta.pageSize();
+    long at = id * meta.pageSize() - scannedBytes;
+    for (; hasRoom() && at < bytes.limit(); id++, at += meta.pageSize()) {
       peek(bytes, (int) at, id);
     }
-    arrivedBytes += bytes.limit();
+    scannedBytes += Math.min(at, bytes.limit());
+  }
+
+  private boolean hasRoom() {
+    return ordered && waiting.size() < MOST_NOTED;
+  }
+
+  /** Scans what has arrived while there was no room. */
+  private void catchUp() throws IOException {
+    while (hasRoom() && scannedBytes < arrivedBytes) {
+      long end = Math.min(arrivedBytes, (scannedBytes / SCAN_BYTES + 1) * SCAN_BYTES);
+      scan(ByteBuffer.wrap(file.read(scannedBytes, (int) (end - scannedBytes))));
+    }
+  }
+
+  /** How many leaves wait in memory. */
+  int notedLeaves() {
+    return waiting.size();
   }
 
   private void peek(ByteBuffer bytes, int at, long id) {
@@ -109,7 +144,8 @@ public final class StreamingLeafReader implements AutoCloseable {
   }
 
   /** The entries of the next leaves that can already be emitted; may be empty. */
-  public BoltCursor next() {
+  public BoltCursor next() throws IOException {
+    catchUp();
     List<Long> leaves = new ArrayList<>();
     while (leaves.size() < MOST_AT_ONCE
         && ordered

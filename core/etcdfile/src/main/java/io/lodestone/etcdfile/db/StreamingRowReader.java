@@ -38,7 +38,7 @@ public final class StreamingRowReader implements AutoCloseable {
    * The next rows that can already be emitted. They have to be read completely before the next
    * call.
    */
-  public ItemReader<RevisionRecord> next() {
+  public ItemReader<RevisionRecord> next() throws IOException {
     ItemReader<RevisionRecord> rows = new RowCursor(leaves.next());
     return () -> {
       Optional<RevisionRecord> row = rows.next();

@@ -58,6 +58,7 @@ class StreamingLeafReaderTest {
         BoltFile bolt = BoltFile.open(file)) {
       for (int at = 0; at < bytes.length; at += pieceBytes) {
         leaves.arrived(ByteBuffer.wrap(bytes, at, Math.min(pieceBytes, bytes.length - at)));
+        assertThat(leaves.notedLeaves()).isLessThanOrEqualTo(StreamingLeafReader.MOST_NOTED);
         int before;
         do {
           before = keys.size();
@@ -88,6 +89,15 @@ class StreamingLeafReaderTest {
   void moreLeavesThanOnePageCanNameAreToldOneAfterTheOther() throws Exception {
     int entries = 300_000;
     assertTold(told(Files.write(folder.resolve("file"), written(entries)), 1 << 30), entries);
+  }
+
+  @Test
+  void aSlowReaderFindsInTheFileWhatHasArrivedMeanwhile() throws Exception {
+    int entries = 300_000;
+    Told told = told(Files.write(folder.resolve("file"), written(entries)), 20 << 20);
+
+    assertTold(told, entries);
+    assertThat(told.keys()).hasSizeGreaterThan(entries * 99 / 100);
   }
 
   @Test
