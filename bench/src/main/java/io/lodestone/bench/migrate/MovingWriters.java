@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -47,7 +47,7 @@ final class MovingWriters implements AutoCloseable {
   private final CountDownLatch ended;
   private final AtomicLong acknowledged = new AtomicLong();
   private final AcknowledgedWrites writes = new AcknowledgedWrites();
-  private final CompletableFuture<Void> failure = new CompletableFuture<>();
+  private volatile Optional<IllegalStateException> failure = Optional.empty();
   private volatile boolean stopped;
 
   // Confined to the loop.
@@ -153,7 +153,7 @@ final class MovingWriters implements AutoCloseable {
       try {
         writes.add(response.getHeader().getRevision(), put.getKey());
       } catch (IllegalStateException e) {
-        failure.completeExceptionally(e);
+        failure = Optional.of(e);
       }
       if (!there) {
         lastAtSource = System.nanoTime();
@@ -195,18 +195,22 @@ final class MovingWriters implements AutoCloseable {
     return new Waits((first - last) / NANOS_PER_MILLI, slowest / NANOS_PER_MILLI);
   }
 
-  /** When this returns, nothing more is written. Fails if a revision was acknowledged twice. */
+  /** When this returns, nothing more is written. */
   void stop() {
     stopped = true;
     Uninterruptibles.awaitUninterruptibly(ended);
-    failure.getNow(null);
   }
 
+  /** Fails if a revision was acknowledged twice. */
   @Override
   public void close() {
     stopped = true;
     source.forEach(ManagedChannel::shutdownNow);
     destination.forEach(ManagedChannel::shutdownNow);
     var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    failure.ifPresent(
+        twice -> {
+          throw twice;
+        });
   }
 }

@@ -91,10 +91,11 @@ class StreamingLeafReaderTest {
     assertTold(told(Files.write(folder.resolve("file"), written(entries)), 1 << 30), entries);
   }
 
-  @Test
-  void aSlowReaderFindsInTheFileWhatHasArrivedMeanwhile() throws Exception {
+  @ParameterizedTest
+  @ValueSource(ints = {20 << 20, (20 << 20) + PAGE_BYTES / 2})
+  void aSlowReaderFindsInTheFileWhatHasArrivedMeanwhile(int pieceBytes) throws Exception {
     int entries = 300_000;
-    Told told = told(Files.write(folder.resolve("file"), written(entries)), 20 << 20);
+    Told told = told(Files.write(folder.resolve("file"), written(entries)), pieceBytes);
 
     assertTold(told, entries);
     assertThat(told.keys()).hasSizeGreaterThan(entries * 99 / 100);

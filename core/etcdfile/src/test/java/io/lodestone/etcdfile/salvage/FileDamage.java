@@ -22,7 +22,6 @@ import java.util.stream.IntStream;
 final class FileDamage {
   static final int PAGE = 4096;
   private static final int SECTOR = 512;
-  private static final int UNNOTICED_ZEROS = 7;
 
   private final Original file;
   private final byte[] original;
@@ -152,24 +151,15 @@ final class FileDamage {
     touch("with", other);
   }
 
-  /**
-   * Nothing can tell other garbage than zeros from the middle of a long value, or a few zeros from
-   * the end of any value.
-   */
+  /** Nothing can tell other garbage than zeros from the middle of a long value. */
   private void tear(int page) {
     byte[] rest = new byte[SECTOR * (1 + random.nextInt(PAGE / SECTOR - 1))];
     boolean garbage = random.nextBoolean() && hasHeader(page) && overflow(page) == 0;
     if (garbage) {
       random.nextBytes(rest);
-    } else if (isPadding((page + 1) * PAGE - rest.length + UNNOTICED_ZEROS, (page + 1) * PAGE)) {
-      return;
     }
     System.arraycopy(rest, 0, bytes, (page + 1) * PAGE - rest.length, rest.length);
     touch((garbage ? "garbled " : "zeroed ") + rest.length + " bytes of", page);
-  }
-
-  private boolean isPadding(int from, int to) {
-    return IntStream.range(from, to).allMatch(at -> original[at] == 0);
   }
 
   private void cut(int length) {

@@ -224,7 +224,6 @@ final class SalvageTest {
     try (EtcdCluster etcd = plan(folder).start()) {
       KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(etcd.channel(0));
       kv.put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).setValue(value).build());
-
       etcd.etcdctl("snapshot", "save", file.toString());
       keys = served(kv);
     }
