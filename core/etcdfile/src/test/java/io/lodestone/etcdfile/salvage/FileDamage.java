@@ -176,8 +176,15 @@ final class FileDamage {
   /** Whether a leaf of which no page was touched has this row. */
   boolean hasIntact(RevisionRecord row) {
     return places(row.rowKey().concat(row.value())).stream()
-        .map(at -> heads[at / PAGE])
+        .map(at -> at / PAGE)
+        .filter(this::hasItsHead)
+        .map(page -> heads[page])
         .anyMatch(head -> touched.get(head, head + overflow(head) + 1).isEmpty());
+  }
+
+  /** False for the rest of a freed leaf whose first page was used again. */
+  private boolean hasItsHead(int page) {
+    return page <= heads[page] + overflow(heads[page]);
   }
 
   private List<Integer> places(ByteString wanted) {
