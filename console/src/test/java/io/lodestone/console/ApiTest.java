@@ -165,15 +165,21 @@ final class ApiTest {
 
   @Test
   void theOverviewSaysWhetherTheClusterCanBeRestored() throws Exception {
+    // The oldest point is given as a full second, so the backup must be older than one.
+    Instant older = Instant.now().plusSeconds(1);
+    await().until(() -> Instant.now().isAfter(older));
+    etcd.put("/overview", "1");
+
     JsonNode backedUp =
         await()
             .atMost(Stage.PATIENCE)
             .until(
                 () -> api.json(PROD).path("restore"),
-                found -> found.path("answer").asText().equals("yes"));
+                found ->
+                    found.path("answer").asText().equals("yes")
+                        && Instant.parse(found.path("newest").asText()).isAfter(older));
 
-    assertThat(Instant.parse(backedUp.path("oldest").asText()))
-        .isBefore(Instant.parse(backedUp.path("newest").asText()));
+    assertThat(Instant.parse(backedUp.path("oldest").asText())).isBefore(older);
     assertThat(api.json("/clusters/slow").at("/restore/answer").asText()).isEqualTo("no");
   }
 
