@@ -4,13 +4,13 @@ import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.lodestone.api.DnsCacheSettings;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.cli.ctl.CtlBackups;
 import io.lodestone.cli.ctl.CtlCommand;
 import io.lodestone.cli.hint.Hints;
 import io.lodestone.cli.process.Shutdown;
+import io.lodestone.cli.process.StartUp;
 import io.lodestone.cli.store.ServedStore;
 import io.lodestone.client.ProcessEventLoop;
 import io.lodestone.concurrent.Threads;
@@ -31,6 +31,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.stream.Stream;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.impl.ExternalTerminal;
@@ -40,7 +41,8 @@ import picocli.CommandLine;
  * Runs a few commands in one process, so that the JVM can save the classes that they load in an
  * archive (AppCDS). Every later start of the program reads this archive and is quicker. The
  * launcher runs this class once for each JDK. The commands are a restore, a store, a backup, a
- * shell of ctl and a replica of that store, and a cluster with one member that was down for long.
+ * shell of ctl and a replica of that store, requests to S3, and a cluster with one member that was
+ * down for long.
  *
  * <p>Argument: an empty directory for all files that this class needs and makes.
  */
@@ -66,10 +68,16 @@ public final class ClassArchiveTraining {
 
   private static final int VALUE_BYTES = 1 << 10;
 
+  /** Enough data for a base to have parts and a key index. */
+  private static final int LARGE_PUTS = 9;
+
+  private static final int LARGE_VALUE_BYTES = 1 << 20;
+  private static final String KEY = "/registry/configmaps/default/some";
+
   private ClassArchiveTraining() {}
 
   public static void main(String[] arguments) throws IOException, InterruptedException {
-    DnsCacheSettings.keepShortly();
+    StartUp.begin();
     new Shutdown().listen();
     Path folder = Path.of(arguments[0]);
     Path snapshot = folder.resolve(SNAPSHOT);
@@ -87,6 +95,7 @@ public final class ClassArchiveTraining {
         "--data-dir",
         folder.resolve("etcd").toString());
     store(store, folder);
+    TrainingBucket.sendRequests();
     help();
     cluster(folder.resolve("cluster"));
     ProcessEventLoop.stop();
@@ -124,33 +133,34 @@ public final class ClassArchiveTraining {
 
   private static void store(Path dataDir, Path folder) throws IOException, InterruptedException {
     String endpoint = "127.0.0.1:" + FreePorts.take();
+    String secure = "https://127.0.0.1:" + FreePorts.take();
     Server store =
         new Server(
             "store",
             "--data-dir",
             dataDir.toString(),
+            "--auto-tls",
             "--listen-client-urls",
-            "http://" + endpoint,
+            "http://" + endpoint + "," + secure,
             "--advertise-client-urls",
             "http://" + endpoint,
             "--listen-peer-urls",
             "http://127.0.0.1:" + FreePorts.take());
-    put(endpoint, 1);
+    put(endpoint, LARGE_PUTS, LARGE_VALUE_BYTES);
     String repository = "file:" + folder.resolve("backups");
     run("backup", "snapshot", "--endpoints", endpoint, "--repository", repository);
-    run("backup", "get", "some", "--repository", repository);
+    run("backup", "get", KEY, "--repository", repository);
     run("backup", "describe", "--repository", repository);
     run("restore", "--repository", repository, "--data-dir", folder.resolve("restored").toString());
     ProcessEventLoop.useForAllChannels();
     ctl(endpoint, folder);
+    ctlWithTls(secure, dataDir.resolve("fixtures").resolve("client"));
     replica(endpoint, folder.resolve("replica"));
     store.stop();
   }
 
   private static void ctl(String endpoint, Path folder) throws IOException {
-    if (CtlCommand.run(List.of("--endpoints", endpoint, "get", "some")) != 0) {
-      throw new IllegalStateException("ctl has failed");
-    }
+    runCtl("--endpoints", endpoint, "get", KEY, "--keys-only");
     ProcessHost process = new ProcessHost(Hints::of);
     // There is no terminal here, but looking for one loads the classes for it.
     Optional<Terminal> none = process.openTerminal();
@@ -176,6 +186,23 @@ public final class ClassArchiveTraining {
             Optional.of(terminal));
     if (Ctl.run(List.of(), host, new CtlBackups()) != 0) {
       throw new IllegalStateException("the shell of ctl has failed");
+    }
+  }
+
+  private static void ctlWithTls(String endpoint, Path certificates) {
+    Path certificate = certificates.resolve("cert.pem");
+    runCtl(
+        "--endpoints=" + endpoint,
+        "--cacert=" + certificate,
+        "--cert=" + certificate,
+        "--key=" + certificates.resolve("key.pem"),
+        "get",
+        "some");
+  }
+
+  private static void runCtl(String... arguments) {
+    if (CtlCommand.run(List.of(arguments)) != 0) {
+      throw new IllegalStateException("ctl has failed");
     }
   }
 
@@ -212,18 +239,20 @@ public final class ClassArchiveTraining {
       String late = cluster.names().get(0);
       String other = cluster.names().get(1);
       cluster.stop(late);
-      put(cluster.member(other).target(), MANY_PUTS);
+      put(cluster.member(other).target(), MANY_PUTS, VALUE_BYTES);
       cluster.start(late);
-      put(cluster.member(late).target(), 1);
+      put(cluster.member(late).target(), 1, VALUE_BYTES);
     }
   }
 
-  private static void put(String endpoint, int times) {
+  private static void put(String endpoint, int times, int valueBytes) {
+    byte[] noise = new byte[valueBytes];
+    new Random(0).nextBytes(noise);
     ManagedChannel channel = ServedStore.channel(endpoint);
     PutRequest request =
         PutRequest.newBuilder()
-            .setKey(ByteString.copyFromUtf8("some"))
-            .setValue(ByteString.copyFrom(new byte[VALUE_BYTES]))
+            .setKey(ByteString.copyFromUtf8(KEY))
+            .setValue(ByteString.copyFrom(noise))
             .build();
     int done = 0;
     int refused = 0;

@@ -1,6 +1,5 @@
 package io.lodestone.cli;
 
-import io.lodestone.api.DnsCacheSettings;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.config.SettingsLocation;
 import io.lodestone.cli.backup.BackupAgentCommand;
@@ -10,6 +9,7 @@ import io.lodestone.cli.output.HelpPage;
 import io.lodestone.cli.process.Program;
 import io.lodestone.cli.process.Shutdown;
 import io.lodestone.cli.process.StandardOutput;
+import io.lodestone.cli.process.StartUp;
 import io.lodestone.cli.setup.SettingsDefaults;
 import io.lodestone.client.ProcessEventLoop;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
@@ -83,17 +83,23 @@ public final class Lodestone implements Program {
     BackupAgentCommand.ignoreReloadsUntilStarted(arguments);
     // The program is not translated, and libraries would write names of files with the language's
     // digits.
-    Locale.setDefault(Locale.ROOT);
+    Locale.setDefault(Locale.US);
     // picocli would search every jar for Groovy, and for Jansi, which only Windows needs.
     System.setProperty("picocli.disable.closures", "true");
     System.setProperty("org.fusesource.jansi.Ansi.disable", "true");
+    boolean ctl = arguments.length > 0 && arguments[0].equals(CtlCommand.NAME);
+    if (ctl) {
+      CtlCommand.logErrorsOnly();
+    }
     if (!onlyAsksForHelp(arguments)) {
-      DnsCacheSettings.keepShortly(); // makes the JDK search every jar for a logger
+      StartUp.begin();
     }
     if (isShortLivedClient(arguments)) {
       ProcessEventLoop.useForAllChannels();
+      // That loop needs no native library, which gRPC would unpack all the same.
+      System.setProperty("io.netty.transport.noNative", "true");
     }
-    if (arguments.length > 0 && arguments[0].equals(CtlCommand.NAME)) {
+    if (ctl) {
       int code = CtlCommand.run(List.of(arguments).subList(1, arguments.length));
       ProcessEventLoop.stop();
       System.exit(code);
@@ -200,6 +206,7 @@ public final class Lodestone implements Program {
     line.setParameterExceptionHandler(new UsageErrorMessages());
     line.setExecutionExceptionHandler(new FailureMessages());
     line.setExecutionStrategy(parsed -> runAndPrint(parsed, out, err));
+    StartUp.await();
     try {
       return line.execute(program.defaults.complete(line, err, arguments));
     } catch (LodestoneException e) {

@@ -57,6 +57,20 @@ final class LauncherTest {
     assertThat(flags("-Xmx200m", "store")).contains(maxHeap(200));
   }
 
+  @Test
+  void aRestoreAndHelpDoNotWaitForTheClassArchive() throws Exception {
+    Path home = launcher.getParent();
+    Files.createFile(home.resolve("lib").resolve("new.jar"));
+    Files.writeString(home.resolve("classpath"), "-cp nothing"); // the training ends at once
+
+    for (String command : List.of("restore", "restore keys", "recover", "backup --help")) {
+      assertThat(flags("", command.split(" ", -1))).doesNotContain("SharedArchiveFile");
+      assertThat(home).as(command).isDirectoryNotContaining("glob:**/classes-*");
+    }
+    assertThat(flags("", "--version")).contains("-XX:+UseSerialGC");
+    assertThat(home).isDirectoryContaining("glob:**/classes-*.jsa");
+  }
+
   private static String maxHeap(long mebibytes) {
     return "-XX:MaxHeapSize=" + (mebibytes << 20) + " ";
   }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.lodestone.backup.config.SettingsLocation;
 import io.lodestone.cli.hint.Hints;
 import io.lodestone.cli.process.ProgramLogging;
+import io.lodestone.cli.process.StartUp;
 import io.lodestone.cli.setup.SettingsDefaults;
 import io.lodestone.ctl.Ctl;
 import io.lodestone.ctl.ProcessHost;
@@ -45,19 +46,27 @@ public final class CtlCommand implements Callable<Integer> {
   }
 
   /**
+   * Scripts read standard error too, and etcdctl has none of our warnings. To be called before the
+   * log is set up.
+   */
+  public static void logErrorsOnly() {
+    if (System.getProperty(ProgramLogging.LEVEL) == null
+        && System.getenv(ProgramLogging.LEVEL) == null) {
+      System.setProperty(ProgramLogging.LEVEL, "ERROR");
+    }
+  }
+
+  /**
    * Runs a command line of etcdctl, and returns its exit code.
    *
    * @param arguments the last arguments of this process
    */
   public static int run(List<String> arguments) {
-    // Scripts read standard error too, and etcdctl has none of our warnings.
-    if (System.getProperty(ProgramLogging.LEVEL) == null
-        && System.getenv(ProgramLogging.LEVEL) == null) {
-      System.setProperty(ProgramLogging.LEVEL, "ERROR");
-    }
+    var unused = Ctl.commands(); // loads their classes beside the process's set-up
     ProcessHost host = new ProcessHost(Hints::of);
     SettingsDefaults settings = new SettingsDefaults(SettingsLocation.here());
     List<ByteString> bytes = new ArrayList<>();
+    StartUp.await();
     int refused =
         FailureReport.exitCodeOf(
             () -> {

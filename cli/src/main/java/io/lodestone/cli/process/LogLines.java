@@ -1,27 +1,33 @@
 package io.lodestone.cli.process;
 
 import ch.qos.logback.classic.PatternLayout;
-import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.pattern.KeyValuePairConverter;
 import ch.qos.logback.classic.pattern.MessageConverter;
 import ch.qos.logback.classic.pattern.ThrowableProxyConverter;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxy;
+import ch.qos.logback.core.encoder.EncoderBase;
+import com.google.common.base.Suppliers;
 import io.grpc.StatusRuntimeException;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.Charset;
+import java.util.function.Supplier;
 
 /**
  * Formats the log for people: each message and its values are on one line, even if users' data
  * contain line breaks. Thread-safe.
  */
-public final class LogLines extends PatternLayoutEncoder {
+public final class LogLines extends EncoderBase<ILoggingEvent> {
   private static final String PATTERN =
       "%d{yyyy-MM-dd'T'HH:mm:ss.SSS'Z', UTC} %-5level %logger{0}:"
           + " %msg%replace( %kvp){'^ $', ''}%n%ex{short}";
+
+  /** Made for the first message, since most commands log none. */
+  private final Supplier<PatternLayout> layout = Suppliers.memoize(this::newLayout);
 
   /** Converts {@code %msg}. */
   private static final class Message extends MessageConverter {
@@ -62,7 +68,21 @@ public final class LogLines extends PatternLayoutEncoder {
   }
 
   @Override
-  public void start() {
+  public byte[] encode(ILoggingEvent event) {
+    return layout.get().doLayout(event).getBytes(Charset.defaultCharset());
+  }
+
+  @Override
+  public byte[] headerBytes() {
+    return new byte[0];
+  }
+
+  @Override
+  public byte[] footerBytes() {
+    return new byte[0];
+  }
+
+  private PatternLayout newLayout() {
     PatternLayout lines = new PatternLayout();
     lines.getInstanceConverterMap().put("msg", Message::new);
     lines.getInstanceConverterMap().put("kvp", Values::new);
@@ -70,7 +90,6 @@ public final class LogLines extends PatternLayoutEncoder {
     lines.setContext(context);
     lines.setPattern(PATTERN);
     lines.start();
-    layout = lines;
-    started = true;
+    return lines;
   }
 }

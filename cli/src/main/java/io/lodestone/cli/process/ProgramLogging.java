@@ -22,6 +22,8 @@ public final class ProgramLogging extends ContextAwareBase implements Configurat
   /** The parent of all our loggers. */
   public static final String OURS = "io.lodestone";
 
+  static final String CONFIGURATION_FILE = "logback.configurationFile";
+
   private static final String RATIS = "org.apache.ratis";
 
   /** The classes of Ratis that end a member of a cluster, and log the reason. */
@@ -47,7 +49,7 @@ public final class ProgramLogging extends ContextAwareBase implements Configurat
 
   @Override
   public ExecutionStatus configure(LoggerContext logging) {
-    if (System.getProperty("logback.configurationFile") != null) {
+    if (System.getProperty(CONFIGURATION_FILE) != null) {
       return ExecutionStatus.INVOKE_NEXT_IF_ANY;
     }
     Logger root = logging.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);

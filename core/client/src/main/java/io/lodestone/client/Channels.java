@@ -60,7 +60,7 @@ public final class Channels {
   }
 
   private static void warn(Endpoint endpoint, TlsOptions tls) {
-    if (!endpoint.tls() && !tls.equals(TlsOptions.ofPlatform())) {
+    if (!endpoint.tls() && tls.hasSettings()) {
       LOG.atWarn()
           .addKeyValue("endpoint", endpoint)
           .addKeyValue("hint", "write the endpoint with https://")

@@ -67,8 +67,7 @@ public record Endpoint(String host, int port, boolean tls) {
    * etcdctl.
    */
   public static Endpoint parse(String text, TlsOptions tls) {
-    boolean secured =
-        !text.contains("://") && !isSocket(text) && !tls.equals(TlsOptions.ofPlatform());
+    boolean secured = !text.contains("://") && !isSocket(text) && tls.hasSettings();
     return parse(secured ? "https://" + text : text);
   }
 

@@ -49,6 +49,14 @@ public record TlsOptions(
         caFile, Optional.of(certificate), Optional.of(key), serverName, insecureSkipVerify);
   }
 
+  /** Whether these differ from {@link #ofPlatform}. */
+  public boolean hasSettings() {
+    return caFile.isPresent()
+        || certificateFile.isPresent()
+        || serverName.isPresent()
+        || insecureSkipVerify;
+  }
+
   public TlsOptions withServerName(String name) {
     return new TlsOptions(caFile, certificateFile, keyFile, Optional.of(name), insecureSkipVerify);
   }

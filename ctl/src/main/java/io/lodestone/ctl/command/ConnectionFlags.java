@@ -77,7 +77,7 @@ public record ConnectionFlags(
   }
 
   private boolean wantsTls(CtlFlags flags, TlsOptions tls) {
-    return !tls.equals(TlsOptions.ofPlatform()) || !flags.isOn(insecureTransport);
+    return tls.hasSettings() || !flags.isOn(insecureTransport);
   }
 
   private TlsOptions tls(CtlFlags flags, CtlHost host) {
