@@ -2,6 +2,7 @@ package io.lodestone.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.net.InetAddresses;
 import com.google.protobuf.ByteString;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -11,6 +12,7 @@ import io.lodestone.repository.objects.ObjectStores;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.NullMarked;
 
@@ -29,7 +31,8 @@ final class TrainingBucket {
   private TrainingBucket() {}
 
   static void sendRequests() throws IOException {
-    HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    InetAddress loopback = InetAddresses.forString("127.0.0.1");
+    HttpServer server = HttpServer.create(new InetSocketAddress(loopback, 0), 0);
     server.createContext("/", TrainingBucket::answer);
     server.start();
     String address =
