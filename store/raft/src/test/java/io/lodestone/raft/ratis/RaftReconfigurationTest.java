@@ -60,6 +60,7 @@ class RaftReconfigurationTest {
     try (TestCluster cluster = TestCluster.of(3, directory)) {
       Member leader = cluster.leader();
       leader.put("a", "1");
+      cluster.assertSame(); // the removal needs both others, and the put only one
       leader.change(
           leader.consensus.peers().stream().filter(peer -> peer.id() != leader.peer.id()).toList());
       assertThat(leader.stopped.get(TestCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEmpty();
@@ -84,6 +85,7 @@ class RaftReconfigurationTest {
     try (TestCluster cluster = TestCluster.of(3, directory)) {
       Member old = cluster.leader();
       old.put("a", "1");
+      cluster.assertSame();
       List<Peer> rest =
           old.consensus.peers().stream().filter(peer -> peer.id() != old.peer.id()).toList();
       old.change(rest);
