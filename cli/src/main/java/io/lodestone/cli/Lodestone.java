@@ -83,7 +83,7 @@ public final class Lodestone implements Program {
     BackupAgentCommand.ignoreReloadsUntilStarted(arguments);
     // The program is not translated, and libraries would write names of files with the language's
     // digits.
-    Locale.setDefault(Locale.US);
+    Locale.setDefault(Locale.ROOT);
     // picocli would search every jar for Groovy, and for Jansi, which only Windows needs.
     System.setProperty("picocli.disable.closures", "true");
     System.setProperty("org.fusesource.jansi.Ansi.disable", "true");
