@@ -87,10 +87,6 @@ public final class Lodestone implements Program {
     // picocli would search every jar for Groovy, and for Jansi, which only Windows needs.
     System.setProperty("picocli.disable.closures", "true");
     System.setProperty("org.fusesource.jansi.Ansi.disable", "true");
-    boolean ctl = arguments.length > 0 && arguments[0].equals(CtlCommand.NAME);
-    if (ctl) {
-      CtlCommand.logErrorsOnly();
-    }
     if (!onlyAsksForHelp(arguments)) {
       StartUp.begin();
     }
@@ -99,7 +95,7 @@ public final class Lodestone implements Program {
       // That loop needs no native library, which gRPC would unpack all the same.
       System.setProperty("io.netty.transport.noNative", "true");
     }
-    if (ctl) {
+    if (arguments.length > 0 && arguments[0].equals(CtlCommand.NAME)) {
       int code = CtlCommand.run(List.of(arguments).subList(1, arguments.length));
       ProcessEventLoop.stop();
       System.exit(code);

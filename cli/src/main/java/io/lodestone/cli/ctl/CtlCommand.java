@@ -46,22 +46,16 @@ public final class CtlCommand implements Callable<Integer> {
   }
 
   /**
-   * Scripts read standard error too, and etcdctl has none of our warnings. To be called before the
-   * log is set up.
-   */
-  public static void logErrorsOnly() {
-    if (System.getProperty(ProgramLogging.LEVEL) == null
-        && System.getenv(ProgramLogging.LEVEL) == null) {
-      System.setProperty(ProgramLogging.LEVEL, "ERROR");
-    }
-  }
-
-  /**
    * Runs a command line of etcdctl, and returns its exit code.
    *
    * @param arguments the last arguments of this process
    */
   public static int run(List<String> arguments) {
+    // Scripts read standard error too, and etcdctl has none of our warnings.
+    if (System.getProperty(ProgramLogging.LEVEL) == null
+        && System.getenv(ProgramLogging.LEVEL) == null) {
+      System.setProperty(ProgramLogging.LEVEL, "ERROR");
+    }
     var unused = Ctl.commands(); // loads their classes beside the process's set-up
     ProcessHost host = new ProcessHost(Hints::of);
     SettingsDefaults settings = new SettingsDefaults(SettingsLocation.here());

@@ -4,15 +4,17 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.lodestone.api.DnsCacheSettings;
 import io.lodestone.concurrent.Threads;
 import org.jspecify.annotations.NullMarked;
-import org.slf4j.LoggerFactory;
 
 /**
- * Sets up the process's DNS cache and its log, while the main thread builds the commands. Both make
- * the JDK open every jar, which takes a fifth of a short command's time.
+ * Sets up the process while the main thread builds the commands. The DNS settings make the JDK open
+ * every jar in search of a logger, which takes a fifth of a short command's time.
+ *
+ * <p>SLF4J is left to the main thread: a logger that one thread gets while another starts SLF4J can
+ * stay silent for good.
  */
 @NullMarked
 public final class StartUp {
-  private static final Thread THREAD = Threads.daemon("start-up", StartUp::setUp);
+  private static final Thread THREAD = Threads.daemon("start-up", DnsCacheSettings::keepShortly);
 
   private StartUp() {}
 
@@ -22,13 +24,8 @@ public final class StartUp {
     THREAD.start();
   }
 
-  /** Returns when a command may resolve names and log; at once if the set-up has not begun. */
+  /** Returns when a command may resolve names; at once if the set-up has not begun. */
   public static void await() {
     Uninterruptibles.joinUninterruptibly(THREAD);
-  }
-
-  private static void setUp() {
-    DnsCacheSettings.keepShortly();
-    var unused = LoggerFactory.getILoggerFactory();
   }
 }
