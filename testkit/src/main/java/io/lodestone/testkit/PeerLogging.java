@@ -25,6 +25,9 @@ public final class PeerLogging extends ContextAwareBase implements Configurator 
 
   @Override
   public ExecutionStatus configure(LoggerContext logging) {
+    if (System.getProperty("logback.configurationFile") != null) {
+      return ExecutionStatus.INVOKE_NEXT_IF_ANY;
+    }
     logging.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.ERROR);
     logging.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(standardError(logging, PATTERN));
     logging.getLogger("io.lodestone").setLevel(Level.WARN);

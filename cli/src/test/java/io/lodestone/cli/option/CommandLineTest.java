@@ -105,7 +105,44 @@ final class CommandLineTest {
         .content()
         .contains(
             "LODESTONE_LOG_LEVEL has the unknown level 'loud'", "TRACE, DEBUG, INFO, WARN, ERROR")
-        .contains("LODESTONE_KEYSET: it is set but empty");
+        .contains("LODESTONE_KEYSET: it is set but empty")
+        .doesNotContain("SLF4J");
+  }
+
+  @Test
+  void aConfigurationFileForLogbackReplacesOurs() throws Exception {
+    Path own = folder.resolve("own.log");
+    Path configuration =
+        Files.writeString(
+            folder.resolve("logback.xml"),
+            """
+            <configuration>
+              <appender name="own" class="ch.qos.logback.core.FileAppender">
+                <file>OWN</file>
+                <encoder><pattern>%logger%n</pattern></encoder>
+              </appender>
+              <root level="DEBUG"><appender-ref ref="own"/></root>
+            </configuration>
+            """
+                .replace("OWN", own.toString()));
+    Map<String, String> options =
+        Map.of("JDK_JAVA_OPTIONS", "-Dlogback.configurationFile=" + configuration);
+    String socket = "unix://" + folder.resolve("absent.sock");
+
+    try (ChildProcess program =
+        Cli.start(
+            folder.resolve("log"),
+            options,
+            "ctl",
+            "--endpoints=" + socket,
+            "--dial-timeout=100ms",
+            "--command-timeout=100ms",
+            "get",
+            "key")) {
+      assertThat(program.waitFor(60)).isNotZero();
+    }
+
+    assertThat(own).content().contains("io.netty");
   }
 
   @Test
