@@ -65,7 +65,8 @@ public final class ReloadingKeyManager extends X509ExtendedKeyManager {
           "provide the key that belongs to the certificate");
     }
     try {
-      KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+      // It never leaves memory. PKCS #12 would spend 60 ms on deriving keys from no password.
+      KeyStore store = KeyStore.getInstance("JKS");
       store.load(null, null);
       store.setKeyEntry(alias, secret, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
       KeyManagerFactory factory =
