@@ -146,7 +146,8 @@ public final class ClassArchiveTraining {
             "http://" + endpoint,
             "--listen-peer-urls",
             "http://127.0.0.1:" + FreePorts.take());
-    put(endpoint, LARGE_PUTS, LARGE_VALUE_BYTES);
+    put(endpoint, KEY, 1, VALUE_BYTES);
+    put(endpoint, "large", LARGE_PUTS, LARGE_VALUE_BYTES);
     String repository = "file:" + folder.resolve("backups");
     run("backup", "snapshot", "--endpoints", endpoint, "--repository", repository);
     run("backup", "get", KEY, "--repository", repository);
@@ -239,19 +240,19 @@ public final class ClassArchiveTraining {
       String late = cluster.names().get(0);
       String other = cluster.names().get(1);
       cluster.stop(late);
-      put(cluster.member(other).target(), MANY_PUTS, VALUE_BYTES);
+      put(cluster.member(other).target(), KEY, MANY_PUTS, VALUE_BYTES);
       cluster.start(late);
-      put(cluster.member(late).target(), 1, VALUE_BYTES);
+      put(cluster.member(late).target(), KEY, 1, VALUE_BYTES);
     }
   }
 
-  private static void put(String endpoint, int times, int valueBytes) {
+  private static void put(String endpoint, String key, int times, int valueBytes) {
     byte[] noise = new byte[valueBytes];
     new Random(0).nextBytes(noise);
     ManagedChannel channel = ServedStore.channel(endpoint);
     PutRequest request =
         PutRequest.newBuilder()
-            .setKey(ByteString.copyFromUtf8(KEY))
+            .setKey(ByteString.copyFromUtf8(key))
             .setValue(ByteString.copyFrom(noise))
             .build();
     int done = 0;
