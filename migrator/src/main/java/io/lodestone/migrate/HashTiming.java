@@ -9,7 +9,7 @@ public enum HashTiming {
   /** In the fence if the database is so small that this takes some milliseconds. */
   BY_SIZE;
 
-  private static final long SMALL_BYTES = 8 << 20;
+  private static final long SMALL_BYTES = 2 << 20;
 
   boolean isInFence(long databaseBytes) {
     return this == IN_FENCE || (this == BY_SIZE && databaseBytes <= SMALL_BYTES);

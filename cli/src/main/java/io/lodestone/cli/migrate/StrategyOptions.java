@@ -45,7 +45,7 @@ final class StrategyOptions {
       description =
           "when to compare HashKV: in-fence (writers wait about a second per GiB),"
               + " after-cutover (only running digests are compared while they wait), or by-size"
-              + " (the default; in-fence up to 8 MiB)")
+              + " (the default; in-fence up to 2 MiB)")
   private HashTiming hashTiming = MigrationStrategy.DEFAULT.hashTiming();
 
   @Option(
