@@ -1,9 +1,11 @@
 package io.lodestone.migrate;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.AlarmMember;
 import io.lodestone.api.etcdserverpb.AlarmRequest;
 import io.lodestone.api.etcdserverpb.AlarmRequest.AlarmAction;
+import io.lodestone.api.etcdserverpb.AlarmResponse;
 import io.lodestone.api.etcdserverpb.AlarmType;
 import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
 import io.lodestone.api.etcdserverpb.Member;
@@ -39,13 +41,15 @@ final class AlarmFence implements Fence {
   }
 
   @Override
-  public void raise() {
-    send(AlarmAction.ACTIVATE);
+  @CanIgnoreReturnValue
+  public long raise() {
+    long last = send(AlarmAction.ACTIVATE).getHeader().getRevision();
+    return last > 0 ? last : cluster.revision(); // etcd 3.3 sends no header
   }
 
   @Override
   public void lower() {
-    send(AlarmAction.DEACTIVATE);
+    AlarmResponse unused = send(AlarmAction.DEACTIVATE);
     List<AlarmMember> left = corruptAlarms(cluster);
     if (!left.isEmpty()) {
       throw new LodestoneException(
@@ -63,8 +67,8 @@ final class AlarmFence implements Fence {
   }
 
   /** Does nothing if the alarm is already raised, or already cleared. */
-  private void send(AlarmAction action) {
-    cluster.read(
+  private AlarmResponse send(AlarmAction action) {
+    return cluster.read(
         MaintenanceGrpc.getAlarmMethod(),
         AlarmRequest.newBuilder()
             .setAction(action)

@@ -45,7 +45,7 @@ final class AuthFence implements Fence {
   }
 
   @Override
-  public void raise() throws IOException {
+  public long raise() throws IOException {
     requirePossible();
     List<Role> before = revoked.remembered();
     if (before.isEmpty()) {
@@ -63,6 +63,7 @@ final class AuthFence implements Fence {
               + " was granted write permission in the meantime",
           "do not change users or roles while the source is fenced, then try again");
     }
+    return cluster.revision();
   }
 
   @Override

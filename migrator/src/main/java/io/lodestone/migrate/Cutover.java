@@ -34,9 +34,7 @@ final class Cutover {
       return; // an earlier run has done all of it
     }
     tracker.enter(Phase.CUTOVER);
-    boolean switched =
-        tracker.journal().entries().stream().anyMatch(entry -> entry.event() == Event.OPENED);
-    if (!switched) {
+    if (tracker.journal().last(Event.OPENED).isEmpty()) {
       migration.clients().toDestination();
       tracker.journal().record(Event.OPENED, Map.of());
     }

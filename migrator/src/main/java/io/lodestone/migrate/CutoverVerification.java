@@ -1,10 +1,9 @@
 package io.lodestone.migrate;
 
-import io.lodestone.api.LeaseId;
 import io.lodestone.api.Remedy;
+import io.lodestone.client.CompactionProbe;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.compare.ComparisonResult;
-import io.lodestone.concurrent.BackgroundTask;
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.migrate.proof.RunningProof;
@@ -13,7 +12,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,7 +51,7 @@ final class CutoverVerification implements AutoCloseable {
     long begun = System.nanoTime();
     boolean inFence = migration.hashesInFence();
     for (int attempt = 0; attempt < REHEARSALS; attempt++) {
-      receiver.compactLike(source);
+      receiver.compact(new CompactionProbe(source).compactRevision(receiver.compactRevision()));
       Optional<ComparisonResult> found =
           inFence
               ? migration.comparison().keysIfComparableAt(receiver.revision())
@@ -104,25 +102,21 @@ final class CutoverVerification implements AutoCloseable {
     }
   }
 
+  /** Gives the destination the leases and the compaction of the fenced source. */
+  void align(LeasesAndCompaction state) throws IOException, InterruptedException {
+    tracker.enter(Phase.ALIGN);
+    receiver.compact(state.compactRevision());
+    receiver.alignLeases(state.leases());
+  }
+
   /**
    * Proves that the destination equals the source, whose last revision is {@code last}. Fails
    * otherwise.
    */
   void prove(long last) throws IOException, InterruptedException {
-    if (!source.isKine()) {
-      tracker.enter(Phase.ALIGN);
-      align();
-    }
     tracker.enter(Phase.CONSISTENCY_CHECK);
     compare(last);
     tracker.checkRequests();
-  }
-
-  private void align() throws IOException, InterruptedException {
-    try (BackgroundTask<Set<LeaseId>> live = BackgroundTask.start("migrate-ask", source::leases)) {
-      receiver.compactLike(source);
-      receiver.alignLeases(live.result());
-    }
   }
 
   private void compare(long last) throws IOException, InterruptedException {
@@ -160,13 +154,9 @@ final class CutoverVerification implements AutoCloseable {
     }
   }
 
-  private void requireStandstill(long last) throws IOException, InterruptedException {
-    long head;
-    long reached;
-    try (BackgroundTask<Long> ofSource = BackgroundTask.start("migrate-ask", source::revision)) {
-      reached = destination.revision();
-      head = ofSource.result();
-    }
+  private void requireStandstill(long last) {
+    long reached = receiver.head(destination);
+    long head = source.revision();
     if (head != last) {
       throw new VerificationException(
               "the source advanced to revision " + head + " after it was fenced at " + last,

@@ -1,7 +1,6 @@
 package io.lodestone.migrate;
 
 import io.lodestone.api.LeaseId;
-import io.lodestone.client.CompactionProbe;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.migrate.lockstep.RevisionReplaySink;
 import io.lodestone.revisions.StreamItem;
@@ -35,8 +34,18 @@ record DestinationReplay(RevisionReplaySink sink) implements RunningDestination 
   }
 
   @Override
-  public void compactLike(EtcdConnection source) throws InterruptedException {
-    sink.compact(new CompactionProbe(source).compactRevision(sink.compactRevision()));
+  public long compactRevision() {
+    return sink.compactRevision();
+  }
+
+  @Override
+  public void compact(long revision) throws InterruptedException {
+    sink.compact(revision);
+  }
+
+  @Override
+  public long head(EtcdConnection cluster) {
+    return cluster.revision();
   }
 
   @Override

@@ -1,7 +1,6 @@
 package io.lodestone.migrate;
 
 import io.lodestone.api.LeaseId;
-import io.lodestone.client.CompactionProbe;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.journal.Phase;
@@ -47,7 +46,7 @@ final class DestinationShipping implements RunningDestination {
   @Override
   public void settle() throws InterruptedException {
     if (fenced) {
-      sink.commitAtOnce();
+      sink.replicate();
       return;
     }
     long begun = System.nanoTime();
@@ -70,9 +69,20 @@ final class DestinationShipping implements RunningDestination {
   }
 
   @Override
-  public void compactLike(EtcdConnection source) throws InterruptedException {
-    sink.compact(new CompactionProbe(source).compactRevision(sink.compactRevision()));
+  public long compactRevision() {
+    return sink.compactRevision();
+  }
+
+  @Override
+  public void compact(long revision) throws InterruptedException {
+    sink.compact(revision);
     sink.commitAtOnce();
+  }
+
+  /** Asks nobody, since a write can reach the members only through this leader. */
+  @Override
+  public long head(EtcdConnection cluster) {
+    return sink.revision();
   }
 
   @Override
@@ -101,6 +111,7 @@ final class DestinationShipping implements RunningDestination {
   public void enterFence(Duration timeout) {
     fenced = true;
     sink.limitTimeout(timeout);
+    keeper.start();
   }
 
   @Override
@@ -109,8 +120,9 @@ final class DestinationShipping implements RunningDestination {
     tracker.journal().record(Event.HANDING_OVER, Map.of());
     sink.handOver();
     tracker.journal().note(Event.HANDED_OVER, Map.of());
-    sink.leases().forEach(lease -> keeper.keep(lease, ASSUMED_TTL_SECONDS));
-    keeper.start();
+    for (LeaseId lease : sink.leases()) {
+      keeper.keep(lease, ASSUMED_TTL_SECONDS);
+    }
   }
 
   /** Does nothing, since the new leader has given each lease its granted TTL. */

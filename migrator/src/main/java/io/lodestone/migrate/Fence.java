@@ -1,5 +1,6 @@
 package io.lodestone.migrate;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 
 /**
@@ -13,10 +14,11 @@ interface Fence {
   void prepare();
 
   /**
-   * Stops the writes. When this returns, the cluster's revision is its last. Fails if it still
-   * changes.
+   * Stops the writes, and returns the cluster's last revision. Fails if it still changes. The
+   * member that the connection asks next has applied everything before the fence.
    */
-  void raise() throws IOException, InterruptedException;
+  @CanIgnoreReturnValue
+  long raise() throws IOException, InterruptedException;
 
   /** Allows writes again. When this returns, the cluster accepts them as before. */
   void lower() throws IOException, InterruptedException;

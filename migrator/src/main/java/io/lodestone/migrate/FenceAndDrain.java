@@ -1,13 +1,13 @@
 package io.lodestone.migrate;
 
 import com.google.common.base.Throwables;
-import io.lodestone.client.EtcdConnection;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.journal.Phase;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -20,19 +20,14 @@ final class FenceAndDrain {
   /** The longest time that writers wait for a side that cannot be reached. */
   static final Duration TIMEOUT = Duration.ofSeconds(15);
 
-  private static final Duration STEP = Duration.ofMillis(5);
+  private static final Duration STEP = Duration.ofMillis(1);
 
-  private final EtcdConnection source;
+  private final CountDownLatch raised = new CountDownLatch(1);
   private final Fence fence;
   private final CatchUpReplication replication;
   private final MigrationStateTracker tracker;
 
-  FenceAndDrain(
-      EtcdConnection source,
-      Fence fence,
-      CatchUpReplication replication,
-      MigrationStateTracker tracker) {
-    this.source = source;
+  FenceAndDrain(Fence fence, CatchUpReplication replication, MigrationStateTracker tracker) {
     this.fence = fence;
     this.replication = replication;
     this.tracker = tracker;
@@ -46,6 +41,13 @@ final class FenceAndDrain {
     tracker.enter(Phase.DRAIN);
     replication.drainTo(last, TIMEOUT);
     return last;
+  }
+
+  /**
+   * Waits until the source refuses writes; forever if that fails. May be called from any thread.
+   */
+  void awaitFence() throws InterruptedException {
+    raised.await();
   }
 
   /**
@@ -70,8 +72,9 @@ final class FenceAndDrain {
   }
 
   private long raise() throws IOException, InterruptedException {
-    fence.raise();
-    return source.revision();
+    long last = fence.raise();
+    raised.countDown();
+    return last;
   }
 
   private static long outcome(Future<Long> raised) throws IOException, InterruptedException {

@@ -32,7 +32,7 @@ final class HookFence implements Fence {
   public void prepare() {} // the command is the user's; what it needs is not known here
 
   @Override
-  public void raise() throws IOException, InterruptedException {
+  public long raise() throws IOException, InterruptedException {
     runner.run("fence", raise);
     long before = cluster.revision();
     TimeUnit.MILLISECONDS.sleep(STILL_MILLIS);
@@ -49,6 +49,7 @@ final class HookFence implements Fence {
               "stop all writers and keep leases from expiring, or fence the source with an alarm")
           .remediedBy(MigrationRemedy.ALARM_FENCE);
     }
+    return after;
   }
 
   @Override

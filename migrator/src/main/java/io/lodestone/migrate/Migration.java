@@ -72,6 +72,7 @@ public final class Migration {
 
   private final MigrationOptions options;
   private final MigrationListener listener;
+  private final HookRunner hooks;
   private final ClientSwitch clients;
   private final MigrationDirectory directory;
   private volatile Optional<MigrationStateTracker> running = Optional.empty();
@@ -98,8 +99,10 @@ public final class Migration {
    */
   Migration(
       MigrationOptions options, MigrationListener listener, Optional<ClientSwitch> ownSwitch) {
-    ClientSwitch clients =
-        ownSwitch.orElseGet(() -> new HookClientSwitch(hooks(options), options.hooks()));
+    this.hooks =
+        new HookRunner(
+            new MigrationDirectory(options.directory()).hooksLog(), Map.of(), options.timeout());
+    ClientSwitch clients = ownSwitch.orElse(new HookClientSwitch(hooks, options.hooks()));
     this.clients =
         options
             .proxies()
@@ -282,7 +285,7 @@ public final class Migration {
         source,
         destination,
         fence(source),
-        hooks(options),
+        hooks,
         clients,
         cutoverAtOnce,
         tracker);
@@ -612,12 +615,12 @@ public final class Migration {
   }
 
   private Fence clusterFence(EtcdConnection source) {
-    MigrationOptions.Hooks hooks = options.hooks();
+    MigrationOptions.Hooks commands = options.hooks();
     return switch (options.fence()) {
       case ALARM -> new AlarmFence(source);
       case AUTH -> authFence(source);
-      case HOOK -> new HookFence(source, hooks(options), hooks.fence(), hooks.unfence());
-      case NONE -> new HookFence(source, hooks(options), Optional.empty(), Optional.empty());
+      case HOOK -> new HookFence(source, hooks, commands.fence(), commands.unfence());
+      case NONE -> new HookFence(source, hooks, Optional.empty(), Optional.empty());
     };
   }
 
@@ -640,11 +643,6 @@ public final class Migration {
   private AuthFence authFence(EtcdConnection source) {
     String user = options.source().credentials().map(Credentials::user).orElse("");
     return new AuthFence(source, user, directory.revokedRoles());
-  }
-
-  private static HookRunner hooks(MigrationOptions options) {
-    return new HookRunner(
-        new MigrationDirectory(options.directory()).hooksLog(), Map.of(), options.timeout());
   }
 
   /** Runs the user's cutover and rollback commands. */

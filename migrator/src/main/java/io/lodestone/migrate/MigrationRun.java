@@ -137,6 +137,7 @@ final class MigrationRun {
         if (!source.isKine()) {
           verification.requireSameUsers(
               "do not change them while writers wait, then request the cutover again");
+          verification.align(LeasesAndCompaction.of(source, replay.compactRevision()));
         }
         verification.prove(last);
         cutOver(replay);
@@ -269,9 +270,9 @@ final class MigrationRun {
       throws IOException, InterruptedException {
     try (SourceFollowing following = new SourceFollowing(migration, stream, receiver)) {
       following.run(atOnce);
+      receiver.open();
+      cutOver(receiver);
     }
-    receiver.open();
-    cutOver(receiver);
   }
 
   /** Completes a cutover that an earlier run had begun. */

@@ -97,7 +97,7 @@ final class OfflineSeeding {
     do {
       replication.closeUp(); // users that were changed come with a new base, within seconds
     } while (!hasTheUsers(writer));
-    long last = new FenceAndDrain(source, fence, replication, tracker).run();
+    long last = new FenceAndDrain(fence, replication, tracker).run();
     if (!hasTheUsers(writer)) {
       throw new LodestoneException(
           "the source's users or roles changed just as it was fenced",

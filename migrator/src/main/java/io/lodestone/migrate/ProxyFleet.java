@@ -104,9 +104,9 @@ public record ProxyFleet(ClientOptions proxies, String adminToken) {
       }
 
       @Override
-      public void raise() throws IOException, InterruptedException {
+      public long raise() throws IOException, InterruptedException {
         holdWrites();
-        fence.raise();
+        return fence.raise();
       }
 
       @Override

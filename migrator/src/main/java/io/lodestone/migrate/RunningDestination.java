@@ -14,8 +14,14 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 interface RunningDestination extends RevisionReceiver, AutoCloseable {
-  /** Compacts it as far as {@code source} is. */
-  void compactLike(EtcdConnection source) throws InterruptedException;
+  /** The revision at which it was compacted last; -1 if it was not. */
+  long compactRevision();
+
+  /** Compacts it at {@code revision}, unless it is compacted that far. */
+  void compact(long revision) throws InterruptedException;
+
+  /** Its newest revision, with whatever other clients have written to {@code cluster}. */
+  long head(EtcdConnection cluster);
 
   /** Makes its leases equal to {@code live}, after it has the source's last revision. */
   void alignLeases(Set<LeaseId> live) throws InterruptedException;

@@ -7,7 +7,7 @@ import io.lodestone.migrate.journal.Phase;
 import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.revisions.RevisionStream;
 import java.io.IOException;
-import java.util.Optional;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -16,9 +16,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class SourceFollowing implements AutoCloseable {
-  /** A shell command that does nothing. It is run early, since the first one takes longest. */
-  private static final String NOTHING = ":";
-
   private static final int USER_COPIES = 5;
 
   private final MigrationContext migration;
@@ -27,6 +24,7 @@ final class SourceFollowing implements AutoCloseable {
   private final CatchUpReplication replication;
   private final CutoverVerification verification;
   private final UserTransfer users;
+  private final FenceWarmUp warmUp;
 
   SourceFollowing(
       MigrationContext migration, RevisionStream stream, RunningDestination destination) {
@@ -37,6 +35,7 @@ final class SourceFollowing implements AutoCloseable {
         new CatchUpReplication(stream, destination, migration.source()::revision, tracker);
     this.verification = new CutoverVerification(migration, destination);
     this.users = new UserTransfer(migration, destination);
+    this.warmUp = new FenceWarmUp(migration.source(), migration.destination());
   }
 
   /** When this returns, the source is fenced, and the destination is its equal. */
@@ -47,21 +46,39 @@ final class SourceFollowing implements AutoCloseable {
     tracker.enter(Phase.CATCH_UP);
     replication.catchUp();
     tracker.enter(Phase.STEADY);
+    warmUp.start();
     replication.followUntilCutover(atOnce);
     if (!tracker.journal().state().fenced()) {
       prepare();
     } else if (migration.options().fence() != FenceKind.AUTH) {
       copyUsers();
     }
+    warmUp.stop();
     destination.enterFence(FenceAndDrain.TIMEOUT);
-    long last =
-        new FenceAndDrain(migration.source(), migration.fence(), replication, tracker).run();
+    Callable<Boolean> askingForUsers = users::areUnchanged; // linked before writers wait
+    long last = fenceAndAlign();
     try (BackgroundTask<Boolean> unchanged =
-        BackgroundTask.start("migrate-users", users::areUnchanged)) {
+        BackgroundTask.start("migrate-users", askingForUsers)) {
       verification.prove(last);
       if (!unchanged.result()) {
         throw usersKeepChanging();
       }
+    }
+  }
+
+  /** Asks for the source's leases and compaction while its last revisions are on their way. */
+  private long fenceAndAlign() throws IOException, InterruptedException {
+    FenceAndDrain fencing = new FenceAndDrain(migration.fence(), replication, tracker);
+    long compacted = destination.compactRevision();
+    Callable<LeasesAndCompaction> asking =
+        () -> {
+          fencing.awaitFence();
+          return LeasesAndCompaction.of(migration.source(), compacted);
+        };
+    try (BackgroundTask<LeasesAndCompaction> state = BackgroundTask.start("migrate-ask", asking)) {
+      long last = fencing.run();
+      verification.align(state.result());
+      return last;
     }
   }
 
@@ -72,7 +89,7 @@ final class SourceFollowing implements AutoCloseable {
     if (copyUsers()) {
       verification.rehearse(replication);
     }
-    migration.hooks().run("rehearsal", Optional.of(NOTHING));
+    migration.hooks().prepare(migration.options().hooks().cutover());
     destination.hurry();
     long target;
     do {
@@ -114,6 +131,8 @@ final class SourceFollowing implements AutoCloseable {
 
   @Override
   public void close() {
+    warmUp.stop();
     verification.close();
+    migration.hooks().endPrepared();
   }
 }

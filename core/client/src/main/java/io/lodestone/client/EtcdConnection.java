@@ -315,6 +315,11 @@ public final class EtcdConnection implements AutoCloseable {
   /** The ids of all leases, as they are at the cluster's newest revision or later. */
   public Set<LeaseId> leases() {
     revision(); // a linearizable read: whoever answers it is asked next, and is up to date by then
+    return leasesOfLastMember();
+  }
+
+  /** The leases as the member knows them that has answered last, if it still answers. */
+  public Set<LeaseId> leasesOfLastMember() {
     Set<LeaseId> leases = new LinkedHashSet<>();
     read(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance())
         .getLeasesList()

@@ -49,7 +49,7 @@ final class MemberDigest implements AutoCloseable {
     try (KeyspaceWatch watch =
         KeyspaceWatch.open(cluster, member, KeyRange.all(), reached() + 1, TIMEOUT)) {
       Optional<WatchResponse> response = watch.poll(TIMEOUT);
-      while (response.filter(WatchResponse::getCanceled).isEmpty()) {
+      while (!isBroken() && response.filter(WatchResponse::getCanceled).isEmpty()) {
         response.ifPresent(this::add);
         response = watch.poll(TIMEOUT);
       }

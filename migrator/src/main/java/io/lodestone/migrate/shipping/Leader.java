@@ -47,6 +47,7 @@ public final class Leader implements AutoCloseable {
   private final LeaderState state;
   private final LeaderNetwork network;
   private final Runnable checkpoint;
+  private final List<Entry> removals;
   private Duration timeout;
 
   /**
@@ -69,6 +70,7 @@ public final class Leader implements AutoCloseable {
     this.network = new LeaderNetwork(cluster, tls, state);
     this.timeout = timeout;
     this.checkpoint = checkpoint;
+    this.removals = cluster.ids().stream().map(LogRequests::removeMember).toList();
   }
 
   /**
@@ -196,7 +198,7 @@ public final class Leader implements AutoCloseable {
    * the next run.
    */
   public void handOver(EtcdConnection destination) throws InterruptedException {
-    replicate(cluster.ids().stream().map(LogRequests::removeMember).toList());
+    replicate(removals);
     network.stop();
     // The heir comes last, so that the others know of the removals when it asks for their votes.
     List<Long> members = Lists.reverse(List.copyOf(cluster.followers().keySet()));

@@ -103,7 +103,9 @@ final class LeaderNetwork implements AutoCloseable {
 
   /** Ends the threads. Until {@link #close}, messages can still be posted by {@link #delivers}. */
   void stop() {
-    threads.forEach(Thread::interrupt);
+    for (Thread thread : threads) {
+      thread.interrupt();
+    }
   }
 
   @Override

@@ -252,13 +252,14 @@ public final class ShippingSink implements AutoCloseable {
     }
   }
 
-  /** Only replicates, and lets the members apply without delay. For the moments of the cutover. */
+  /** Only replicates, and lets the members apply without delay. */
   public void commitAtOnce() throws InterruptedException {
     replicate();
     leader.hurry();
   }
 
-  private void replicate() throws InterruptedException {
+  /** Only replicates. The members may apply it some milliseconds later. */
+  public void replicate() throws InterruptedException {
     List<Entry> batch = List.copyOf(entries);
     entries.clear();
     leader.replicate(batch);

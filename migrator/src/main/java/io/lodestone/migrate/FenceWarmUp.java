@@ -1,0 +1,55 @@
+package io.lodestone.migrate;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.concurrent.Threads;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes the reads that writers will wait for in advance, so that their code is loaded and compiled
+ * by then. Following a cluster needs few single requests, and uncompiled each takes milliseconds.
+ */
+@NullMarked
+final class FenceWarmUp {
+  private static final Logger LOG = LoggerFactory.getLogger(FenceWarmUp.class);
+
+  /** Java compiles a method after 200 calls. */
+  private static final int ROUNDS = 400;
+
+  private final EtcdConnection source;
+  private final EtcdConnection destination;
+  private final Thread thread = Threads.daemon("migrate-warm-up", this::run);
+  private volatile boolean stopped;
+
+  FenceWarmUp(EtcdConnection source, EtcdConnection destination) {
+    this.source = source;
+    this.destination = destination;
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  private void run() {
+    try {
+      LeasesAndCompaction unused = LeasesAndCompaction.of(source, -1);
+      for (int round = 0; round < ROUNDS && !stopped; round++) {
+        long unusedRevision = source.appliedRevision(source.endpoints().get(0));
+        long unusedLeader = destination.leaderKnownTo(destination.endpoints().get(0));
+        TimeUnit.MILLISECONDS.sleep(1);
+      }
+    } catch (LodestoneException e) {
+      LOG.atDebug().setCause(e).log("the warm-up for the cutover has ended early");
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Makes no further requests. */
+  void stop() {
+    stopped = true;
+  }
+}
