@@ -7,6 +7,7 @@ import io.lodestone.migrate.journal.Phase;
 import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.revisions.RevisionStream;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
 
@@ -91,11 +92,23 @@ final class SourceFollowing implements AutoCloseable {
     }
     migration.hooks().prepare(migration.options().hooks().cutover());
     destination.hurry();
+    closeUp();
+  }
+
+  /**
+   * Follows until neither the destination nor the digests are far behind. Measuring the lag holds
+   * revisions back. If etcd then applies more than 128 at once, its watches catch up only after up
+   * to 100 ms, and that is waited for before the fence.
+   */
+  private void closeUp() throws IOException, InterruptedException {
     long target;
     do {
       target = destination.revision();
       replication.closeUp();
     } while (!verification.hasSeen(target));
+    replication.carry(Duration.ZERO);
+    long afterBurst = destination.revision();
+    replication.followUntil(() -> verification.hasSeen(afterBurst));
   }
 
   /** Returns whether there was anything to copy. */
