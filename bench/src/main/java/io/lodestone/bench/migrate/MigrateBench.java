@@ -17,13 +17,13 @@ import java.util.Map;
  * 1,000); a divisor of objects and backlogs (default 1); and which of {@code cutovers}, {@code
  * kubernetes}, {@code replay}, {@code backlog} to measure (default all). Among these, {@code
  * members=N} gives the clusters so many members instead of three, and for {@code cutovers}, {@code
- * late} seeds late, {@code log} ships the log, {@code mib=N} adds so much data, and {@code
- * from=3.4} or {@code to=store} choose other sides than etcd 3.5.
+ * late} seeds late, {@code log} ships the log, {@code rollback} keeps the way back, {@code mib=N}
+ * adds so much data, and {@code from=3.4} or {@code to=store} choose other sides than etcd 3.5.
  */
 public final class MigrateBench {
   private static final List<String> ALL = List.of("cutovers", "kubernetes", "replay", "backlog");
   private static final Map<String, String> SETTINGS =
-      Map.of("late", "late-seed: true", "log", "by-log: true");
+      Map.of("late", "late-seed: true", "log", "by-log: true", "rollback", "keep-rollback: true");
 
   private static final int REPLAYED = 50_000;
   private static final int FEW_BEHIND = 10_000;

@@ -152,6 +152,7 @@ final class MoveRun implements AutoCloseable {
   /** Returns when the clients may write to the destination and the run has ended. */
   void cutOver() throws IOException, InterruptedException {
     directory.ask(MigrationRequest.CUTOVER);
+    directory.ask(MigrationRequest.FINISH);
     await(() -> report().state().outcome().isPresent());
   }
 
