@@ -20,9 +20,6 @@ final class DestinationShipping implements RunningDestination {
   /** Changes gather for so long, since each batch costs every member a request and a sync. */
   private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /** etcd's least TTL. The first renewal tells the real one. */
-  private static final long ASSUMED_TTL_SECONDS = 2;
-
   private final ShippingSink sink;
   private final LeaseKeepAlive keeper;
   private final MigrationStateTracker tracker;
@@ -121,7 +118,7 @@ final class DestinationShipping implements RunningDestination {
     sink.handOver();
     tracker.journal().note(Event.HANDED_OVER, Map.of());
     for (LeaseId lease : sink.leases()) {
-      keeper.keep(lease, ASSUMED_TTL_SECONDS);
+      keeper.keep(lease);
     }
   }
 

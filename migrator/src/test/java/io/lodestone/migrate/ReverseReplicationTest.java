@@ -4,18 +4,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.MoreCollectors;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
+import io.lodestone.api.etcdserverpb.LeaseGrantRequest;
+import io.lodestone.api.etcdserverpb.LeaseGrpc;
+import io.lodestone.client.EtcdConnection;
 import io.lodestone.migrate.journal.MigrationOutcome;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.sandbox.Workload;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +35,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @Tag("once")
 final class ReverseReplicationTest {
+  private static final int LEASES = 100;
+  private static final String TTL_REQUESTS =
+      "grpc_server_started_total{grpc_method=\"LeaseTimeToLive\"";
+
   @TempDir Path folder;
 
   private Move move(String from, String to) throws Exception {
@@ -70,6 +82,41 @@ final class ReverseReplicationTest {
       assertThatThrownBy(() -> Move.put(move.fresh(), "a", "4")).isInstanceOf(StoreException.class);
       assertThat(move.report().state().outcome())
           .isEqualTo(Optional.of(MigrationOutcome.ROLLED_BACK));
+    }
+  }
+
+  @Test
+  void writersDoNotWaitForARequestAboutEachLease() throws Exception {
+    try (Move move = move("3.5", "3.5")) {
+      LeaseGrantRequest grant = LeaseGrantRequest.newBuilder().setTTL(600).build();
+      for (int i = 0; i < LEASES; i++) {
+        move.old.write(LeaseGrpc.getLeaseGrantMethod(), grant);
+      }
+      Map<Phase, Long> requests = new ConcurrentHashMap<>();
+      move.onPhase(phase -> requests.put(phase, requestsForTtls(move.old)));
+
+      CompletableFuture<Void> run = move.start(move.migration(true));
+      move.startDestination();
+      move.awaitPhase(run, Phase.REVERSE_SYNC);
+      move.migration(false).rollback();
+      run.join();
+
+      assertThat(requests.get(Phase.CUTOVER) - requests.get(Phase.FENCE)).isLessThan(LEASES / 2);
+      assertThat(move.old.leases()).hasSize(LEASES);
+    }
+  }
+
+  private static long requestsForTtls(EtcdConnection cluster) {
+    try {
+      return cluster
+          .metrics()
+          .page(cluster.endpoints().get(0), "/metrics")
+          .lines()
+          .filter(line -> line.startsWith(TTL_REQUESTS))
+          .map(line -> Long.parseLong(line.substring(line.lastIndexOf(' ') + 1)))
+          .collect(MoreCollectors.onlyElement());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

@@ -29,6 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class LeaseKeepAlive implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(LeaseKeepAlive.class);
   private static final long TICK_MILLIS = 200;
+  private static final long LEAST_TTL_SECONDS = 2;
 
   /** A lease with so much more time than was granted is one that was seeded for years. */
   static final long HELD_SECONDS = 86_400;
@@ -62,6 +63,11 @@ public final class LeaseKeepAlive implements AutoCloseable {
   /** Renews {@code lease} from now on, at once for the first time. */
   public void keep(LeaseId lease, long ttlSeconds) {
     renewals.put(lease, new Renewal(ttlSeconds, System.nanoTime()));
+  }
+
+  /** The same for a lease whose TTL is not known. The first renewal tells it. */
+  public void keep(LeaseId lease) {
+    keep(lease, LEAST_TTL_SECONDS);
   }
 
   public void drop(LeaseId lease) {

@@ -79,6 +79,15 @@ final class ReplayedLeases implements AutoCloseable {
     keeper.start();
   }
 
+  /** The same with a single request, for a time at which writers wait. It renews every lease. */
+  void loadIds() {
+    for (LeaseId lease : destination.leases()) {
+      known.add(lease);
+      keeper.keep(lease);
+    }
+    keeper.start();
+  }
+
   /**
    * Warns if a renewal does not restore the granted TTL. Without lease checkpointing, etcd renews a
    * lease to the years that it has left.

@@ -146,7 +146,11 @@ public final class RevisionReplaySink implements RevisionSink {
     RetryingCalls calls = new RetryingCalls(timeout);
     ReplayedLeases leases = new ReplayedLeases(destination, source, calls, direction);
     long revision = calls.insist(destination::revision);
-    leases.load();
+    if (direction == ReplayDirection.ROLLBACK) {
+      leases.loadIds();
+    } else {
+      leases.load();
+    }
     return new RevisionReplaySink(destination, calls, leases, revision, synthesis, direction);
   }
 
