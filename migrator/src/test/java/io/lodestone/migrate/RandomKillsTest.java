@@ -44,6 +44,7 @@ final class RandomKillsTest {
   private static final int KILLS_OF_A_MOVE = Math.min(KILLS, 5);
   private static final long SEED = Long.getLong("lodestone.migrate.seed", 1);
   private static final int TIMEOUT_SECONDS = 180;
+  private static final int STUCK_SECONDS = 90;
 
   @TempDir Path folder;
 
@@ -176,6 +177,9 @@ final class RandomKillsTest {
       }
       try (ChildProcess run = start(settings, phase.name(), phase == Phase.STEADY ? 1000 : 60)) {
         disturb(move, run);
+        assertThat(run.endsWithin(Duration.ofSeconds(STUCK_SECONDS)))
+            .as(() -> HaltingMigration.output(run))
+            .isTrue();
         kills += run.waitFor(TIMEOUT_SECONDS) == HaltingMigration.HALTED ? 1 : 0;
       }
       if (random.nextBoolean()) {

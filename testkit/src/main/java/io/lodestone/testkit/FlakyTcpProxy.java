@@ -7,10 +7,12 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
 /**
  * Forwards connections from clients to one server. To test network failures, it can cut the
@@ -29,6 +31,7 @@ public final class FlakyTcpProxy implements AutoCloseable {
   private volatile State state = State.OPEN;
   private volatile long silentAfter = Long.MAX_VALUE;
   private volatile long pauseMillis;
+  private volatile Predicate<byte[]> fatal = piece -> false;
 
   private enum State {
     OPEN,
@@ -100,6 +103,11 @@ public final class FlakyTcpProxy implements AutoCloseable {
     silentAfter = bytes;
   }
 
+  /** Ends a connection instead of passing on a piece of its data that {@code piece} accepts. */
+  public void cutAt(Predicate<byte[]> piece) {
+    fatal = piece;
+  }
+
   /** How many bytes have passed since the proxy was started or healed. */
   public long passedBytes() {
     return passed.get();
@@ -161,6 +169,9 @@ public final class FlakyTcpProxy implements AutoCloseable {
       InputStream in = from.getInputStream();
       OutputStream out = to.getOutputStream();
       for (int read = in.read(piece); read >= 0; read = in.read(piece)) {
+        if (fatal.test(Arrays.copyOf(piece, read))) {
+          return;
+        }
         if (passed.get() >= silentAfter) {
           silence();
         }

@@ -38,10 +38,14 @@ public final class Leader implements AutoCloseable {
   private static final Duration SLICE = Duration.ofMillis(50);
   private static final long POLL_MILLIS = 1;
 
+  /** A handover without an election in this time is repeated. */
+  private static final Duration ELECTION = Duration.ofMillis(500);
+
   /** A member that refuses the connection for so long is not just starting. */
   private static final Duration REFUSAL = Duration.ofSeconds(5);
 
   private final Placeholders cluster;
+  private final TlsOptions tls;
   private final Journal journal;
   private final TermHistory terms;
   private final LeaderState state;
@@ -64,6 +68,7 @@ public final class Leader implements AutoCloseable {
       Duration timeout,
       Runnable checkpoint) {
     this.cluster = cluster;
+    this.tls = tls;
     this.journal = journal;
     this.terms = new TermHistory(journal, cluster.seedPosition());
     this.state = new LeaderState(cluster.leader(), cluster.followers().keySet());
@@ -197,30 +202,65 @@ public final class Leader implements AutoCloseable {
    * writes. If it is cut short, the members either elect a leader by themselves, or still follow
    * the next run.
    */
-  public void handOver(EtcdConnection destination) throws InterruptedException {
-    replicate(removals);
-    network.stop();
-    // The heir comes last, so that the others know of the removals when it asks for their votes.
-    List<Long> members = Lists.reverse(List.copyOf(cluster.followers().keySet()));
-    for (long member : members) {
-      boolean unused = network.delivers(state.commitMessage(member));
-    }
-    long heir = members.get(members.size() - 1);
-    // It ignores the request until it has applied the removals, and then refuses the placeholder.
-    Message campaign = state.message(MessageType.MsgTimeoutNow, heir).setFrom(heir).build();
+  public void handOver(EtcdConnection destination) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
-    do {
+    boolean elected = tryHandOver(destination);
+    while (!elected) {
       if (System.nanoTime() - deadline > 0) {
         throw failure(
             "the destination has not elected a leader within " + timeout.toSeconds() + " s");
       }
+      network.close();
+      try (Leader next = new Leader(cluster, tls, journal, timeout, checkpoint)) {
+        elected = next.repeatHandOver(destination);
+      }
+    }
+  }
+
+  /** Returns false if no member is elected soon: the commit may be lost, or a member restarted. */
+  private boolean tryHandOver(EtcdConnection destination) throws InterruptedException {
+    // From 3.6 on, a member that has applied the removals and then loses their commit in a crash
+    // refuses the placeholders, and still needs their votes.
+    state.withholdCommits();
+    replicate(removals);
+    network.stop();
+    // The heir comes last, so that the others know of the removals when it asks for their votes.
+    List<Message> appends = state.lastAppends();
+    for (Message append : Lists.reverse(appends)) {
+      boolean unused = network.delivers(append);
+    }
+    long heir = appends.get(0).getTo();
+    // It ignores the request until it has applied the removals, and then refuses the placeholder.
+    Message campaign = state.message(MessageType.MsgTimeoutNow, heir).setFrom(heir).build();
+    long deadline = System.nanoTime() + ELECTION.toNanos();
+    do {
       boolean unused = network.delivers(campaign);
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-    } while (!hasOwnLeader(destination));
+      if (hasOwnLeader(destination)) {
+        return true;
+      }
+    } while (System.nanoTime() - deadline < 0);
+    return false;
+  }
+
+  /** Leads again in a new term, unless a member has applied the removals, and hands over. */
+  private boolean repeatHandOver(EtcdConnection destination)
+      throws IOException, InterruptedException {
+    state.withholdCommits();
+    try {
+      if (start()) {
+        return tryHandOver(destination);
+      }
+    } catch (HandedOverException expected) {
+      // All members have the removals, so one is elected without help.
+    }
+    TimeUnit.MILLISECONDS.sleep(SLICE.toMillis());
+    return hasOwnLeader(destination);
   }
 
   /** Completes a handover that an earlier run has begun. */
   public void resumeHandOver(EtcdConnection destination) throws IOException, InterruptedException {
+    state.withholdCommits();
     try {
       if (start()) {
         handOver(destination);

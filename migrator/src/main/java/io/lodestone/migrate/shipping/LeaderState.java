@@ -48,6 +48,7 @@ final class LeaderState {
   private long term = 1;
   private long entryTerm;
   private long commit;
+  private long announceable = Long.MAX_VALUE;
 
   /** Followers learn at once that entries up to this index are committed. */
   private long urgentIndex;
@@ -169,10 +170,11 @@ final class LeaderState {
     if (!leading) {
       return HEARTBEAT_NANOS - idle;
     }
-    if (follower.next <= lastIndex() || follower.sentCommit < Math.min(commit, urgentIndex)) {
+    long announced = announcedCommit();
+    if (follower.next <= lastIndex() || follower.sentCommit < Math.min(announced, urgentIndex)) {
       return 0;
     }
-    return (follower.sentCommit < commit ? COMMIT_DELAY_NANOS : HEARTBEAT_NANOS) - idle;
+    return (follower.sentCommit < announced ? COMMIT_DELAY_NANOS : HEARTBEAT_NANOS) - idle;
   }
 
   private Message nextAppend(long member) {
@@ -189,17 +191,37 @@ final class LeaderState {
       append.addEntries(entry);
       bytes += entry.getSerializedSize();
     }
-    follower.sentCommit = commit;
-    return append.setCommit(commit).build();
+    follower.sentCommit = announcedCommit();
+    return append.setCommit(follower.sentCommit).build();
   }
 
-  /** Tells {@code member} the commit index. */
-  synchronized Message commitMessage(long member) {
-    return message(MessageType.MsgApp, member)
-        .setIndex(commit)
-        .setLogTerm(entryTerm)
-        .setCommit(commit)
-        .build();
+  /** From now on, followers learn of further commits only from the {@link #lastAppends}. */
+  synchronized void withholdCommits() {
+    announceable = announcedCommit();
+  }
+
+  private long announcedCommit() {
+    return Math.min(commit, announceable);
+  }
+
+  /**
+   * A message for each follower that commits the whole log, with a new empty entry at its end. A
+   * member syncs its commit index only together with an entry, and before it applies only if that
+   * entry is committed too.
+   */
+  synchronized List<Message> lastAppends() {
+    append(List.of(LogRequests.NOTHING));
+    List<Message> appends = new ArrayList<>();
+    for (long member : followers.keySet()) {
+      appends.add(
+          message(MessageType.MsgApp, member)
+              .setIndex(commit)
+              .setLogTerm(entryTerm)
+              .addAllEntries(uncommitted)
+              .setCommit(lastIndex())
+              .build());
+    }
+    return appends;
   }
 
   /** Begins a message to {@code member} in the current term. */

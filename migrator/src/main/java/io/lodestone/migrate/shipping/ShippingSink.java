@@ -298,7 +298,7 @@ public final class ShippingSink implements AutoCloseable {
   }
 
   /** Gives the cluster to its members; see {@link Leader#handOver}. */
-  public void handOver() throws InterruptedException {
+  public void handOver() throws IOException, InterruptedException {
     replicate();
     leader.handOver(destination);
   }

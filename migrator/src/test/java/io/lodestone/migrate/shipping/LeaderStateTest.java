@@ -49,6 +49,23 @@ final class LeaderStateTest {
   }
 
   @Test
+  void aWithheldCommitArrivesOnlyWithAnEntryThatIsCommittedToo() throws Exception {
+    state.withholdCommits();
+    acknowledge(1, 5);
+    acknowledge(2, 5);
+    assertThat(state.nextMessage(1).getCommit()).isEqualTo(4);
+
+    assertThat(state.lastAppends())
+        .hasSize(2)
+        .allSatisfy(
+            append -> {
+              assertThat(append.getIndex()).isEqualTo(5);
+              assertThat(append.getEntriesList()).extracting(Entry::getIndex).containsExactly(6L);
+              assertThat(append.getCommit()).isEqualTo(6);
+            });
+  }
+
+  @Test
   void whatAFollowerRejectsIsSentAgainInItsHigherTerm() throws Exception {
     Message first = state.nextMessage(1);
     state.receive(from(1, MessageType.MsgAppResp).setTerm(30).setIndex(5).setReject(true).build());
