@@ -3,6 +3,7 @@ package io.lodestone.migrate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.lodestone.api.raftpb.EntryType;
@@ -16,9 +17,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Handovers to one member of stock etcd, whose link loses chosen messages. */
+/** Handovers to members of stock etcd, whose links lose chosen messages. */
 @Tag("slow")
 @Tag("once")
 final class HandoverFaultsTest {
@@ -37,26 +39,36 @@ final class HandoverFaultsTest {
 
   @TempDir Path folder;
 
-  private final AtomicBoolean campaigning = new AtomicBoolean();
+  @Test
+  void aHandoverWhoseMessageIsLostIsRepeated() throws Exception {
+    AtomicBoolean lost = new AtomicBoolean();
+    try (Move move = move("3.5", 1);
+        FlakyTcpProxy link = linkTo(move, "m1")) {
+      link.cutAt(piece -> hasRemoval(posted(piece)) && !lost.getAndSet(true));
+
+      start(move, Map.of("m1", link)).join();
+
+      assertThat(lost).isTrue();
+      assertTakenOver(move);
+    }
+  }
 
   @Test
-  void aHandoverWhoseCommitIsLostIsRepeated() throws Exception {
-    AtomicLong removal = new AtomicLong(Long.MAX_VALUE);
-    try (Move move = move("3.5");
-        FlakyTcpProxy link = linkTo(move)) {
-      CompletableFuture<Void> run =
-          start(
-              move,
-              link,
-              message -> {
-                message.getEntriesList().stream()
-                    .filter(entry -> entry.getType() == EntryType.EntryConfChange)
-                    .forEach(entry -> removal.set(entry.getIndex()));
-                return !campaigning.get() && message.getCommit() >= removal.get();
-              });
-      run.join();
+  void aMemberThatAloneHasTheRemovalsIsElectedByTheOthers() throws Exception {
+    try (Move move = move("3.5", 3);
+        FlakyTcpProxy second = linkTo(move, "m2");
+        FlakyTcpProxy third = linkTo(move, "m3");
+        FlakyTcpProxy first = linkTo(move, "m1")) {
+      AtomicInteger lost = new AtomicInteger();
+      Predicate<byte[]> removals =
+          piece -> hasRemoval(posted(piece)) && lost.incrementAndGet() <= 2;
+      first.cutAt(piece -> isCampaign(posted(piece)));
+      second.cutAt(removals);
+      third.cutAt(removals);
 
-      assertThat(removal).doesNotHaveValue(Long.MAX_VALUE);
+      start(move, Map.of("m1", first, "m2", second, "m3", third)).join();
+
+      assertThat(lost).hasValueGreaterThanOrEqualTo(2);
       assertTakenOver(move);
     }
   }
@@ -65,10 +77,16 @@ final class HandoverFaultsTest {
   @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void aMemberThatIsKilledBeforeItsElectionIsElectedAfterItsRestart(String release)
       throws Exception {
-    try (Move move = move(release);
-        FlakyTcpProxy link = linkTo(move)) {
-      CompletableFuture<Void> run =
-          start(move, link, message -> message.getType() == MessageType.MsgTimeoutNow);
+    try (Move move = move(release, 1);
+        FlakyTcpProxy link = linkTo(move, "m1")) {
+      AtomicBoolean campaigning = new AtomicBoolean();
+      link.cutAt(
+          piece -> {
+            boolean isLost = isCampaign(posted(piece));
+            campaigning.compareAndSet(false, isLost);
+            return isLost;
+          });
+      CompletableFuture<Void> run = start(move, Map.of("m1", link));
       await().atMost(Move.TIMEOUT).pollInterval(Duration.ofMillis(5)).untilTrue(campaigning);
       Thread.sleep(WRITTEN.toMillis());
 
@@ -81,27 +99,30 @@ final class HandoverFaultsTest {
     }
   }
 
-  private Move move(String to) throws Exception {
+  private Move move(String to, int members) throws Exception {
     EtcdCluster source = EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("source")).start();
-    return new Move(source, EtcdRelease.of(to), 1, folder);
+    return new Move(source, EtcdRelease.of(to), members, folder);
   }
 
-  private static FlakyTcpProxy linkTo(Move move) throws Exception {
-    return FlakyTcpProxy.to(URI.create(move.plan().peerUrls().get("m1")).getAuthority());
+  private static FlakyTcpProxy linkTo(Move move, String member) throws Exception {
+    return FlakyTcpProxy.to(URI.create(move.plan().peerUrls().get(member)).getAuthority());
   }
 
-  private CompletableFuture<Void> start(Move move, FlakyTcpProxy link, Predicate<Message> isLost)
+  private static boolean hasRemoval(Message message) {
+    return message.getEntriesList().stream()
+        .anyMatch(entry -> entry.getType() == EntryType.EntryConfChange);
+  }
+
+  private static boolean isCampaign(Message message) {
+    return message.getType() == MessageType.MsgTimeoutNow;
+  }
+
+  private static CompletableFuture<Void> start(Move move, Map<String, FlakyTcpProxy> links)
       throws Exception {
-    link.cutAt(
-        piece -> {
-          Message message = posted(piece);
-          if (message.getType() == MessageType.MsgTimeoutNow) {
-            campaigning.set(true);
-          }
-          return isLost.test(message);
-        });
     NewEtcdDirectories seed =
-        Move.seed(Map.of("m1", "http://" + link.endpoint()), move.plan().dataDir("m1").getParent());
+        Move.seed(
+            Maps.transformValues(new TreeMap<>(links), link -> "http://" + link.endpoint()),
+            move.plan().dataDir("m1").getParent());
     Move.put(move.old, "a", "1");
     CompletableFuture<Void> run =
         move.start(move.tuned(builder -> builder.toSeed(seed).byLog()).migration(true));

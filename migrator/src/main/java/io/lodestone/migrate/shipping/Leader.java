@@ -212,20 +212,17 @@ public final class Leader implements AutoCloseable {
       }
       network.close();
       try (Leader next = new Leader(cluster, tls, journal, timeout, checkpoint)) {
-        elected = next.repeatHandOver(destination);
+        elected = next.repeatHandOver(destination, deadline);
       }
     }
   }
 
   /** Returns false if no member is elected soon: the commit may be lost, or a member restarted. */
   private boolean tryHandOver(EtcdConnection destination) throws InterruptedException {
-    // From 3.6 on, a member that has applied the removals and then loses their commit in a crash
-    // refuses the placeholders, and still needs their votes.
     state.withholdCommits();
-    replicate(removals);
     network.stop();
     // The heir comes last, so that the others know of the removals when it asks for their votes.
-    List<Message> appends = state.lastAppends();
+    List<Message> appends = state.lastAppends(removals);
     for (Message append : Lists.reverse(appends)) {
       boolean unused = network.delivers(append);
     }
@@ -244,7 +241,7 @@ public final class Leader implements AutoCloseable {
   }
 
   /** Leads again in a new term, unless a member has applied the removals, and hands over. */
-  private boolean repeatHandOver(EtcdConnection destination)
+  private boolean repeatHandOver(EtcdConnection destination, long deadline)
       throws IOException, InterruptedException {
     state.withholdCommits();
     try {
@@ -252,10 +249,16 @@ public final class Leader implements AutoCloseable {
         return tryHandOver(destination);
       }
     } catch (HandedOverException expected) {
-      // All members have the removals, so one is elected without help.
+      // A member has applied the removals, and is elected without help.
     }
-    TimeUnit.MILLISECONDS.sleep(SLICE.toMillis());
-    return hasOwnLeader(destination);
+    network.close(); // Members that hear from a leader refuse to vote.
+    while (!hasOwnLeader(destination)) {
+      if (System.nanoTime() - deadline > 0) {
+        return false;
+      }
+      TimeUnit.MILLISECONDS.sleep(SLICE.toMillis());
+    }
+    return true;
   }
 
   /** Completes a handover that an earlier run has begun. */
@@ -266,7 +269,7 @@ public final class Leader implements AutoCloseable {
         handOver(destination);
       }
     } catch (HandedOverException expected) {
-      // A member has applied the removals. All have them, so it is elected without help.
+      // A member has applied the removals, and is elected without help.
     }
   }
 

@@ -205,12 +205,12 @@ final class LeaderState {
   }
 
   /**
-   * A message for each follower that commits the whole log, with a new empty entry at its end. A
-   * member syncs its commit index only together with an entry, and before it applies only if that
-   * entry is committed too.
+   * A message for each follower that brings the {@code last} entries and commits them. A member
+   * then syncs the commit before it applies them. From 3.6 on, one that lost the commit of the
+   * placeholders' removal in a crash would refuse them, and still need their votes.
    */
-  synchronized List<Message> lastAppends() {
-    append(List.of(LogRequests.NOTHING));
+  synchronized List<Message> lastAppends(List<Entry> last) {
+    append(last);
     List<Message> appends = new ArrayList<>();
     for (long member : followers.keySet()) {
       appends.add(

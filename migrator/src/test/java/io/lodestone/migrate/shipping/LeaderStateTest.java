@@ -55,7 +55,7 @@ final class LeaderStateTest {
     acknowledge(2, 5);
     assertThat(state.nextMessage(1).getCommit()).isEqualTo(4);
 
-    assertThat(state.lastAppends())
+    assertThat(state.lastAppends(List.of(COMPACTION)))
         .hasSize(2)
         .allSatisfy(
             append -> {
