@@ -44,7 +44,7 @@ final class AlarmFence implements Fence {
   @CanIgnoreReturnValue
   public long raise() {
     long last = send(AlarmAction.ACTIVATE).getHeader().getRevision();
-    return last > 0 ? last : cluster.revision(); // etcd 3.3 sends no header
+    return last > 0 ? last : cluster.revision(); // old releases send no header
   }
 
   @Override
