@@ -9,6 +9,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.lodestone.api.raftpb.EntryType;
 import io.lodestone.api.raftpb.Message;
 import io.lodestone.api.raftpb.MessageType;
+import io.lodestone.client.EtcdConnection;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.testkit.FlakyTcpProxy;
@@ -33,9 +34,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("once")
 final class HandoverFaultsTest {
   private static final String END_OF_HEADERS = "\r\n\r\n";
-
-  /** etcd writes what it has applied to its database every 100 ms. */
-  private static final Duration WRITTEN = Duration.ofMillis(200);
 
   @TempDir Path folder;
 
@@ -88,7 +86,7 @@ final class HandoverFaultsTest {
           });
       CompletableFuture<Void> run = start(move, Map.of("m1", link));
       await().atMost(Move.TIMEOUT).pollInterval(Duration.ofMillis(5)).untilTrue(campaigning);
-      Thread.sleep(WRITTEN.toMillis());
+      writeRemovalsToDatabase(move.fresh());
 
       move.destination().member(0).kill();
       link.cutAt(piece -> false);
@@ -97,6 +95,15 @@ final class HandoverFaultsTest {
 
       assertTakenOver(move);
     }
+  }
+
+  /** Waits until the member has applied the removals. A snapshot then makes it write them. */
+  private void writeRemovalsToDatabase(EtcdConnection member) throws Exception {
+    await()
+        .atMost(Move.TIMEOUT)
+        .pollInterval(Duration.ofMillis(5))
+        .until(() -> member.memberList().size() == 1);
+    member.downloadSnapshot(member.endpoints().get(0), folder.resolve("snapshot.db"));
   }
 
   private Move move(String to, int members) throws Exception {

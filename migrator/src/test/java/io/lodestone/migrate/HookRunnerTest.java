@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -91,7 +92,10 @@ class HookRunnerTest {
         .hasMessage("the cutover command exited with code 2");
   }
 
-  /** Prepares a command and waits. The arguments are a folder and the command. */
+  /**
+   * Prepares a command, and waits for the end of the tests. The arguments are a folder and the
+   * command.
+   */
   static final class Preparing {
     private Preparing() {}
 
@@ -99,7 +103,7 @@ class HookRunnerTest {
       new HookRunner(Path.of(arguments[0], "log"), Map.of(), Duration.ZERO)
           .prepare(Optional.of(arguments[1]));
       Files.createFile(Path.of(arguments[0], "prepared"));
-      Thread.sleep(Duration.ofMinutes(1).toMillis());
+      ProcessHandle.current().parent().orElseThrow().onExit().get(1, TimeUnit.MINUTES);
     }
   }
 
