@@ -240,6 +240,8 @@ class AgentDaemonTest {
             .as(task)
             .isZero();
       }
+      // A run that finds the source unchanged succeeds without a base.
+      await().atMost(Duration.ofMinutes(3)).until(() -> newestBase().reason() == Reason.REQUESTED);
       agent.awaitMetric("lodestone_agent_proved_revision{cluster=\"prod\"}", 2);
       assertThat(
               agent
