@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -201,11 +202,12 @@ final class KilledTakeoverTest {
     return come;
   }
 
-  /** Looks without a pause: what is looked for may last for some milliseconds. */
+  /** Looks for the replacement without a pause, since it lasts only some milliseconds. */
   private static boolean isSeen(Moment moment, Path data, Duration timeout) throws IOException {
     long deadline = System.nanoTime() + timeout.toNanos();
     boolean seen = moment.hasCome(data);
     while (!seen && System.nanoTime() < deadline) {
+      LockSupport.parkNanos(moment == Moment.FETCHING ? TimeUnit.MILLISECONDS.toNanos(1) : 0);
       seen = moment.hasCome(data);
     }
     return seen;

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
@@ -26,6 +27,7 @@ import java.util.function.Consumer;
  */
 final class Landlord extends Thread {
   private static final Duration LONGEST_STAY = Duration.ofMillis(600);
+  private static final long POLL_NANOS = 200_000;
   private static final int CALLS = 6;
 
   private final Session root;
@@ -187,7 +189,7 @@ final class Landlord extends Thread {
     long enough = calls.get() + CALLS;
     long deadline = System.nanoTime() + LONGEST_STAY.toNanos();
     while (calls.get() < enough && System.nanoTime() - deadline < 0) {
-      Thread.onSpinWait();
+      LockSupport.parkNanos(POLL_NANOS);
     }
   }
 }
