@@ -45,6 +45,7 @@ final class LeaderState {
   private LogPosition start = new LogPosition(Long.MAX_VALUE, Long.MAX_VALUE);
 
   private boolean leading;
+  private boolean resigned;
   private long term = 1;
   private long entryTerm;
   private long commit;
@@ -166,6 +167,9 @@ final class LeaderState {
   }
 
   private long nanosUntilDue(Follower follower) {
+    if (resigned) {
+      return Long.MAX_VALUE;
+    }
     long idle = System.nanoTime() - follower.sentNanos;
     if (!leading) {
       return HEARTBEAT_NANOS - idle;
@@ -207,9 +211,11 @@ final class LeaderState {
   /**
    * A message for each follower that brings the {@code last} entries and commits them. A member
    * then syncs the commit before it applies them. From 3.6 on, one that lost the commit of the
-   * placeholders' removal in a crash would refuse them, and still need their votes.
+   * placeholders' removal in a crash would refuse them, and still need their votes. So {@link
+   * #nextMessage} sends no more appends: they would bring the entries without their commit.
    */
   synchronized List<Message> lastAppends(List<Entry> last) {
+    resigned = true;
     append(last);
     List<Message> appends = new ArrayList<>();
     for (long member : followers.keySet()) {

@@ -66,6 +66,14 @@ final class LeaderStateTest {
   }
 
   @Test
+  void aSenderThatIsBeingStoppedDoesNotGetTheLastEntriesWithoutTheirCommit() {
+    List<Message> unused = state.lastAppends(List.of(COMPACTION));
+    Thread.currentThread().interrupt();
+
+    assertThatThrownBy(() -> state.nextMessage(1)).isInstanceOf(InterruptedException.class);
+  }
+
+  @Test
   void whatAFollowerRejectsIsSentAgainInItsHigherTerm() throws Exception {
     Message first = state.nextMessage(1);
     state.receive(from(1, MessageType.MsgAppResp).setTerm(30).setIndex(5).setReject(true).build());
