@@ -6,6 +6,7 @@ import io.lodestone.concurrent.BackgroundTask;
 import io.lodestone.migrate.journal.Journal;
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.remedy.MigrationRemedy;
+import io.lodestone.migrate.shipping.Handover;
 import io.lodestone.migrate.shipping.Leader;
 import io.lodestone.migrate.shipping.Placeholders;
 import io.lodestone.migrate.shipping.ShippingSink;
@@ -79,7 +80,7 @@ final class LogShipping {
   void resumeHandOver() throws IOException, InterruptedException {
     try (BackgroundTask<Boolean> start = startMembers();
         Leader leader = leader(checkpoint(start))) {
-      leader.resumeHandOver(migration.destination());
+      new Handover(leader, migration.destination()).resume();
       boolean unused = start.result();
     }
     migration.tracker().journal().record(Event.HANDED_OVER, Map.of());

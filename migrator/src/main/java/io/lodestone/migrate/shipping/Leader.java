@@ -7,9 +7,7 @@ import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.raftpb.Entry;
 import io.lodestone.api.raftpb.Message;
 import io.lodestone.api.raftpb.MessageType;
-import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.TlsOptions;
-import io.lodestone.client.UnavailableException;
 import io.lodestone.etcdfile.db.DatabaseBuilder;
 import io.lodestone.etcdfile.db.RecordedRaftState;
 import io.lodestone.etcdfile.wal.NewClusterLog;
@@ -31,15 +29,11 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Leads the members of a destination that was seeded with {@link Placeholders}: finds out where
- * their logs agree, replicates entries and snapshots, and in the end hands leadership over.
- * Confined to the migration's thread.
+ * their logs agree, and replicates entries and snapshots, until the {@link Handover}. Confined to
+ * the migration's thread.
  */
 public final class Leader implements AutoCloseable {
   private static final Duration SLICE = Duration.ofMillis(50);
-  private static final long POLL_MILLIS = 1;
-
-  /** A handover without an election in this time is repeated. */
-  private static final Duration ELECTION = Duration.ofMillis(500);
 
   /** A member that refuses the connection for so long is not just starting. */
   private static final Duration REFUSAL = Duration.ofSeconds(5);
@@ -197,28 +191,16 @@ public final class Leader implements AutoCloseable {
         .toList();
   }
 
-  /**
-   * Removes the placeholders, and has a member elected. When this returns, the cluster takes
-   * writes. If it is cut short, the members either elect a leader by themselves, or still follow
-   * the next run.
-   */
-  public void handOver(EtcdConnection destination) throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + timeout.toNanos();
-    boolean elected = tryHandOver(destination);
-    while (!elected) {
-      if (System.nanoTime() - deadline > 0) {
-        throw failure(
-            "the destination has not elected a leader within " + timeout.toSeconds() + " s");
-      }
-      network.close();
-      try (Leader next = new Leader(cluster, tls, journal, timeout, checkpoint)) {
-        elected = next.repeatHandOver(destination, deadline);
-      }
-    }
+  /** From now on, members learn of further commits only when this leader {@link #resign}s. */
+  void withholdCommits() {
+    state.withholdCommits();
   }
 
-  /** Returns false if no member is elected soon: the commit may be lost, or a member restarted. */
-  private boolean tryHandOver(EtcdConnection destination) throws InterruptedException {
+  /**
+   * Stops leading, and sends the removal of the placeholders once. Returns the member that is to be
+   * elected.
+   */
+  long resign() throws InterruptedException {
     state.withholdCommits();
     network.stop();
     // The heir comes last, so that the others know of the removals when it asks for their votes.
@@ -226,61 +208,28 @@ public final class Leader implements AutoCloseable {
     for (Message append : Lists.reverse(appends)) {
       boolean unused = network.delivers(append);
     }
-    long heir = appends.get(0).getTo();
-    // It ignores the request until it has applied the removals, and then refuses the placeholder.
-    Message campaign = state.message(MessageType.MsgTimeoutNow, heir).setFrom(heir).build();
-    long deadline = System.nanoTime() + ELECTION.toNanos();
-    do {
-      boolean unused = network.delivers(campaign);
-      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-      if (hasOwnLeader(destination)) {
-        return true;
-      }
-    } while (System.nanoTime() - deadline < 0);
-    return false;
+    return appends.get(0).getTo();
   }
 
-  /** Leads again in a new term, unless a member has applied the removals, and hands over. */
-  private boolean repeatHandOver(EtcdConnection destination, long deadline)
-      throws IOException, InterruptedException {
-    state.withholdCommits();
-    try {
-      if (start()) {
-        return tryHandOver(destination);
-      }
-    } catch (HandedOverException expected) {
-      // A member has applied the removals, and is elected without help.
-    }
-    network.close(); // Members that hear from a leader refuse to vote.
-    while (!hasOwnLeader(destination)) {
-      if (System.nanoTime() - deadline > 0) {
-        return false;
-      }
-      TimeUnit.MILLISECONDS.sleep(SLICE.toMillis());
-    }
-    return true;
+  /** Asks {@code heir} to campaign. It ignores the request until it has applied the removals. */
+  void requestCampaign(long heir) throws InterruptedException {
+    // In its own name, since it then refuses messages of a placeholder.
+    Message request = state.message(MessageType.MsgTimeoutNow, heir).setFrom(heir).build();
+    boolean unused = network.delivers(request);
   }
 
-  /** Completes a handover that an earlier run has begun. */
-  public void resumeHandOver(EtcdConnection destination) throws IOException, InterruptedException {
-    state.withholdCommits();
-    try {
-      if (start()) {
-        handOver(destination);
-      }
-    } catch (HandedOverException expected) {
-      // A member has applied the removals, and is elected without help.
-    }
+  /** Closes this leader, and returns one that is not started yet. */
+  Leader successor() {
+    close();
+    return new Leader(cluster, tls, journal, timeout, checkpoint);
   }
 
-  private boolean hasOwnLeader(EtcdConnection destination) {
-    try {
-      return cluster
-          .followers()
-          .containsKey(destination.leaderKnownTo(destination.endpoints().get(0)));
-    } catch (UnavailableException e) {
-      return false; // It is asked again until the timeout.
-    }
+  boolean isFollower(long member) {
+    return cluster.followers().containsKey(member);
+  }
+
+  Duration timeout() {
+    return timeout;
   }
 
   private void await(long index) throws InterruptedException {
@@ -329,7 +278,7 @@ public final class Leader implements AutoCloseable {
     return Objects.requireNonNull(cluster.followers().get(member));
   }
 
-  private static LodestoneException failure(String message) {
+  static LodestoneException failure(String message) {
     return new LodestoneException(
             message,
             "check that every member is running and that its peer URL is reachable from"

@@ -54,6 +54,7 @@ public final class ShippingSink implements AutoCloseable {
   private static final StoreImportOptions FULL_LEASES = new StoreImportOptions(LeasePolicy.FULL, 0);
 
   private final Leader leader;
+  private final Handover handover;
   private final EtcdConnection destination;
   private final RevisionSource snapshots;
   private final Path file;
@@ -87,6 +88,7 @@ public final class ShippingSink implements AutoCloseable {
       RetryingCalls calls,
       Runnable checkpoint) {
     this.leader = leader;
+    this.handover = new Handover(leader, destination);
     this.destination = destination;
     this.snapshots = snapshots;
     this.file = directory.resolve("base.db");
@@ -297,10 +299,10 @@ public final class ShippingSink implements AutoCloseable {
     leader.limitTimeout(timeout);
   }
 
-  /** Gives the cluster to its members; see {@link Leader#handOver}. */
+  /** Gives the cluster to its members; see {@link Handover}. */
   public void handOver() throws IOException, InterruptedException {
     replicate();
-    leader.handOver(destination);
+    handover.run();
   }
 
   @Override
