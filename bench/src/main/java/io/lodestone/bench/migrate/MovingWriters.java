@@ -8,6 +8,7 @@ import io.grpc.stub.StreamObserver;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.api.etcdserverpb.PutResponse;
+import io.lodestone.concurrent.Threads;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -20,6 +21,8 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -37,6 +40,11 @@ final class MovingWriters implements AutoCloseable {
   private static final double NANOS_PER_SECOND = 1e9;
 
   private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+
+  /** A task that the loop scheduled itself would make it spin for the last half millisecond. */
+  private final ScheduledExecutorService ticker =
+      Executors.newSingleThreadScheduledExecutor(Threads.daemons("writers-tick"));
+
   private final List<ManagedChannel> source;
   private final List<ManagedChannel> destination;
   private final Path moved;
@@ -92,7 +100,8 @@ final class MovingWriters implements AutoCloseable {
 
   MovingWriters start() {
     tickNanos = System.nanoTime();
-    var unused = loop.scheduleAtFixedRate(this::tick, 0, 1, TimeUnit.MILLISECONDS);
+    var unused =
+        ticker.scheduleAtFixedRate(() -> loop.execute(this::tick), 0, 1, TimeUnit.MILLISECONDS);
     return this;
   }
 
@@ -205,6 +214,7 @@ final class MovingWriters implements AutoCloseable {
   @Override
   public void close() {
     stopped = true;
+    ticker.shutdownNow();
     source.forEach(ManagedChannel::shutdownNow);
     destination.forEach(ManagedChannel::shutdownNow);
     var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
