@@ -20,10 +20,11 @@ import java.util.stream.Stream;
  * start from it. Several processes may use one folder. Thread-safe.
  */
 record ClassArchive(Path folder) {
-  /**
-   * An archive is made after so many starts: soon, and again once most kinds of program have run.
-   */
-  private static final List<Integer> AFTER_STARTS = List.of(4, 60);
+  /** The first archive is made after so many starts. */
+  private static final int EARLY_STARTS = 4;
+
+  /** The second is made once most kinds of program have run. */
+  private static final int FULL_STARTS = 60;
 
   /**
    * A class, a method handle or a lambda. Threads of a JVM sometimes write into each other's lines,
@@ -56,23 +57,30 @@ record ClassArchive(Path folder) {
     try (Stream<Path> files = Files.list(lists)) {
       loaded = files.toList();
     }
-    List<String> options = new ArrayList<>(List.of("-Xlog:cds=off", "-XX:ArchiveRelocationMode=0"));
-    List<Integer> reached = AFTER_STARTS.stream().filter(n -> n <= loaded.size()).toList();
-    if (reached.size() < AFTER_STARTS.size()) {
-      options.add("-XX:DumpLoadedClassList=" + Files.createTempFile(lists, "", ""));
-    }
     List<String> inputs = Stream.concat(Stream.of(java), entries(true)).toList();
     Path archives = Files.createDirectories(folder.resolve(fingerprint(inputs)));
-    for (int starts : reached) {
-      Path archive = archives.resolve(starts + ".jsa");
-      Path classes = archives.resolve(starts + ".classes");
-      if (Files.exists(archive)) {
-        options.add("-XX:SharedArchiveFile=" + archive); // the last one counts
-      } else if (starts == reached.get(reached.size() - 1) && classes.toFile().createNewFile()) {
-        dump(java, Files.write(classes, union(loaded)), archive);
+    Path early = archives.resolve("early.jsa");
+    Path full = archives.resolve("full.jsa");
+    // If an earlier build has left many lists, one archive is enough.
+    boolean inherited = loaded.size() > 2 * EARLY_STARTS && !Files.exists(classList(early));
+    List<String> options = new ArrayList<>(List.of("-Xlog:cds=off", "-XX:ArchiveRelocationMode=0"));
+    if (inherited || loaded.size() >= FULL_STARTS) {
+      dumpOnce(java, loaded, full);
+    } else {
+      options.add("-XX:DumpLoadedClassList=" + Files.createTempFile(lists, "", ""));
+      if (loaded.size() >= EARLY_STARTS) {
+        dumpOnce(java, loaded, early);
       }
     }
+    Stream.of(full, early)
+        .filter(Files::exists)
+        .findFirst()
+        .ifPresent(archive -> options.add("-XX:SharedArchiveFile=" + archive));
     return options;
+  }
+
+  private static Path classList(Path archive) {
+    return Path.of(archive + ".classes");
   }
 
   /**
@@ -100,7 +108,12 @@ record ClassArchive(Path folder) {
   }
 
   /** If this fails, JVMs only start as slowly as before; a log beside the archive says why. */
-  private static void dump(String java, Path classes, Path archive) throws IOException {
+  private static void dumpOnce(String java, List<Path> lists, Path archive) throws IOException {
+    Path classes = classList(archive);
+    if (!classes.toFile().createNewFile()) {
+      return;
+    }
+    Files.write(classes, union(lists));
     String jars = entries(true).collect(Collectors.joining(File.pathSeparator));
     ChildProcess unused =
         ChildProcess.start(
