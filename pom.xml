@@ -625,7 +625,10 @@
               <use>false</use>
               <!-- Generated from etcd's protos, which document them. -->
               <excludePackageNames>io.lodestone.api.*</excludePackageNames>
-              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+              <additionalJOptions>
+                <option>-J-XX:TieredStopAtLevel=1</option>
+                <option>-J-XX:+UseSerialGC</option>
+              </additionalJOptions>
             </configuration>
             <executions>
               <execution>
