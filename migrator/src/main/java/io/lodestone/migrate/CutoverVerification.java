@@ -120,7 +120,8 @@ final class CutoverVerification implements AutoCloseable {
   }
 
   private void compare(long last) throws IOException, InterruptedException {
-    if (isRunning() && digestsAgreeAt(last)) {
+    if (isRunning() && running.orElseThrow().agreesAt(last)) {
+      requireStandstill(last);
       String members = Integer.toString(running.orElseThrow().members());
       tracker.journal().note(Event.PROVED, Map.of("proof", RunningProof.NAME, "members", members));
       return;
@@ -143,12 +144,6 @@ final class CutoverVerification implements AutoCloseable {
                 Long.toString(result.compactRevision()),
                 "members",
                 Integer.toString(result.hashes().size())));
-  }
-
-  /** Asks for the revisions first, since the members are still applying the last changes. */
-  private boolean digestsAgreeAt(long last) throws InterruptedException {
-    requireStandstill(last);
-    return running.orElseThrow().agreesAt(last);
   }
 
   private static void requireEqual(ComparisonResult result) {

@@ -58,7 +58,6 @@ final class FenceAndDrain {
     tracker.journal().record(Event.FENCING, Map.of());
     FutureTask<Long> raising = new FutureTask<>(this::raise);
     Thread thread = Threads.named("migrate-fence", raising);
-    replication.carry(Duration.ZERO); // what came meanwhile, while nobody waits yet
     thread.start();
     try {
       while (!raising.isDone()) {
