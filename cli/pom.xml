@@ -212,9 +212,6 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <forkCount>${test.forks}</forkCount>
-          <systemPropertyVariables>
-            <lodestone.classes>${project.build.directory}/class-archive</lodestone.classes>
-          </systemPropertyVariables>
         </configuration>
       </plugin>
     </plugins>

@@ -1,11 +1,9 @@
 package io.lodestone.sandbox;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Builds the command that runs a class of this JVM's class path in a new JVM. */
 public final class JavaProgram {
@@ -39,8 +37,12 @@ public final class JavaProgram {
   /** The property that names the folder with unpacked native libraries, if there is one. */
   private static final String NATIVE = "lodestone.native";
 
-  /** The property that names a folder for a {@link ClassArchive}, where tests start many JVMs. */
-  private static final String ARCHIVE = "lodestone.classes";
+  /**
+   * The property with the class path of {@code ./lodestone}, if that was built from the same
+   * sources. Programs then start from its archive of classes (AppCDS), which holds for any class
+   * path that begins with these jars.
+   */
+  private static final String ARCHIVED_JARS = "lodestone.archivedJars";
 
   private JavaProgram() {}
 
@@ -60,27 +62,27 @@ public final class JavaProgram {
     if (kept != null) {
       command.add("-D" + NATIVE + "=" + kept);
     }
-    command.addAll(classOptions(command.get(0)));
+    command.addAll(classOptions());
     command.addAll(options);
     command.add(main.getName());
     command.addAll(List.of(arguments));
     return command;
   }
 
-  private static List<String> classOptions(String java) {
-    String folder = System.getProperty(ARCHIVE);
+  private static List<String> classOptions() {
+    String own = System.getProperty("java.class.path");
+    String archived = System.getProperty(ARCHIVED_JARS);
     // Newer JDKs complain of an archive that was made with other options, and run few of these
     // tests.
-    if (folder == null || Runtime.version().feature() >= FIRST_THAT_WARNS) {
-      return List.of("-cp", System.getProperty("java.class.path"));
+    if (archived == null || Runtime.version().feature() >= FIRST_THAT_WARNS) {
+      return List.of("-cp", own);
     }
-    try {
-      return Stream.concat(
-              new ClassArchive(Path.of(folder)).options(java).stream(),
-              Stream.of("-cp", ClassArchive.classPath()))
-          .toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Path lib = Path.of(archived.split(File.pathSeparator, 2)[0]).getParent();
+    return List.of(
+        "-XX:SharedArchiveFile=" + lib.resolveSibling("classes-" + Runtime.version() + ".jsa"),
+        "-XX:ArchiveRelocationMode=0",
+        "-Xlog:cds=off",
+        "-cp",
+        archived + File.pathSeparator + own);
   }
 }
