@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The proof outside of the fence, with one value changed in the file of one destination member. */
+/** The proof outside of the fence, with one value changed on either side. */
 @Tag("slow")
 @Tag("once")
 final class RunningProofTest {
@@ -140,6 +140,22 @@ final class RunningProofTest {
     at(Phase.FENCE, this::restartWithChangedValue);
     askForCutover();
     assertRefused();
+  }
+
+  @Test
+  void aWriteAfterSomebodyHasDisarmedTheAlarmIsRefused() throws Exception {
+    at(
+        Phase.CONSISTENCY_CHECK,
+        () -> {
+          new AlarmFence(move.old).lower();
+          Move.put(move.old, "late", VALUE);
+        });
+    askForCutover();
+    assertThat(Move.failure(run))
+        .isInstanceOf(VerificationException.class)
+        .hasMessageContaining("after it was fenced");
+    writer.stop();
+    move.assertSourceTakesWrites();
   }
 
   @Test
