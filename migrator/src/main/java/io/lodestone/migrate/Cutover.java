@@ -29,9 +29,15 @@ final class Cutover {
     this.status = status;
   }
 
-  void run() throws IOException, InterruptedException {
-    if (tracker.journal().state().phase().equals(Optional.of(Phase.REVERSE_SYNC))) {
-      return; // an earlier run has done all of it
+  /** Whether an earlier run has done all of it. */
+  private boolean isOver() {
+    return tracker.journal().state().phase().equals(Optional.of(Phase.REVERSE_SYNC));
+  }
+
+  /** When this returns, writers wait no longer. */
+  void switchClients() throws IOException, InterruptedException {
+    if (isOver()) {
+      return;
     }
     tracker.enter(Phase.CUTOVER);
     if (tracker.journal().last(Event.OPENED).isEmpty()) {
@@ -39,6 +45,13 @@ final class Cutover {
       tracker.journal().record(Event.OPENED, Map.of());
     }
     tracker.opened(options.leaseGrace());
+  }
+
+  /** Waits for the leases' grace period and the last comparison, after the clients have moved. */
+  void complete() throws IOException, InterruptedException {
+    if (isOver()) {
+      return;
+    }
     long graceEnd = System.nanoTime() + options.leaseGrace().toNanos();
     try (LateComparison comparison = LateComparison.start(migration)) {
       await(graceEnd);

@@ -1,5 +1,6 @@
 package io.lodestone.migrate;
 
+import com.google.common.io.Closer;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.CompactionProbe;
 import io.lodestone.client.EtcdClusterSource;
@@ -7,6 +8,7 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.FollowOptions;
 import io.lodestone.client.KineSource;
 import io.lodestone.compare.ComparisonResult;
+import io.lodestone.concurrent.BackgroundTask;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.journal.MigrationState;
@@ -286,11 +288,18 @@ final class MigrationRun {
     StatusAfterCutover status = new StatusAfterCutover(destination, tracker, receiver.leases());
     Cutover cutover = new Cutover(migration, receiver, status);
     if (!options.keepWayBack()) {
-      cutover.run();
+      cutover.switchClients();
+      cutover.complete();
       return;
     }
-    try (ReverseReplication reverse = wayBack()) {
-      cutover.run();
+    // The way back is opened on the side, so that writers do not wait for the source any more.
+    long last = tracker.journal().state().finalRevision().orElseThrow();
+    try (Closer opened = Closer.create();
+        BackgroundTask<ReverseReplication> opening =
+            BackgroundTask.start("migrate-way-back", () -> opened.register(wayBack(last)))) {
+      cutover.switchClients();
+      ReverseReplication reverse = opening.result();
+      cutover.complete();
       receiver.close(); // from here on, leases at the destination are their clients' business
       keep(reverse, status);
     }
@@ -311,8 +320,7 @@ final class MigrationRun {
     status.refresh(Phase.DONE, tracker.journal().state().finalRevision().orElseThrow());
   }
 
-  private ReverseReplication wayBack() throws IOException, InterruptedException {
-    long last = tracker.journal().state().finalRevision().orElseThrow();
+  private ReverseReplication wayBack(long last) throws IOException, InterruptedException {
     RevisionReplaySink sink =
         RevisionReplaySink.rollingBack(source, destination::grantedTtlSeconds, options.timeout());
     try {

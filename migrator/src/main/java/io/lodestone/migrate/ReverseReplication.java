@@ -18,6 +18,7 @@ import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.RevisionStream;
+import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -28,7 +29,7 @@ import java.util.Map;
  * the destination's changes on disk. A rollback replays these changes on the source, so that no
  * write is lost. Confined to the migration's thread.
  */
-final class ReverseReplication implements AutoCloseable {
+final class ReverseReplication implements Closeable {
   private static final Duration WAIT = Duration.ofMillis(50);
   private static final Duration MEMBER_TIMEOUT = Duration.ofSeconds(30);
 

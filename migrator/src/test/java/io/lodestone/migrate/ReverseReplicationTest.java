@@ -86,6 +86,28 @@ final class ReverseReplicationTest {
   }
 
   @Test
+  void writersDoNotWaitForASourceThatFailsAfterTheProof() throws Exception {
+    try (Move move = move("3.5", "3.5").tuned(MigrationBuilder::byLog)) {
+      move.onPhase(
+          phase -> {
+            if (phase == Phase.HANDOVER) {
+              move.source.member(0).kill();
+            }
+          });
+      CompletableFuture<Void> run = move.start(move.migration(true));
+      move.startDestination();
+      move.awaitPhase(run, Phase.CUTOVER);
+      Move.put(move.fresh(), "a", "while the source is down");
+
+      move.source.member(0).start();
+      move.awaitPhase(run, Phase.REVERSE_SYNC);
+      move.migration(false).rollback();
+      run.join();
+      assertThat(Move.get(move.old, "a")).isEqualTo("while the source is down");
+    }
+  }
+
+  @Test
   void writersDoNotWaitForARequestAboutEachLease() throws Exception {
     try (Move move = move("3.5", "3.5")) {
       LeaseGrantRequest grant = LeaseGrantRequest.newBuilder().setTTL(600).build();
