@@ -10,6 +10,7 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.KVGrpc.KVBlockingStub;
@@ -27,6 +28,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -126,32 +129,53 @@ final class CrowdTest {
   }
 
   @Test
-  void whoDoesNotTakeLargeAnswersHoldsUpOthersForAMomentOnly() {
+  void whoDoesNotTakeLargeAnswersHoldsUpOthersForAMomentOnlyAndGetsThemLater() {
     put("large", LARGE_BYTES);
-    put("small", 10);
+    RangeRequest read = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("large")).build();
     ManagedChannel deaf =
         NettyChannelBuilder.forTarget(store.endpoint())
             .usePlaintext()
             .flowControlWindow(64 << 10)
             .build();
     try {
-      for (int i = 0; i < CROWD; i++) {
-        ClientCall<RangeRequest, RangeResponse> call =
-            deaf.newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
-        call.start(new ClientCall.Listener<>() {}, new Metadata());
-        call.sendMessage(
-            RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("large")).build());
-        call.halfClose();
-      }
-      RangeRequest small =
-          RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("small")).build();
+      Queue<Status.Code> outcomes = new ConcurrentLinkedQueue<>();
+      List<ClientCall<?, ?>> calls =
+          Stream.<ClientCall<?, ?>>generate(() -> askWithoutReading(deaf, read, outcomes))
+              .limit(CROWD)
+              .toList();
+      assertThat(
+              KVGrpc.newBlockingStub(deaf)
+                  .range(read.toBuilder().setCountOnly(true).build())
+                  .getCount())
+          .isOne();
       for (int i = 0; i < 10; i++) {
-        assertThat(kv.withDeadlineAfter(30, TimeUnit.SECONDS).range(small).getCount()).isOne();
+        assertThat(kv.withDeadlineAfter(30, TimeUnit.SECONDS).range(read).getCount()).isOne();
       }
+
+      calls.forEach(call -> call.request(1));
+      await().atMost(TIMEOUT).until(() -> outcomes.size() == CROWD);
+      assertThat(outcomes).containsOnly(Status.Code.OK);
     } finally {
       deaf.shutdownNow();
     }
     put("k", 10);
+  }
+
+  private static ClientCall<?, ?> askWithoutReading(
+      ManagedChannel channel, RangeRequest read, Queue<Status.Code> outcomes) {
+    ClientCall<RangeRequest, RangeResponse> call =
+        channel.newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
+    call.start(
+        new ClientCall.Listener<>() {
+          @Override
+          public void onClose(Status status, Metadata trailers) {
+            outcomes.add(status.getCode());
+          }
+        },
+        new Metadata());
+    call.sendMessage(read);
+    call.halfClose();
+    return call;
   }
 
   @Test

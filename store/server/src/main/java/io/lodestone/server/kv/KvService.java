@@ -2,6 +2,7 @@ package io.lodestone.server.kv;
 
 import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
+import io.grpc.ServerInterceptors;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
@@ -90,7 +91,7 @@ public final class KvService implements KVGrpc.AsyncService, BindableService {
     methods.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
     ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(descriptor.build());
     methods.forEach(service::addMethod);
-    return service.build();
+    return ServerInterceptors.intercept(service.build(), new OverdueResponses.Interceptor());
   }
 
   private static MethodDescriptor<RangeRequest, RangeAnswer> encoded(

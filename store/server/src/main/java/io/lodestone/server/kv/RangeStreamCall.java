@@ -23,6 +23,7 @@ final class RangeStreamCall {
   private final RangeChunks chunks;
   private final RangeReads reads;
   private final ResponseMemoryLimit memory;
+  private final OverdueResponses overdue = OverdueResponses.current();
   private final Caller caller = Caller.current();
 
   /** Set while a chunk is being read, and for good once the call has ended. */
@@ -62,8 +63,8 @@ final class RangeStreamCall {
         chunks.isFirst() ? chunks.next() : chunks.next().toBuilder().setSerializable(true).build();
     try {
       var unused =
-          reads
-              .range(caller, next)
+          overdue
+              .readWhenCaughtUp(RangeAnswer::sizeBytes, () -> reads.range(caller, next))
               .thenAccept(this::send)
               .exceptionally(
                   failure -> {
@@ -77,7 +78,7 @@ final class RangeStreamCall {
 
   private void send(RangeAnswer page) {
     RangeStreamResponse chunk = chunks.accept(page.toResponse());
-    chunkTaken = memory.countUntilTaken(page.sizeBytes());
+    chunkTaken = memory.countUntilTaken(page.sizeBytes(), overdue);
     out.onNext(chunk);
     if (out.isCancelled()) {
       chunkTaken.run();

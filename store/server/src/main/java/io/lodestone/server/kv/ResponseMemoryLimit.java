@@ -61,8 +61,8 @@ public final class ResponseMemoryLimit {
   }
 
   /**
-   * Responds like {@link UnaryResponses#sendFrom}; the response counts until the client has
-   * received it or disconnects.
+   * Responds to a read like {@link UnaryResponses#sendFrom}, but may repeat {@code handler}. The
+   * response counts until the client has received it or disconnects.
    */
   <T extends MessageLite> void sendFrom(
       StreamObserver<T> out, Supplier<CompletableFuture<T>> handler) {
@@ -72,7 +72,8 @@ public final class ResponseMemoryLimit {
   /** The same for responses whose size {@code size} returns. */
   <T> void sendFrom(
       StreamObserver<T> out, ToLongFunction<T> size, Supplier<CompletableFuture<T>> handler) {
-    send(out, size, handler, MoreExecutors.directExecutor());
+    OverdueResponses overdue = OverdueResponses.current();
+    send(out, size, () -> overdue.readWhenCaughtUp(size, handler), MoreExecutors.directExecutor());
   }
 
   /**
@@ -94,7 +95,7 @@ public final class ResponseMemoryLimit {
       Supplier<CompletableFuture<T>> handler,
       Executor sender) {
     ServerCallStreamObserver<T> call = (ServerCallStreamObserver<T>) out;
-    UnderWay answer = new UnderWay();
+    UnderWay answer = new UnderWay(OverdueResponses.current());
     call.setOnCloseHandler(answer::ends);
     call.setOnCancelHandler(answer::ends);
     UnaryResponses.sendFrom(
@@ -113,8 +114,8 @@ public final class ResponseMemoryLimit {
   /**
    * Counts a response of a stream. Returns what to run once the client has taken it, or is gone.
    */
-  Runnable countUntilTaken(long bytes) {
-    UnderWay response = new UnderWay();
+  Runnable countUntilTaken(long bytes, OverdueResponses ofClient) {
+    UnderWay response = new UnderWay(ofClient);
     response.begins(bytes);
     return response::ends;
   }
@@ -248,14 +249,23 @@ public final class ResponseMemoryLimit {
     ticksAtRest = moves || !limiter.anyWaits() ? 0 : ticksAtRest + 1;
     moves = false;
     if (ticksAtRest >= TIMEOUT_TICKS) {
-      List.copyOf(large).forEach(UnderWay::ends);
+      List<UnderWay> stuck = List.copyOf(large);
+      // In two passes, or the memory would go to further reads of the same clients.
+      stuck.forEach(UnderWay::countAsOverdue);
+      stuck.forEach(UnderWay::release);
     }
   }
 
   /** One response. Its client may disconnect before it is ready. */
   private final class UnderWay {
+    private final OverdueResponses ofClient;
     private long bytes;
+    private long overdueBytes;
     private boolean over;
+
+    private UnderWay(OverdueResponses ofClient) {
+      this.ofClient = ofClient;
+    }
 
     private synchronized void begins(long size) {
       if (!over && size > MemoryLimiter.SMALL_BYTES) {
@@ -266,8 +276,21 @@ public final class ResponseMemoryLimit {
       }
     }
 
+    private synchronized void countAsOverdue() {
+      overdueBytes += bytes;
+      ofClient.add(bytes);
+    }
+
     private synchronized void ends() {
       over = true;
+      release();
+      if (overdueBytes > 0) {
+        ofClient.remove(overdueBytes);
+        overdueBytes = 0;
+      }
+    }
+
+    private synchronized void release() {
       if (bytes > 0) {
         moves = true;
         large.remove(this);
