@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.lodestone.api.LeaseId;
+import io.lodestone.api.etcdserverpb.LeaseGrantRequest;
+import io.lodestone.api.etcdserverpb.LeaseGrpc;
 import io.lodestone.client.TlsOptions;
 import io.lodestone.migrate.journal.Phase;
+import io.lodestone.migrate.lockstep.LeaseKeepAlive;
 import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.sandbox.EtcdCluster;
@@ -93,8 +96,18 @@ final class LogShippingTest {
   void whileNoRunLeadsNothingIsWrittenNoLeaseExpiresAndNewUsersArrive(String release)
       throws Exception {
     try (Move move = move(release, 1);
-        KeptLease lease = KeptLease.grant(move.source.channel(0), 4)) {
-      move.source.etcdctl("put", "leased", "1", "--lease=" + Long.toHexString(lease.id().value()));
+        LeaseKeepAlive client = new LeaseKeepAlive(move.old)) {
+      // This client logs in, since etcd renews a lease only for those who may write its keys.
+      LeaseId lease =
+          new LeaseId(
+              move.old
+                  .write(
+                      LeaseGrpc.getLeaseGrantMethod(),
+                      LeaseGrantRequest.newBuilder().setTTL(4).build())
+                  .getID());
+      client.keep(lease);
+      client.start();
+      move.source.etcdctl("put", "leased", "1", "--lease=" + Long.toHexString(lease.value()));
       followAndStop(move);
       assertThatThrownBy(
               () -> move.destination().etcdctl("put", "foreign", "1", "--command-timeout=6s"))
@@ -111,7 +124,7 @@ final class LogShippingTest {
       move.onPhase(
           phase -> {
             if (phase == Phase.CUTOVER) {
-              assertThat(move.fresh().leases()).containsExactly(lease.id());
+              assertThat(move.fresh().leases()).containsExactly(lease);
               assertTakenOver(move);
             }
           });

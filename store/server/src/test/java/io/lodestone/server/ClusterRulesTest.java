@@ -125,7 +125,8 @@ final class ClusterRulesTest {
   /** Whatever the flag allows; a larger entry would depose one leader after the other. */
   @Test
   void aRequestIsNoLargerThanTheLogTakes() throws Exception {
-    try (EmbeddedCluster cluster = cluster("--max-request-bytes=20000000")) {
+    try (EmbeddedCluster cluster =
+        cluster("--max-request-bytes=20000000", "--election-timeout=4000")) {
       ManagedChannel channel =
           NettyChannelBuilder.forTarget(cluster.member("m2").target()).usePlaintext().build();
       try {
