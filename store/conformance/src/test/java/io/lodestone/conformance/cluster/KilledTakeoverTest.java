@@ -171,7 +171,9 @@ final class KilledTakeoverTest {
       await()
           .atMost(TIMEOUT)
           .untilAsserted(
-              () -> assertThat(Files.readString(log)).contains("No space left on device"));
+              () ->
+                  assertThat(Files.readString(log))
+                      .contains("cannot store the leader's checkpoint", "No space left on device"));
       disk.makeRoom();
       awaitEqual(members, 0);
     }

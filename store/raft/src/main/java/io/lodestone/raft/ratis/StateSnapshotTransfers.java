@@ -217,9 +217,11 @@ final class StateSnapshotTransfers {
           .log("received a checkpoint from the leader");
       return new Checkpoint(place, position);
     } catch (IOException e) {
+      LOG.atWarn().setCause(e).log("cannot store the leader's checkpoint; retrying");
       discard(place);
       throw new UncheckedIOException("cannot install the leader's state: " + e.getMessage(), e);
     } catch (StatusRuntimeException e) {
+      LOG.atWarn().setCause(e).log("cannot fetch the leader's checkpoint; retrying");
       discard(place);
       throw new ConsensusException(Reason.NO_PROGRESS, "cannot fetch the leader's checkpoint", e);
     } finally {
