@@ -7,6 +7,8 @@ import io.lodestone.client.EtcdClusterSource;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.FollowOptions;
 import io.lodestone.client.KineSource;
+import io.lodestone.client.RetryingCalls;
+import io.lodestone.compare.ClusterComparison;
 import io.lodestone.compare.ComparisonResult;
 import io.lodestone.concurrent.BackgroundTask;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
@@ -293,10 +295,10 @@ final class MigrationRun {
       return;
     }
     // The way back is opened on the side, so that writers do not wait for the source any more.
-    long last = tracker.journal().state().finalRevision().orElseThrow();
+    MigrationState state = tracker.journal().state();
     try (Closer opened = Closer.create();
         BackgroundTask<ReverseReplication> opening =
-            BackgroundTask.start("migrate-way-back", () -> opened.register(wayBack(last)))) {
+            BackgroundTask.start("migrate-way-back", () -> opened.register(wayBack(state)))) {
       cutover.switchClients();
       ReverseReplication reverse = opening.result();
       cutover.complete();
@@ -320,22 +322,24 @@ final class MigrationRun {
     status.refresh(Phase.DONE, tracker.journal().state().finalRevision().orElseThrow());
   }
 
-  private ReverseReplication wayBack(long last) throws IOException, InterruptedException {
-    RevisionReplaySink sink =
-        RevisionReplaySink.rollingBack(source, destination::grantedTtlSeconds, options.timeout());
+  /** Begins to record the destination's changes first, since the source may be down. */
+  private ReverseReplication wayBack(MigrationState state)
+      throws IOException, InterruptedException {
+    long last = state.finalRevision().orElseThrow();
+    long common =
+        state.opened()
+            ? lastCommon(last, new RetryingCalls(options.timeout()).insist(source::revision))
+            : last;
+    ClusterComparison comparison = migration.comparison();
+    RevisionSource sourceHistory = clusterSource(source, "spool-source", () -> true);
+    RevisionStream stream = clusterSource(destination, "spool-back", () -> false).openAfter(common);
     try {
+      RevisionReplaySink sink =
+          RevisionReplaySink.rollingBack(source, destination::grantedTtlSeconds, options.timeout());
       return new ReverseReplication(
-          source,
-          destination,
-          fence,
-          clusterSource(destination, "spool-back", () -> false)
-              .openAfter(lastCommon(last, sink.revision())),
-          sink,
-          migration.comparison(),
-          clusterSource(source, "spool-source", () -> true),
-          tracker);
-    } catch (IOException | InterruptedException | RuntimeException e) {
-      sink.close();
+          source, destination, fence, stream, sink, comparison, sourceHistory, tracker);
+    } catch (InterruptedException | RuntimeException e) {
+      stream.close();
       throw e;
     }
   }

@@ -98,6 +98,10 @@ final class ReverseReplicationTest {
       move.startDestination();
       move.awaitPhase(run, Phase.CUTOVER);
       Move.put(move.fresh(), "a", "while the source is down");
+      await("the recording of the destination's writes")
+          .atMost(Move.TIMEOUT)
+          .untilAsserted(
+              () -> assertThat(move.directory.resolve("spool-back")).isNotEmptyDirectory());
 
       move.source.member(0).start();
       move.awaitPhase(run, Phase.REVERSE_SYNC);
