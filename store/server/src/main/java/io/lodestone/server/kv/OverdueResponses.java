@@ -20,8 +20,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Counts the responses that one connection has not taken, and that {@link ResponseMemoryLimit} no
- * longer lets others wait for. While they are many, this connection gets no further large ones. So
- * a slow client cannot fill the memory step by step. Thread-safe.
+ * longer lets others wait for. While they are many, its large reads wait, so that they do not fill
+ * the memory step by step. Writes cannot be repeated, and are not held back. Thread-safe.
  */
 @NullMarked
 final class OverdueResponses {
