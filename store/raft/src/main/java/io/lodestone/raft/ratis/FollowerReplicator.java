@@ -547,12 +547,24 @@ final class FollowerReplicator extends LogAppenderBase {
     private void succeeded(FollowerInfo follower, AppendEntriesReplyProto reply) {
       losses = 0;
       follower.updateCommitIndex(reply.getFollowerCommit());
-      if (reply.getMatchIndex() != RaftLog.INVALID_LOG_INDEX
-          && follower.updateMatchIndex(reply.getMatchIndex())) {
-        follower.updateNextIndex(reply.getMatchIndex() + 1);
-        commit.matched(reply.getMatchIndex());
+      long matchIndex = matchIndex(reply);
+      if (matchIndex != RaftLog.INVALID_LOG_INDEX && follower.updateMatchIndex(matchIndex)) {
+        follower.updateNextIndex(matchIndex + 1);
+        commit.matched(matchIndex);
         getLeaderState().onFollowerSuccessAppendEntries(follower);
       }
+    }
+
+    /**
+     * The index up to which {@code reply} shows the follower to have this log on disk. Ratis
+     * reports it only in response to entries. A follower that lacks none would never count as
+     * caught up, so its commit index stands in.
+     */
+    private long matchIndex(AppendEntriesReplyProto reply) {
+      boolean lacksNothing = reply.getIsHearbeat() && !hasAppendEntries();
+      return lacksNothing && reply.getFollowerCommit() <= getRaftLog().getLastCommittedIndex()
+          ? reply.getFollowerCommit()
+          : reply.getMatchIndex();
     }
 
     @Override

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
@@ -132,6 +133,29 @@ class RaftReconfigurationTest {
           .isEqualTo(ConsensusException.Reason.NO_PROGRESS);
       assertThat(leader.put("a", "1")).isEmpty();
       assertThat(fourth.read("a")).isEqualTo("1");
+    }
+  }
+
+  /** The first attempt gives it the whole log, so no entry is left for it to acknowledge. */
+  @Test
+  @Timeout(60)
+  void aLearnerThatLacksNothingIsAddedWithoutAWrite() throws Exception {
+    try (TestCluster cluster = TestCluster.of(1, directory)) {
+      Member leader = cluster.leader();
+      leader.put("a", "1");
+      List<Peer> alone = leader.consensus.peers();
+      Peer learner = Peer.learner(4, "127.0.0.1", TestCluster.freePorts(1).get(0));
+      Member fourth = cluster.join(learner);
+      leader.change(with(alone, learner));
+      leader.change(alone);
+      Peer absent = Peer.voter(9, "127.0.0.1", TestCluster.freePorts(1).get(0));
+      assertThatThrownBy(() -> leader.consensus.change(with(with(alone, learner), absent)).join())
+          .hasCauseInstanceOf(ConsensusException.class);
+
+      leader.change(with(alone, learner));
+
+      assertThat(leader.consensus.peers()).contains(learner);
+      assertThat(fourth.put("a", "2")).isEqualTo("1");
     }
   }
 
