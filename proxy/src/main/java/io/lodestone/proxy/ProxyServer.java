@@ -16,6 +16,7 @@ import io.lodestone.concurrent.Threads;
 import io.lodestone.ports.CloseStack;
 import io.lodestone.ports.Listeners;
 import io.lodestone.ports.call.MemoryLimiter;
+import io.lodestone.ports.call.UnreadResponses;
 import io.lodestone.ports.metrics.MetricList;
 import io.lodestone.ports.transport.EventLoops;
 import io.lodestone.ports.transport.ListenUrl;
@@ -226,11 +227,10 @@ public final class ProxyServer implements AutoCloseable {
                       ? watches.serve(call)
                       : keepAlives.serve(call);
             };
-    DownstreamCalls calls =
-        new DownstreamCalls(
-            thread,
-            logins,
-            new ResponseBudgets(responseMemory, MemoryLimiter.ofMemory(RESPONSES_PART), thread));
+    ResponseBudgets budgets =
+        new ResponseBudgets(responseMemory, MemoryLimiter.ofMemory(RESPONSES_PART), thread);
+    thread.repeat(UnreadResponses.TICK, budgets::tick);
+    DownstreamCalls calls = new DownstreamCalls(thread, logins, budgets);
     return Stream.of(
             KVGrpc.getServiceDescriptor(),
             WatchGrpc.getServiceDescriptor(),

@@ -5,11 +5,16 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.grpc.netty.NettyChannelBuilder;
 import io.lodestone.api.etcdserverpb.KVGrpc;
+import io.lodestone.api.etcdserverpb.KVGrpc.KVBlockingStub;
 import io.lodestone.api.etcdserverpb.PutRequest;
+import io.lodestone.api.etcdserverpb.RangeRequest;
+import io.lodestone.api.etcdserverpb.RangeResponse;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.FreePorts;
 import io.lodestone.sandbox.JavaProgram;
@@ -146,6 +151,34 @@ final class ProxyMemoryTest extends SharedEtcdTestBase {
       results.add(result);
     }
     return results.stream().map(CompletableFuture::join).toList();
+  }
+
+  @Test
+  void aClientThatReadsNoResponseHoldsUpOthersForSecondsOnly() throws Exception {
+    direct.put("large", MEGABYTE);
+    RangeRequest read = TestClient.key("large").build();
+    ManagedChannel slow =
+        NettyChannelBuilder.forTarget(endpoint).usePlaintext().flowControlWindow(64 << 10).build();
+    try (TestClient client = new TestClient(endpoint)) {
+      // Just more than the quarter of the memory that unread responses may take.
+      for (int i = 0; i < 36; i++) {
+        ClientCall<RangeRequest, RangeResponse> call =
+            slow.newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
+        call.start(new ClientCall.Listener<>() {}, new Metadata());
+        call.sendMessage(read);
+        call.halfClose();
+      }
+      RangeRequest count = read.toBuilder().setCountOnly(true).build();
+      assertThat(KVGrpc.newBlockingStub(slow).range(count).getCount()).isOne();
+
+      for (int i = 0; i < 10; i++) {
+        KVBlockingStub kv =
+            KVGrpc.newBlockingStub(client.channel()).withDeadlineAfter(30, TimeUnit.SECONDS);
+        assertThat(kv.range(read).getCount()).isOne();
+      }
+    } finally {
+      slow.shutdownNow();
+    }
   }
 
   @Test

@@ -5,7 +5,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import io.lodestone.ports.call.MemoryLimiter;
+import io.lodestone.ports.call.UnreadResponses;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,10 +21,10 @@ public final class DownstreamCall {
   private final CallMetadata metadata;
   private final String client;
   private final ResponseBudgets memory;
+  private final UnreadResponses.Share unread;
   private Listener listener = message -> {};
   private boolean headersSent;
   private boolean ended;
-  private long untakenBytes;
 
   /** Serves one call. Its methods run on the proxy thread, and never after {@link #onEnd}. */
   public interface Listener {
@@ -49,6 +49,7 @@ public final class DownstreamCall {
     this.metadata = metadata;
     this.client = client;
     this.memory = memory;
+    this.unread = memory.share();
   }
 
   public CallMetadata metadata() {
@@ -106,10 +107,8 @@ public final class DownstreamCall {
       LOG.atDebug().setCause(e).log("the transport has closed the call; its end follows");
       return;
     }
-    boolean buffered = method().getType().serverSendsOneMessage() || !call.isReady();
-    if (response.sizeBytes() > MemoryLimiter.SMALL_BYTES && buffered) {
-      untakenBytes += response.sizeBytes();
-      memory.sent().take(response.sizeBytes());
+    if (method().getType().serverSendsOneMessage() || !call.isReady()) {
+      unread.add(response.sizeBytes());
     }
   }
 
@@ -145,23 +144,16 @@ public final class DownstreamCall {
 
   void ready() {
     if (isReady() && !method().getType().serverSendsOneMessage()) {
-      releaseMemory();
+      unread.read();
       listener.onReady();
     }
   }
 
   void finished() {
     ended = true;
-    releaseMemory();
+    unread.close();
     Listener last = listener;
     listener = message -> {};
     last.onEnd();
-  }
-
-  private void releaseMemory() {
-    if (untakenBytes > 0) {
-      memory.sent().release(untakenBytes);
-      untakenBytes = 0;
-    }
   }
 }

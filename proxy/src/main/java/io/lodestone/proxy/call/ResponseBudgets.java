@@ -1,6 +1,7 @@
 package io.lodestone.proxy.call;
 
 import io.lodestone.ports.call.MemoryLimiter;
+import io.lodestone.ports.call.UnreadResponses;
 import java.util.IdentityHashMap;
 import java.util.concurrent.CompletableFuture;
 
@@ -12,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 public final class ResponseBudgets {
   private final MemoryLimiter received;
   private final MemoryLimiter sent;
+  private final UnreadResponses unread;
   private final ProxyThread thread;
 
   /** How many clients wait for each response. Its bytes count once. */
@@ -20,11 +22,18 @@ public final class ResponseBudgets {
   public ResponseBudgets(MemoryLimiter received, MemoryLimiter sent, ProxyThread thread) {
     this.received = received;
     this.sent = sent;
+    this.unread = new UnreadResponses(sent);
     this.thread = thread;
   }
 
-  MemoryLimiter sent() {
-    return sent;
+  /** Must be called like {@link UnreadResponses#tick}. */
+  public void tick() {
+    unread.tick();
+  }
+
+  /** Counts what one call's client has yet to take. */
+  UnreadResponses.Share share() {
+    return unread.share();
   }
 
   boolean admits(RawMessage response) {

@@ -10,6 +10,7 @@ import io.lodestone.mvcc.Engine;
 import io.lodestone.mvcc.Leases;
 import io.lodestone.mvcc.watch.WatchHub;
 import io.lodestone.ports.call.MemoryLimiter;
+import io.lodestone.ports.call.UnreadResponses;
 import io.lodestone.raft.RaftConfig;
 import io.lodestone.server.auth.AuthService;
 import io.lodestone.server.call.Access;
@@ -92,7 +93,12 @@ final class Services {
             RaftConfig.requestTimeout(config.electionTimeout()));
     Quota quota = new Quota(engine, submissions, headers.memberId(), quotaBytes(config));
     ResponseMemoryLimit answers = new ResponseMemoryLimit(MemoryLimiter.ofMemory(ANSWERS_PART));
-    var unused = pools.timer.scheduleAtFixedRate(answers::tick, 1, 1, TimeUnit.SECONDS);
+    UnreadResponses unreadEvents = new UnreadResponses(MemoryLimiter.ofMemory(ANSWERS_PART));
+    long tickMillis = UnreadResponses.TICK.toMillis();
+    for (Runnable tick : List.<Runnable>of(answers::tick, unreadEvents::tick)) {
+      var unused =
+          pools.timer.scheduleAtFixedRate(tick, tickMillis, tickMillis, TimeUnit.MILLISECONDS);
+    }
     RangeReads reads =
         new RangeReads(
             engine, proposals, access, headers, metrics.keyspace(), answers, pools.reads);
@@ -127,6 +133,7 @@ final class Services {
                 config.limits().maxRequestBytes(),
                 config.watchProgressInterval(),
                 metrics.watches(),
+                unreadEvents,
                 pools.timer),
             new LeaseService(
                 submissions,

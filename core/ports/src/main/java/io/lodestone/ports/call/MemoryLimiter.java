@@ -41,10 +41,6 @@ public final class MemoryLimiter {
     return takenBytes.get() < mostBytes;
   }
 
-  public boolean anyWaits() {
-    return !waiting.isEmpty();
-  }
-
   /** Takes {@code bytes} in any case; returns whether the limit permits them. */
   public boolean take(long bytes) {
     return takenBytes.addAndGet(bytes) <= mostBytes;

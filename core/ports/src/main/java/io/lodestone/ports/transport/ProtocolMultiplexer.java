@@ -103,11 +103,13 @@ final class ProtocolMultiplexer implements InternalProtocolNegotiator.ProtocolNe
    * first, without HTTP/2's shutdown, which would wait for the calls.
    */
   void cutConnections() {
-    for (Channel connection : ofGrpc) {
-      ChannelHandlerContext first = connection.pipeline().firstContext();
-      if (first != null) { // else the client has just closed it
-        var unused = first.close();
-      }
+    ofGrpc.forEach(ProtocolMultiplexer::cut);
+  }
+
+  private static void cut(Channel connection) {
+    ChannelHandlerContext first = connection.pipeline().firstContext();
+    if (first != null) { // else the client has just closed it
+      var unused = first.close();
     }
   }
 
@@ -154,6 +156,8 @@ final class ProtocolMultiplexer implements InternalProtocolNegotiator.ProtocolNe
       ctx.pipeline().addBefore(ctx.name(), null, new WriteCoalescer());
       ctx.pipeline()
           .addAfter(ctx.name(), null, InternalProtocolNegotiators.grpcNegotiationHandler(grpc));
+      ctx.pipeline()
+          .addLast(OutputBufferLimit.OF_PROCESS.handler(ctx.channel(), ProtocolMultiplexer::cut));
       longestSilence.ifPresent(
           silence ->
               ctx.pipeline()

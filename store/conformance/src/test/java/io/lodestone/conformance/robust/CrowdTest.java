@@ -128,6 +128,20 @@ final class CrowdTest {
     }
   }
 
+  /** Each stream needs its own copy of the event. */
+  @Test
+  void hundredsWatchALargeValue() {
+    List<Watching> all =
+        Stream.generate(() -> new Watching(channel).read(Integer.MAX_VALUE)).limit(CROWD).toList();
+    all.forEach(stream -> stream.watch("large", 0));
+    await().atMost(TIMEOUT).until(() -> all.stream().allMatch(s -> s.created.get() == 1));
+
+    put("large", LARGE_BYTES);
+    put("large", LARGE_BYTES);
+
+    await().atMost(TIMEOUT).until(() -> all.stream().allMatch(s -> s.events.get() == 2));
+  }
+
   @Test
   void whoDoesNotTakeLargeAnswersHoldsUpOthersForAMomentOnlyAndGetsThemLater() {
     put("large", LARGE_BYTES);

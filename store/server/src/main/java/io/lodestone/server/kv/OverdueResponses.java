@@ -12,6 +12,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.lodestone.ports.call.MemoryLimiter;
+import io.lodestone.ports.call.UnreadResponses;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -38,12 +39,9 @@ final class OverdueResponses {
     return KEY.get();
   }
 
-  void add(long bytes) {
-    boolean unused = limiter.take(bytes);
-  }
-
-  void remove(long bytes) {
-    limiter.release(bytes);
+  /** A share of {@code unread} for a call of this connection. */
+  UnreadResponses.Share shareOf(UnreadResponses unread) {
+    return unread.share(limiter);
   }
 
   /**

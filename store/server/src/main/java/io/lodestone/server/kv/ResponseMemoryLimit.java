@@ -9,13 +9,11 @@ import io.lodestone.api.ErrorCode;
 import io.lodestone.api.StoreException;
 import io.lodestone.mvcc.keyspace.ResponseMemory;
 import io.lodestone.ports.call.MemoryLimiter;
+import io.lodestone.ports.call.UnreadResponses;
 import io.lodestone.ports.transport.EventLoops;
 import io.lodestone.server.call.UnaryResponses;
-import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -27,17 +25,11 @@ import java.util.function.ToLongFunction;
  * the store. Thread-safe.
  */
 public final class ResponseMemoryLimit {
-  /**
-   * How many ticks without a completed response pass before new reads no longer wait for the
-   * incomplete ones.
-   */
-  private static final int TIMEOUT_TICKS = 5;
-
   /** A response may always grow to this size, whatever memory is free. */
   private static final int ALWAYS_BYTES = 256 << 10;
 
   private final MemoryLimiter limiter;
-  private final Set<UnderWay> large = ConcurrentHashMap.newKeySet();
+  private final UnreadResponses unread;
 
   /**
    * The memory that is reserved for a response that is not built yet: as much as the largest recent
@@ -53,11 +45,9 @@ public final class ResponseMemoryLimit {
   @GuardedBy("lock")
   private CompletableFuture<Void> lastAlone = CompletableFuture.completedFuture(null);
 
-  private volatile boolean moves;
-  private int ticksAtRest;
-
   public ResponseMemoryLimit(MemoryLimiter limiter) {
     this.limiter = limiter;
+    this.unread = new UnreadResponses(limiter);
   }
 
   /**
@@ -95,9 +85,9 @@ public final class ResponseMemoryLimit {
       Supplier<CompletableFuture<T>> handler,
       Executor sender) {
     ServerCallStreamObserver<T> call = (ServerCallStreamObserver<T>) out;
-    UnderWay answer = new UnderWay(OverdueResponses.current());
-    call.setOnCloseHandler(answer::ends);
-    call.setOnCancelHandler(answer::ends);
+    UnreadResponses.Share answer = OverdueResponses.current().shareOf(unread);
+    call.setOnCloseHandler(answer::close);
+    call.setOnCancelHandler(answer::close);
     UnaryResponses.sendFrom(
         out,
         () ->
@@ -105,7 +95,7 @@ public final class ResponseMemoryLimit {
                 .get()
                 .thenApply(
                     message -> {
-                      answer.begins(size.applyAsLong(message));
+                      count(answer, size.applyAsLong(message));
                       return message;
                     }),
         sender);
@@ -115,9 +105,9 @@ public final class ResponseMemoryLimit {
    * Counts a response of a stream. Returns what to run once the client has taken it, or is gone.
    */
   Runnable countUntilTaken(long bytes, OverdueResponses ofClient) {
-    UnderWay response = new UnderWay(ofClient);
-    response.begins(bytes);
-    return response::ends;
+    UnreadResponses.Share response = ofClient.shareOf(unread);
+    count(response, bytes);
+    return response::close;
   }
 
   boolean hasMemory() {
@@ -186,9 +176,7 @@ public final class ResponseMemoryLimit {
         .whenComplete((answer, failure) -> limiter.release(bytes));
   }
 
-  /**
-   * Counts the memory of a response that is being built. {@code UnderWay} counts a complete one.
-   */
+  /** Counts the memory of a response that is being built. {@code unread} counts a complete one. */
   private final class Growing implements ResponseMemory, AutoCloseable {
     private final boolean alone;
     private long bytes;
@@ -232,7 +220,7 @@ public final class ResponseMemoryLimit {
     return answer;
   }
 
-  /** Builds a response. When this returns, the response is sent, and {@code UnderWay} counts it. */
+  /** Builds a response. When this returns, the response is sent, and {@code unread} counts it. */
   private static <T> void complete(CompletableFuture<T> answer, Supplier<T> read) {
     try {
       answer.complete(read.get());
@@ -241,62 +229,15 @@ public final class ResponseMemoryLimit {
     }
   }
 
-  /**
-   * Gives up waiting for responses that no client receives. Must be called once a second, by one
-   * thread.
-   */
+  /** Must be called like {@link UnreadResponses#tick}. */
   public void tick() {
-    ticksAtRest = moves || !limiter.anyWaits() ? 0 : ticksAtRest + 1;
-    moves = false;
-    if (ticksAtRest >= TIMEOUT_TICKS) {
-      List<UnderWay> stuck = List.copyOf(large);
-      // In two passes, or the memory would go to further reads of the same clients.
-      stuck.forEach(UnderWay::countAsOverdue);
-      stuck.forEach(UnderWay::release);
-    }
+    unread.tick();
   }
 
-  /** One response. Its client may disconnect before it is ready. */
-  private final class UnderWay {
-    private final OverdueResponses ofClient;
-    private long bytes;
-    private long overdueBytes;
-    private boolean over;
-
-    private UnderWay(OverdueResponses ofClient) {
-      this.ofClient = ofClient;
-    }
-
-    private synchronized void begins(long size) {
-      if (!over && size > MemoryLimiter.SMALL_BYTES) {
-        bytes = size;
-        limiter.take(size);
-        large.add(this);
-        usualBytes = Math.max(size, usualBytes - usualBytes / 8);
-      }
-    }
-
-    private synchronized void countAsOverdue() {
-      overdueBytes += bytes;
-      ofClient.add(bytes);
-    }
-
-    private synchronized void ends() {
-      over = true;
-      release();
-      if (overdueBytes > 0) {
-        ofClient.remove(overdueBytes);
-        overdueBytes = 0;
-      }
-    }
-
-    private synchronized void release() {
-      if (bytes > 0) {
-        moves = true;
-        large.remove(this);
-        limiter.release(bytes);
-        bytes = 0;
-      }
+  private void count(UnreadResponses.Share response, long bytes) {
+    if (bytes > MemoryLimiter.SMALL_BYTES) {
+      usualBytes = Math.max(bytes, usualBytes - usualBytes / 8);
+      response.add(bytes);
     }
   }
 }

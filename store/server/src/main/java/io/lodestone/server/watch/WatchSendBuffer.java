@@ -2,10 +2,12 @@ package io.lodestone.server.watch;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.lodestone.ports.call.UnreadResponses;
 import io.lodestone.server.metrics.WatchMetrics;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -16,6 +18,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * soon as one response waits. Refused events are not lost: the store offers them again once the
  * buffer is empty. Responses to the client's own requests are always accepted, but while the buffer
  * is full, no further request of the client is read.
+ *
+ * <p>All buffers share the bytes of an event, but each connection gets a copy. So a large response
+ * stays here until there is memory for that copy.
  */
 final class WatchSendBuffer {
   private static final long MAX_BYTES = 1 << 20;
@@ -25,6 +30,8 @@ final class WatchSendBuffer {
   private final WatchMetrics metrics;
   private final WatchBufferLimit limit;
   private final WatchBufferLimit untaken;
+  private final UnreadResponses.Share unread;
+  private final Runnable sendLater;
   private final Runnable drained;
   private final Object lock = new Object();
 
@@ -52,19 +59,32 @@ final class WatchSendBuffer {
   private boolean closed;
 
   /**
-   * @param limit limits what waits in the buffers of all clients
-   * @param untaken limits what waits in the buffers and connections of all clients
+   * The limits that all clients share.
+   *
+   * @param buffered for what waits in their buffers
+   * @param untaken for what waits in their buffers and connections
+   * @param unread for the large responses in their connections
+   * @param sender sends a response that had to wait for {@code unread}
+   */
+  record Limits(
+      WatchBufferLimit buffered,
+      WatchBufferLimit untaken,
+      UnreadResponses unread,
+      Executor sender) {}
+
+  /**
    * @param drained called, on any thread, each time nothing waits any more
    */
   WatchSendBuffer(
       ServerCallStreamObserver<EncodedWatchResponse> client,
-      WatchBufferLimit limit,
-      WatchBufferLimit untaken,
+      Limits limits,
       WatchMetrics metrics,
       Runnable drained) {
     this.client = client;
-    this.limit = limit;
-    this.untaken = untaken;
+    this.limit = limits.buffered();
+    this.untaken = limits.untaken();
+    this.unread = limits.unread().share();
+    this.sendLater = () -> limits.sender().execute(this::send);
     this.metrics = metrics;
     this.drained = drained;
   }
@@ -116,6 +136,9 @@ final class WatchSendBuffer {
       untakenBytes -= given - takenBytes;
       untaken.take(takenBytes - given);
       takenBytes = given;
+      if (untakenBytes == waitingBytes) {
+        unread.read();
+      }
     }
   }
 
@@ -153,12 +176,18 @@ final class WatchSendBuffer {
     }
     synchronized (lock) {
       taken(given);
-      if (sending || waiting.isEmpty()) {
+      if (sending || !hasNext()) {
         return false;
       }
       sending = true;
       return true;
     }
+  }
+
+  /** Whether a response waits, and has memory in the connection. */
+  @GuardedBy("lock")
+  private boolean hasNext() {
+    return !waiting.isEmpty() && unread.reserve(waiting.element().sizeBytes(), sendLater);
   }
 
   /**
@@ -172,9 +201,10 @@ final class WatchSendBuffer {
       if (ready) {
         taken(given);
       }
-      if (ready && !waiting.isEmpty()) {
+      if (ready && hasNext()) {
         account(-waiting.element().sizeBytes());
         EncodedWatchResponse answer = waiting.remove();
+        unread.add(answer.sizeBytes());
         metrics.eventsSent(answer.events().size());
         return Optional.of(answer);
       }
@@ -207,6 +237,7 @@ final class WatchSendBuffer {
       account(-waitingBytes);
       untaken.take(-untakenBytes);
       untakenBytes = 0;
+      unread.close();
     }
   }
 }

@@ -12,6 +12,7 @@ import io.lodestone.api.etcdserverpb.WatchRequest;
 import io.lodestone.api.etcdserverpb.WatchResponse;
 import io.lodestone.mvcc.watch.WatchHub;
 import io.lodestone.ports.call.EncodedMarshaller;
+import io.lodestone.ports.call.UnreadResponses;
 import io.lodestone.server.call.Access;
 import io.lodestone.server.call.ResponseHeaders;
 import io.lodestone.server.metrics.WatchMetrics;
@@ -34,13 +35,13 @@ public final class WatchService implements BindableService {
   private final WatchResponseFactory answering;
   private final ProgressTimer.Interval progress;
   private final WatchMetrics metrics;
-  private final WatchBufferLimit bufferLimit = new WatchBufferLimit(BUFFER_BYTES);
-  private final WatchBufferLimit untaken = new WatchBufferLimit(UNTAKEN_BYTES);
+  private final WatchSendBuffer.Limits limits;
 
   /**
    * @param maxRequestBytes responses to clients that want fragments stay below this plus half a MiB
    * @param progressInterval time between two notifications to idle watchers that want them
-   * @param timer sends these notifications
+   * @param unread limits the large responses that all connections hold
+   * @param timer sends these notifications, and responses that had to wait for memory
    */
   public WatchService(
       WatchHub hub,
@@ -49,11 +50,15 @@ public final class WatchService implements BindableService {
       long maxRequestBytes,
       Duration progressInterval,
       WatchMetrics metrics,
+      UnreadResponses unread,
       ScheduledExecutorService timer) {
     this.hub = hub;
     this.access = access;
     this.answering = new WatchResponseFactory(headers, maxRequestBytes + OVERHEAD_BYTES);
     this.metrics = metrics;
+    this.limits =
+        new WatchSendBuffer.Limits(
+            new WatchBufferLimit(BUFFER_BYTES), new WatchBufferLimit(UNTAKEN_BYTES), unread, timer);
     this.progress = new ProgressTimer.Interval(progressInterval, timer);
   }
 
@@ -83,8 +88,7 @@ public final class WatchService implements BindableService {
             hub,
             access,
             answering,
-            bufferLimit,
-            untaken,
+            limits,
             progress,
             metrics,
             (ServerCallStreamObserver<EncodedWatchResponse>) client);

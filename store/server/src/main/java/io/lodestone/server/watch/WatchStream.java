@@ -56,8 +56,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
       WatchHub hub,
       Access access,
       WatchResponseFactory answering,
-      WatchBufferLimit room,
-      WatchBufferLimit untaken,
+      WatchSendBuffer.Limits limits,
       ProgressTimer.Interval interval,
       WatchMetrics metrics,
       ServerCallStreamObserver<EncodedWatchResponse> client) {
@@ -65,7 +64,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
     this.access = access;
     this.answering = answering;
     this.client = client;
-    this.sendBuffer = new WatchSendBuffer(client, room, untaken, metrics, this::drained);
+    this.sendBuffer = new WatchSendBuffer(client, limits, metrics, this::drained);
     this.metrics = metrics;
     this.timer = interval.timer(this::sendIdleProgress);
     client.disableAutoRequest();
