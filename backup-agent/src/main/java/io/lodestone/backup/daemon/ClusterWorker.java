@@ -55,6 +55,10 @@ import org.slf4j.LoggerFactory;
 final class ClusterWorker {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterWorker.class);
   private static final Duration ASK_EVERY = Duration.ofSeconds(1);
+
+  /** Adds to the time of a takeover. A poll is one read, without a consensus round. */
+  private static final Duration LEASE_POLL = Duration.ofMillis(250);
+
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
 
@@ -281,7 +285,7 @@ final class ClusterWorker {
           takeover = TakeoverTimeout.FORCED;
           metrics.standby("another agent has the lease");
           backoff.reset();
-          rest(ASK_EVERY);
+          rest(LEASE_POLL);
         }
       }
     }
