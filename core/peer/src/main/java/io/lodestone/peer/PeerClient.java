@@ -52,6 +52,7 @@ public final class PeerClient implements AutoCloseable {
       Executors.newFixedThreadPool(THREADS, Threads.daemons("peer-client"));
   private final Optional<SSLContext> tls;
   private final HttpClient client;
+  private final BlockingPost small;
 
   /** Clients for hosts whose names {@link HttpClient} does not accept, by name. */
   private final Map<String, HttpClient> named = new ConcurrentHashMap<>();
@@ -60,6 +61,7 @@ public final class PeerClient implements AutoCloseable {
   public PeerClient(Optional<PeerTlsSettings> tls) {
     this.tls = tls.map(PeerTlsSettings::context);
     this.client = newClient(this.tls);
+    this.small = new BlockingPost(this.tls, TIMEOUT);
   }
 
   private HttpClient newClient(Optional<SSLContext> context) {
@@ -151,6 +153,11 @@ public final class PeerClient implements AutoCloseable {
   void send(byte[] message, PeerIdentity sender, String peerUrl)
       throws IOException, InterruptedException {
     Route route = route(peerUrl);
+    if (message.length <= BlockingPost.MOST_BYTES && route.client.equals(client)) {
+      requireAccepted(
+          route, small.send(URI.create(route.url + "/raft"), sender.headers(), message));
+      return;
+    }
     send(
         route,
         request(route, "/raft", sender.headers())
@@ -173,7 +180,11 @@ public final class PeerClient implements AutoCloseable {
 
   private static void send(Route route, HttpRequest.Builder request)
       throws IOException, InterruptedException {
-    int status = route.client.send(request.build(), BodyHandlers.discarding()).statusCode();
+    requireAccepted(
+        route, route.client.send(request.build(), BodyHandlers.discarding()).statusCode());
+  }
+
+  private static void requireAccepted(Route route, int status) throws RefusedException {
     if (status != HttpURLConnection.HTTP_NO_CONTENT) {
       throw new RefusedException(route.url.toString(), status);
     }
