@@ -108,6 +108,7 @@ final class DestinationShipping implements RunningDestination {
   public void enterFence(Duration timeout) {
     fenced = true;
     sink.limitTimeout(timeout);
+    sink.commitOnSending();
     keeper.start();
   }
 

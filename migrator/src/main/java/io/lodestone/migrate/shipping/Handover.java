@@ -56,8 +56,11 @@ public final class Handover {
     long heir = resigning.resign();
     long deadline = System.nanoTime() + ATTEMPT.toNanos();
     do {
-      resigning.requestCampaign(heir);
-      TimeUnit.MILLISECONDS.sleep(CAMPAIGN_POLL_MILLIS);
+      // The first request mostly comes too early, and asking for the leader takes longer than one.
+      for (int request = 0; request < 2; request++) {
+        resigning.requestCampaign(heir);
+        TimeUnit.MILLISECONDS.sleep(CAMPAIGN_POLL_MILLIS);
+      }
       if (isElected()) {
         return true;
       }

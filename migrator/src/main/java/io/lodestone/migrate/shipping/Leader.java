@@ -122,6 +122,11 @@ public final class Leader implements AutoCloseable {
     state.hurry();
   }
 
+  /** See {@link LeaderState#commitOnSending}. */
+  void commitOnSending() {
+    state.commitOnSending();
+  }
+
   void limitTimeout(Duration limit) {
     timeout = limit;
   }
@@ -202,12 +207,12 @@ public final class Leader implements AutoCloseable {
    */
   long resign() throws InterruptedException {
     state.withholdCommits();
-    network.stop();
     // The heir comes last, so that the others know of the removals when it asks for their votes.
     List<Message> appends = state.lastAppends(removals);
     for (Message append : Lists.reverse(appends)) {
       boolean unused = network.delivers(append);
     }
+    network.stop(); // only now, since ending threads would delay the posts
     return appends.get(0).getTo();
   }
 

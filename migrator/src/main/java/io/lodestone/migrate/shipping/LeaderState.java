@@ -46,6 +46,7 @@ final class LeaderState {
 
   private boolean leading;
   private boolean resigned;
+  private boolean commitsOnSending;
   private long term = 1;
   private long entryTerm;
   private long commit;
@@ -195,8 +196,17 @@ final class LeaderState {
       append.addEntries(entry);
       bytes += entry.getSerializedSize();
     }
-    follower.sentCommit = announcedCommit();
+    follower.sentCommit =
+        commitsOnSending ? Math.min(follower.next - 1, announceable) : announcedCommit();
     return append.setCommit(follower.sentCommit).build();
+  }
+
+  /**
+   * From now on, a sole follower gets entries together with their commit, which saves a round trip.
+   * Several followers do not: one could apply what another never gets.
+   */
+  synchronized void commitOnSending() {
+    commitsOnSending = followers.size() == 1;
   }
 
   /** From now on, followers learn of further commits only from the {@link #lastAppends}. */

@@ -293,6 +293,11 @@ public final class ShippingSink implements AutoCloseable {
     }
   }
 
+  /** From now on a sole member applies entries as soon as it has them. */
+  public void commitOnSending() {
+    leader.commitOnSending();
+  }
+
   /** From now on a member may be away for {@code timeout} at most. */
   public void limitTimeout(Duration timeout) {
     calls.limitTimeout(timeout);

@@ -49,6 +49,20 @@ final class LeaderStateTest {
   }
 
   @Test
+  void onlyASoleFollowerGetsEntriesWithTheirCommit() throws Exception {
+    LeaderState ofOne = new LeaderState(9, List.of(1L));
+    ofOne.lead(new LogPosition(4, 1), 2);
+    for (LeaderState leader : List.of(state, ofOne)) {
+      leader.commitOnSending();
+      leader.append(List.of(COMPACTION));
+    }
+
+    assertThat(state.nextMessage(1).getCommit()).isEqualTo(4);
+    assertThat(ofOne.nextMessage(1).getCommit()).isEqualTo(6);
+    assertThat(ofOne.await(6, Duration.ZERO)).as("it has not acknowledged them").isFalse();
+  }
+
+  @Test
   void aWithheldCommitArrivesOnlyWithAnEntryThatIsCommittedToo() throws Exception {
     state.withholdCommits();
     acknowledge(1, 5);
