@@ -30,6 +30,7 @@ final class AlarmFence implements Fence {
   @Override
   public void prepare() {
     named = OptionalLong.of(lowestMember());
+    Object unused = AlarmMember.parser(); // loaded before writers wait for the alarm's response
     List<AlarmMember> left = corruptAlarms(cluster);
     if (!left.isEmpty()) {
       throw new LodestoneException(

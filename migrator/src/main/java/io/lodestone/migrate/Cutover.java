@@ -21,12 +21,16 @@ final class Cutover {
   private final MigrationStateTracker tracker;
   private final StatusAfterCutover status;
 
-  Cutover(MigrationContext migration, RunningDestination destination, StatusAfterCutover status) {
+  Cutover(MigrationContext migration, RunningDestination destination) {
     this.migration = migration;
     this.destination = destination;
     this.options = migration.options();
     this.tracker = migration.tracker();
-    this.status = status;
+    this.status = new StatusAfterCutover(migration.destination(), tracker);
+  }
+
+  StatusAfterCutover status() {
+    return status;
   }
 
   /** Whether an earlier run has done all of it. */
@@ -36,6 +40,7 @@ final class Cutover {
 
   /** When this returns, writers wait no longer. */
   void switchClients() throws IOException, InterruptedException {
+    status.begin(destination.leases());
     if (isOver()) {
       return;
     }

@@ -144,7 +144,7 @@ final class MigrationRun {
           verification.align(LeasesAndCompaction.of(source, replay.compactRevision()));
         }
         verification.prove(last);
-        cutOver(replay);
+        cutOver(new Cutover(migration, replay), replay);
       }
     }
   }
@@ -273,22 +273,22 @@ final class MigrationRun {
   private void follow(RevisionStream stream, RunningDestination receiver, boolean atOnce)
       throws IOException, InterruptedException {
     try (SourceFollowing following = new SourceFollowing(migration, stream, receiver)) {
+      Cutover cutover = new Cutover(migration, receiver); // loaded before writers wait
       following.run(atOnce);
       receiver.open();
-      cutOver(receiver);
+      cutOver(cutover, receiver);
     }
   }
 
   /** Completes a cutover that an earlier run had begun. */
   private void finish() throws IOException, InterruptedException {
     try (DestinationReplay replay = new DestinationReplay(sink())) {
-      cutOver(replay);
+      cutOver(new Cutover(migration, replay), replay);
     }
   }
 
-  private void cutOver(RunningDestination receiver) throws IOException, InterruptedException {
-    StatusAfterCutover status = new StatusAfterCutover(destination, tracker, receiver.leases());
-    Cutover cutover = new Cutover(migration, receiver, status);
+  private void cutOver(Cutover cutover, RunningDestination receiver)
+      throws IOException, InterruptedException {
     if (!options.keepWayBack()) {
       cutover.switchClients();
       cutover.complete();
@@ -303,7 +303,7 @@ final class MigrationRun {
       ReverseReplication reverse = opening.result();
       cutover.complete();
       receiver.close(); // from here on, leases at the destination are their clients' business
-      keep(reverse, status);
+      keep(reverse, cutover.status());
     }
   }
 

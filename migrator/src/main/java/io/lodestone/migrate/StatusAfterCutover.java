@@ -20,16 +20,18 @@ final class StatusAfterCutover {
 
   private final EtcdConnection destination;
   private final MigrationStateTracker tracker;
-  private final int leases;
-  private long dueNanos = System.nanoTime() + INTERVAL.toNanos();
+  private int leases;
+  private long dueNanos;
 
-  /**
-   * @param leases how many the destination had at the cutover
-   */
-  StatusAfterCutover(EtcdConnection destination, MigrationStateTracker tracker, int leases) {
+  StatusAfterCutover(EtcdConnection destination, MigrationStateTracker tracker) {
     this.destination = destination;
     this.tracker = tracker;
-    this.leases = leases;
+  }
+
+  /** Must be called at the cutover, with the number of the destination's leases. */
+  void begin(int leaseCount) {
+    leases = leaseCount;
+    dueNanos = System.nanoTime() + INTERVAL.toNanos();
   }
 
   void refreshIfDue() throws IOException {
