@@ -53,11 +53,13 @@ final class BlockingPost {
     }
     int status = request.getResponseCode();
     // Closing the body lets the next request use the connection.
-    try (InputStream unused =
+    InputStream response =
         status < HttpURLConnection.HTTP_BAD_REQUEST
             ? request.getInputStream()
-            : request.getErrorStream()) {
-      return status;
+            : request.getErrorStream();
+    if (response != null) {
+      response.close();
     }
+    return status;
   }
 }
