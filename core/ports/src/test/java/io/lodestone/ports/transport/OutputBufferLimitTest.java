@@ -49,7 +49,7 @@ final class OutputBufferLimitTest {
 
   private EmbeddedChannel connect() {
     EmbeddedChannel channel = new EmbeddedChannel();
-    channel.pipeline().addLast(limit.handler(channel, closing -> channel.close()));
+    channel.pipeline().addLast(limit.handler(channel, closing -> channel.finishAndReleaseAll()));
     return channel;
   }
 
