@@ -2,7 +2,9 @@ package io.lodestone.sandbox;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -10,10 +12,14 @@ import java.util.concurrent.ThreadLocalRandom;
  * Finds loopback ports on which nobody listens. Linux gives ports of another range to outgoing
  * connections. So a server can be stopped, and started again on the same port. If another server
  * has taken the port meanwhile, try again with a new one.
+ *
+ * <p>A port that is returned is in the state TIME_WAIT for a minute. So no process gets it from
+ * this class again, while a server, which sets SO_REUSEADDR, can listen on it.
  */
 public final class FreePorts {
   private static final int ATTEMPTS = 1000;
   private static final int LOWEST = 10_000;
+  private static final int CONNECT_MILLIS = 1000;
 
   /**
    * The first port that Linux gives to outgoing connections: its {@code ip_local_port_range} begins
@@ -29,7 +35,7 @@ public final class FreePorts {
         ThreadLocalRandom.current()
             .ints(ATTEMPTS, LOWEST, LOWEST_GIVEN)
             .distinct()
-            .filter(FreePorts::isFree)
+            .filter(FreePorts::reserve)
             .limit(count)
             .boxed()
             .toList();
@@ -43,9 +49,16 @@ public final class FreePorts {
     return take(1).get(0);
   }
 
-  private static boolean isFree(int port) {
-    try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-      return socket.isBound();
+  private static boolean reserve(int port) {
+    InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+    try (ServerSocket server = new ServerSocket();
+        Socket client = new Socket()) {
+      server.setReuseAddress(false); // refuses a port in TIME_WAIT
+      server.bind(address);
+      server.setReuseAddress(true); // lets servers use this one
+      client.connect(address, CONNECT_MILLIS);
+      server.accept().close(); // the side that closes first goes to TIME_WAIT
+      return true;
     } catch (IOException e) {
       return false; // somebody has it
     }
