@@ -45,6 +45,7 @@ final class AgentTakeoverTest {
   }
 
   @Test
+  @Tag("timed")
   void whoeverIsKilledIsReplacedWithinTenSecondsAndTheLogStaysWhole() throws Exception {
     List<Sample> samples = new ArrayList<>();
     List<Duration> takeovers = new ArrayList<>();
