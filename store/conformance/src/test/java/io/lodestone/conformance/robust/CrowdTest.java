@@ -6,10 +6,8 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.ByteString;
-import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.lodestone.api.etcdserverpb.KVGrpc;
@@ -154,7 +152,8 @@ final class CrowdTest {
     try {
       Queue<Status.Code> outcomes = new ConcurrentLinkedQueue<>();
       List<ClientCall<?, ?>> calls =
-          Stream.<ClientCall<?, ?>>generate(() -> askWithoutReading(deaf, read, outcomes))
+          Stream.<ClientCall<?, ?>>generate(
+                  () -> UnreadCalls.start(deaf, KVGrpc.getRangeMethod(), read, outcomes))
               .limit(CROWD)
               .toList();
       assertThat(
@@ -173,23 +172,6 @@ final class CrowdTest {
       deaf.shutdownNow();
     }
     put("k", 10);
-  }
-
-  private static ClientCall<?, ?> askWithoutReading(
-      ManagedChannel channel, RangeRequest read, Queue<Status.Code> outcomes) {
-    ClientCall<RangeRequest, RangeResponse> call =
-        channel.newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
-    call.start(
-        new ClientCall.Listener<>() {
-          @Override
-          public void onClose(Status status, Metadata trailers) {
-            outcomes.add(status.getCode());
-          }
-        },
-        new Metadata());
-    call.sendMessage(read);
-    call.halfClose();
-    return call;
   }
 
   @Test

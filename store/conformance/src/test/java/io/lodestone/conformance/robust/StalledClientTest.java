@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
-import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
@@ -139,17 +137,6 @@ final class StalledClientTest {
   }
 
   private <Q, A> ClientCall<Q, A> callWithoutReading(MethodDescriptor<Q, A> method, Q request) {
-    ClientCall<Q, A> call = slow.newCall(method, CallOptions.DEFAULT);
-    call.start(
-        new ClientCall.Listener<>() {
-          @Override
-          public void onClose(Status status, Metadata trailers) {
-            outcomes.add(status.getCode());
-          }
-        },
-        new Metadata());
-    call.sendMessage(request);
-    call.halfClose();
-    return call;
+    return UnreadCalls.start(slow, method, request, outcomes);
   }
 }
