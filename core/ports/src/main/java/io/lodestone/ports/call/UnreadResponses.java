@@ -21,6 +21,7 @@ public final class UnreadResponses {
 
   private final MemoryLimiter limiter;
   private final Set<Share> counted = ConcurrentHashMap.newKeySet();
+  private final Set<Share> reserving = ConcurrentHashMap.newKeySet();
   private volatile boolean progressed;
   private int stalledTicks;
 
@@ -44,9 +45,11 @@ public final class UnreadResponses {
     progressed = false;
     if (stalledTicks >= TIMEOUT_TICKS) {
       List<Share> stalled = List.copyOf(counted);
+      List<Share> idle = reserving.stream().filter(Share::isReserved).toList();
       // In two passes, or the memory would go to further reads of the same clients.
       stalled.forEach(Share::countAsOverdue);
       stalled.forEach(Share::release);
+      idle.forEach(Share::dropIfReserved);
     }
   }
 
@@ -73,6 +76,7 @@ public final class UnreadResponses {
     /**
      * Reserves memory for the next response, unless that was done before. Returns false if the
      * response has to wait; {@code onReserved} then runs later, on any thread, and must not block.
+     * Memory that stays unused is taken back when responses become overdue.
      */
     public synchronized boolean reserve(long size, Runnable onReserved) {
       if (closed || size <= MemoryLimiter.SMALL_BYTES) {
@@ -80,6 +84,7 @@ public final class UnreadResponses {
       }
       if (reservation == null) {
         reservation = new Reservation(size, limiter.enter(size));
+        reserving.add(this);
         if (!reservation.granted().isDone()) {
           var unused = reservation.granted().thenRun(onReserved);
         }
@@ -114,9 +119,20 @@ public final class UnreadResponses {
       read();
     }
 
+    private synchronized boolean isReserved() {
+      return reservation != null && reservation.granted().isDone();
+    }
+
+    private synchronized void dropIfReserved() {
+      if (isReserved()) {
+        cancelReservation();
+      }
+    }
+
     private synchronized void cancelReservation() {
       Reservation given = reservation;
       reservation = null;
+      reserving.remove(this);
       if (given != null && !given.granted().cancel(false)) {
         limiter.release(given.bytes());
       }

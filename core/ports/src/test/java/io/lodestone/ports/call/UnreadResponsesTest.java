@@ -74,6 +74,21 @@ final class UnreadResponsesTest {
     assertThat(List.of(limiter.take(LIMIT), limiter.take(1))).containsExactly(true, false);
   }
 
+  @Test
+  void memoryThatStaysUnusedGoesToTheNextCall() {
+    UnreadResponses.Share idle = unread.share();
+    UnreadResponses.Share next = unread.share();
+    assertThat(reserve(idle, "idle")).isTrue();
+    assertThat(reserve(next, "next")).isFalse();
+
+    tick(4);
+    assertThat(reserved).isEmpty();
+
+    tick(1);
+    assertThat(reserved).containsExactly("next");
+    assertThat(List.of(reserve(next, "next"), reserve(idle, "idle"))).containsExactly(true, false);
+  }
+
   private boolean reserve(UnreadResponses.Share share, String name) {
     return share.reserve(LIMIT, () -> reserved.add(name));
   }

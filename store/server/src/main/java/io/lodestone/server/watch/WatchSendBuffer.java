@@ -2,9 +2,11 @@ package io.lodestone.server.watch;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.lodestone.ports.call.MemoryLimiter;
 import io.lodestone.ports.call.UnreadResponses;
 import io.lodestone.server.metrics.WatchMetrics;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.Executor;
@@ -19,8 +21,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * buffer is empty. Responses to the client's own requests are always accepted, but while the buffer
  * is full, no further request of the client is read.
  *
- * <p>All buffers share the bytes of an event, but each connection gets a copy. So a large response
- * stays here until there is memory for that copy.
+ * <p>All buffers share the bytes of a new event, but each connection gets a copy. So a large
+ * response stays here until there is memory for that copy. Events from history are not shared. So
+ * once all buffers use too much memory, a large response is refused unless it can be sent at once.
  */
 final class WatchSendBuffer {
   private static final long MAX_BYTES = 1 << 20;
@@ -51,6 +54,9 @@ final class WatchSendBuffer {
   /** How many of these bytes the client has taken. */
   @GuardedBy("lock")
   private long takenBytes;
+
+  /** The size of a response that was refused since it could not be sent at once, or 0. */
+  private final AtomicLong refusedBytes = new AtomicLong();
 
   @GuardedBy("lock")
   private boolean sending;
@@ -90,7 +96,12 @@ final class WatchSendBuffer {
   }
 
   /** Adds responses. Returns false, and adds none, if too much waits already. */
-  boolean offer(Iterable<EncodedWatchResponse> answers) {
+  boolean offer(List<EncodedWatchResponse> answers) {
+    long firstBytes = answers.get(0).sizeBytes();
+    if (firstBytes > MemoryLimiter.SMALL_BYTES && limit.isFull() && !canSend(firstBytes)) {
+      refusedBytes.set(firstBytes);
+      return false;
+    }
     synchronized (lock) {
       boolean full = waitingBytes >= MAX_BYTES || waiting.size() >= MAX_ANSWERS;
       if (full || (waitingBytes > 0 && limit.isFull())) {
@@ -100,6 +111,11 @@ final class WatchSendBuffer {
     }
     send();
     return true;
+  }
+
+  /** Whether the connection takes such a response now. If not, {@link #send} is called later. */
+  private boolean canSend(long bytes) {
+    return client.isReady() && unread.reserve(bytes, sendLater);
   }
 
   void put(EncodedWatchResponse answer) {
@@ -162,6 +178,9 @@ final class WatchSendBuffer {
         next = next();
       }
     }
+    if (refusedBytes.get() > 0) {
+      notifyIfDrained();
+    }
   }
 
   private void send(EncodedWatchResponse answer) {
@@ -215,15 +234,17 @@ final class WatchSendBuffer {
   }
 
   /**
-   * Calls {@code drained} if nothing waits. Must be called after a caller has begun to wait for
-   * space, which may have been freed meanwhile.
+   * Calls {@code drained} if nothing waits, and a refused response could be sent now. Must be
+   * called after a caller has begun to wait for space, which may have been freed meanwhile.
    */
   void notifyIfDrained() {
     boolean empty;
     synchronized (lock) {
       empty = waiting.isEmpty() && !sending;
     }
-    if (empty) {
+    long refused = refusedBytes.get();
+    if (empty && (refused == 0 || canSend(refused))) {
+      refusedBytes.compareAndSet(refused, 0);
       drained.run();
     }
   }
