@@ -152,12 +152,10 @@ final class HttpResponseWriter {
         });
   }
 
+  /** The line is written on this thread, so that {@link #isWritable} counts it at once. */
   void line(String json) {
-    onEventLoop(
-        () -> {
-          begin(HttpResponseStatus.OK);
-          write(json + "\n");
-        });
+    onEventLoop(() -> begin(HttpResponseStatus.OK));
+    write(json + "\n");
   }
 
   /** Reports a failure of a stream. Sets the HTTP status if nothing was sent before. */

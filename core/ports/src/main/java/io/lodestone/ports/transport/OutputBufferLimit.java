@@ -2,6 +2,7 @@ package io.lodestone.ports.transport;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.lodestone.ports.call.MemoryLimiter;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufHolder;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
@@ -44,13 +45,18 @@ final class OutputBufferLimit {
   }
 
   /**
-   * A handler for the end of the pipeline of {@code channel}, where it sees what gRPC writes before
-   * HTTP/2's flow control queues it.
+   * A handler for the end of the pipeline of {@code channel}, where it sees what is written before
+   * HTTP/2's flow control or the socket's buffer queues it.
    *
    * @param close must close the channel without waiting for its calls; runs on its event loop
    */
   ChannelHandler handler(Channel channel, Consumer<Channel> close) {
     return new Connection(channel, close);
+  }
+
+  /** Netty copies a heap buffer into a direct one, which may take twice its size. */
+  private static long directBytes(ByteBuf content) {
+    return content.readableBytes() * (content.isDirect() ? 1L : 2L);
   }
 
   /** Returns the connection that has to be closed, if any. */
@@ -88,7 +94,7 @@ final class OutputBufferLimit {
 
     @Override
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
-      long bytes = message instanceof ByteBufHolder frame ? frame.content().readableBytes() : 0;
+      long bytes = message instanceof ByteBufHolder frame ? directBytes(frame.content()) : 0;
       if (bytes <= MemoryLimiter.SMALL_BYTES) {
         var unused = ctx.write(message, promise);
         return;

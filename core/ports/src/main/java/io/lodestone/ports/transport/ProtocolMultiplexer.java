@@ -106,6 +106,12 @@ final class ProtocolMultiplexer implements InternalProtocolNegotiator.ProtocolNe
     ofGrpc.forEach(ProtocolMultiplexer::cut);
   }
 
+  private static void limitOutput(Channel connection) {
+    connection
+        .pipeline()
+        .addLast(OutputBufferLimit.OF_PROCESS.handler(connection, ProtocolMultiplexer::cut));
+  }
+
   private static void cut(Channel connection) {
     ChannelHandlerContext first = connection.pipeline().firstContext();
     if (first != null) { // else the client has just closed it
@@ -156,8 +162,7 @@ final class ProtocolMultiplexer implements InternalProtocolNegotiator.ProtocolNe
       ctx.pipeline().addBefore(ctx.name(), null, new WriteCoalescer());
       ctx.pipeline()
           .addAfter(ctx.name(), null, InternalProtocolNegotiators.grpcNegotiationHandler(grpc));
-      ctx.pipeline()
-          .addLast(OutputBufferLimit.OF_PROCESS.handler(ctx.channel(), ProtocolMultiplexer::cut));
+      limitOutput(ctx.channel());
       longestSilence.ifPresent(
           silence ->
               ctx.pipeline()
@@ -196,6 +201,7 @@ final class ProtocolMultiplexer implements InternalProtocolNegotiator.ProtocolNe
         }
       }
       http.install(pipeline);
+      limitOutput(ctx.channel());
       pipeline.remove(this);
     }
   }

@@ -2,9 +2,11 @@ package io.lodestone.ports.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.DefaultByteBufHolder;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -47,6 +49,17 @@ final class OutputBufferLimitTest {
     assertThat(open()).containsExactly(false, false);
   }
 
+  @Test
+  void aHeapBufferCountsTwice() {
+    write(first, Unpooled.wrappedBuffer(new byte[2 * FRAME_BYTES]));
+    write(second, 1);
+    assertThat(open()).containsExactly(true, true);
+
+    write(second, 1);
+
+    assertThat(open()).containsExactly(false, true);
+  }
+
   private EmbeddedChannel connect() {
     EmbeddedChannel channel = new EmbeddedChannel();
     channel.pipeline().addLast(limit.handler(channel, closing -> channel.finishAndReleaseAll()));
@@ -55,9 +68,12 @@ final class OutputBufferLimitTest {
 
   private static void write(EmbeddedChannel channel, int frames) {
     for (int i = 0; i < frames; i++) {
-      var unused =
-          channel.write(new DefaultByteBufHolder(Unpooled.wrappedBuffer(new byte[FRAME_BYTES])));
+      write(channel, Unpooled.wrappedBuffer(ByteBuffer.allocateDirect(FRAME_BYTES)));
     }
+  }
+
+  private static void write(EmbeddedChannel channel, ByteBuf content) {
+    var unused = channel.write(new DefaultByteBufHolder(content));
   }
 
   private List<Boolean> open() {

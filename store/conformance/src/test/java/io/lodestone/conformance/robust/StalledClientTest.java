@@ -3,6 +3,8 @@ package io.lodestone.conformance.robust;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.io.Closer;
+import com.google.common.net.HostAndPort;
 import com.google.protobuf.ByteString;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -17,9 +19,14 @@ import io.lodestone.api.etcdserverpb.RequestOp;
 import io.lodestone.api.etcdserverpb.TxnRequest;
 import io.lodestone.conformance.Contestant;
 import io.lodestone.conformance.Contestants;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -29,6 +36,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One client asks for more than the store's memory, and reads nothing. The others go on. */
@@ -104,6 +112,47 @@ final class StalledClientTest {
     assertThat(kv().range(READ).getCount()).isOne();
   }
 
+  /** Each watch begins after the one before, and so reads the history into memory of its own. */
+  @Test
+  void unreadWatchesOfTheHistoryHoldUpNoOtherWatch() {
+    long revision = kv().put(WRITE).getHeader().getRevision();
+    for (int i = 0; i < CALLS; i++) {
+      Watching unread = new Watching(slow).read(1);
+      unread.watch("large", revision);
+      await()
+          .pollInterval(Duration.ofMillis(5))
+          .atMost(TIMEOUT)
+          .until(() -> unread.created.get() == 1);
+    }
+
+    Watching quick = new Watching(other).read(Integer.MAX_VALUE);
+    quick.watch("large", revision);
+
+    await().atMost(TIMEOUT).until(() -> quick.events.get() == 1);
+  }
+
+  /** Takes minutes: the kernel's buffers take a gigabyte of JSON before a connection stalls. */
+  @Test
+  @Timeout(330)
+  @EnabledIfSystemProperty(named = "lodestone.stalled.gateway", matches = "true")
+  void unreadWatchesAtTheGatewayHoldUpNoOtherWatch() throws IOException {
+    try (Closer sockets = Closer.create()) {
+      for (int i = 0; i < CALLS; i++) {
+        watchAtTheGateway(sockets.register(new Socket()));
+      }
+      Watching quick = new Watching(other).read(Integer.MAX_VALUE);
+      quick.watch("large", 0);
+      await().atMost(TIMEOUT).until(() -> quick.created.get() == 1);
+
+      for (int i = 0; i < 5; i++) {
+        kv().put(WRITE);
+      }
+
+      await().atMost(Duration.ofMinutes(5)).until(() -> quick.events.get() == 5);
+      assertThat(kv().range(READ).getKvs(0).getValue()).isEqualTo(WRITE.getValue());
+    }
+  }
+
   @Test
   void unreadRangeStreamsWaitForTheirClient() {
     List<ClientCall<?, ?>> calls = new ArrayList<>();
@@ -118,6 +167,20 @@ final class StalledClientTest {
     calls.forEach(call -> call.request(Integer.MAX_VALUE));
     await().atMost(TIMEOUT).until(() -> outcomes.size() == CALLS);
     assertThat(outcomes).containsOnly(Status.Code.OK);
+  }
+
+  /** Returns once the watch is created, and reads no further. */
+  private void watchAtTheGateway(Socket socket) throws IOException {
+    String key = Base64.getEncoder().encodeToString(KEY.toByteArray());
+    String body = "{\"create_request\":{\"key\":\"" + key + "\"}}";
+    String head = "POST /v3/watch HTTP/1.1\r\nHost: a\r\nContent-Length: " + body.length();
+    HostAndPort address = HostAndPort.fromString(store.endpoint());
+    socket.setReceiveBufferSize(4 << 10);
+    socket.connect(new InetSocketAddress(address.getHost(), address.getPort()));
+    socket.getOutputStream().write((head + "\r\n\r\n" + body).getBytes(StandardCharsets.US_ASCII));
+    assertThat(socket.getInputStream().readNBytes(12))
+        .asString(StandardCharsets.US_ASCII)
+        .isEqualTo("HTTP/1.1 200");
   }
 
   private ManagedChannel connect() {
