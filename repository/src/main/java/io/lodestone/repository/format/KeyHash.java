@@ -1,7 +1,7 @@
 package io.lodestone.repository.format;
 
-import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
+import org.apache.commons.codec.digest.MurmurHash3;
 
 /**
  * The hash by which a key is looked up in a key index: the first 64 bits of MurmurHash3_x64_128
@@ -18,7 +18,11 @@ public record KeyHash(long bits) {
   private static final int SLICE_SHIFT = 58;
 
   public static KeyHash of(ByteString key) {
-    return new KeyHash(Hashing.murmur3_128().hashBytes(key.asReadOnlyByteBuffer()).asLong());
+    return of(key.toByteArray());
+  }
+
+  static KeyHash of(byte[] key) {
+    return new KeyHash(MurmurHash3.hash128x64(key)[0]);
   }
 
   /** The slice that has this key's bits, in [0, {@link #SLICES}). */

@@ -31,8 +31,8 @@ public final class KeyIndexWriter {
   private int records;
   private long firstRevision;
   private long lastRevision;
-  private ByteString firstKey = ByteString.EMPTY;
-  private ByteString lastKey = ByteString.EMPTY;
+  private byte[] firstKey = {};
+  private byte[] lastKey = {};
 
   private final List<PartKeys> parts = new ArrayList<>();
   private final List<byte[]> filters = new ArrayList<>();
@@ -43,7 +43,7 @@ public final class KeyIndexWriter {
 
   /** Adds a record to the current part. */
   public void add(RevisionRecord record) {
-    ByteString key = record.key();
+    byte[] key = record.key().toByteArray();
     if (records == hashes.length) {
       hashes = Arrays.copyOf(hashes, 2 * records);
     }
@@ -54,10 +54,9 @@ public final class KeyIndexWriter {
     records++;
   }
 
-  private void widen(ByteString key) {
-    var order = ByteString.unsignedLexicographicalComparator();
-    firstKey = records == 0 || order.compare(key, firstKey) < 0 ? key : firstKey;
-    lastKey = records == 0 || order.compare(key, lastKey) > 0 ? key : lastKey;
+  private void widen(byte[] key) {
+    firstKey = records == 0 || Arrays.compareUnsigned(key, firstKey) < 0 ? key : firstKey;
+    lastKey = records == 0 || Arrays.compareUnsigned(key, lastKey) > 0 ? key : lastKey;
   }
 
   /** The number of records in the current part. */
@@ -77,7 +76,9 @@ public final class KeyIndexWriter {
       }
     }
     Optional<Bounds> keys =
-        records == 0 ? Optional.empty() : Optional.of(Bounds.of(firstKey, lastKey));
+        records == 0
+            ? Optional.empty()
+            : Optional.of(Bounds.of(ByteString.copyFrom(firstKey), ByteString.copyFrom(lastKey)));
     parts.add(new PartKeys(number, records, filter, firstRevision, lastRevision, keys));
     filters.add(filtersOfPart);
     filterBytes += filtersOfPart.length;
