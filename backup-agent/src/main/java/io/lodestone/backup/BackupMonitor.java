@@ -112,7 +112,8 @@ final class BackupMonitor implements AutoCloseable {
 
   /** Present once the agent has to leave {@code lineage}. */
   Optional<BackupDamagedException> damage(Lineage lineage) {
-    return Optional.ofNullable(damaged.get(lineage));
+    // Asked for each row of a base.
+    return damaged.isEmpty() ? Optional.empty() : Optional.ofNullable(damaged.get(lineage));
   }
 
   /** Waits for the rounds that were requested, and runs a last one. */

@@ -45,7 +45,8 @@ final class ClusterIdentity {
     }
   }
 
-  private void check(ResponseHeader header, Endpoint endpoint) {
+  /** Checks a header; an empty one passes. */
+  void check(ResponseHeader header, Endpoint endpoint) {
     long seen = header.getClusterId();
     if (seen == 0 || clusterId.compareAndSet(0, seen) || clusterId.get() == seen) {
       return;

@@ -129,7 +129,7 @@ final class SnapshotDownload {
   }
 
   private long write(SnapshotMessage part, FileChannel out, long sizeBefore) throws IOException {
-    connection.identity().check(part.envelope(), endpoint);
+    connection.identity().check(part.envelope().getHeader(), endpoint);
     byte[] content = part.content();
     int taken = 0;
     while (taken < content.length) {
