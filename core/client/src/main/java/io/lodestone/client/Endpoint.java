@@ -5,6 +5,7 @@ import io.lodestone.api.RedactedAddresses;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -91,6 +92,20 @@ public record Endpoint(String host, int port, boolean tls) {
   /** Whether gRPC's own resolver accepts the host's name. */
   boolean hasUsualName() {
     return !host.contains("_");
+  }
+
+  // The generated equals and hashCode take a command tens of milliseconds to link.
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Endpoint endpoint
+        && host.equals(endpoint.host)
+        && port == endpoint.port
+        && tls == endpoint.tls;
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(host, port, tls);
   }
 
   @Override

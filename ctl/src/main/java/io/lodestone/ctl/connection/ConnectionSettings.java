@@ -29,6 +29,12 @@ public record ConnectionSettings(
     }
   }
 
+  // The generated method takes a command tens of milliseconds to link.
+  @Override
+  public int hashCode() {
+    return endpoints.hashCode();
+  }
+
   public ConnectionSettings withEndpoints(List<String> others) {
     return new ConnectionSettings(others, tls, tlsByDefault, credentials, dialTimeout);
   }

@@ -199,9 +199,13 @@ public final class FrameReader implements AutoCloseable {
   }
 
   private void checkCounts() {
-    FrameStatistics found =
-        new FrameStatistics(frames, end - start, records, items, uncompressedBytes);
-    if (!found.equals(expected)) {
+    if (frames != expected.frames()
+        || end - start != expected.bytes()
+        || records != expected.records()
+        || items != expected.items()
+        || uncompressedBytes != expected.uncompressedBytes()) {
+      FrameStatistics found =
+          new FrameStatistics(frames, end - start, records, items, uncompressedBytes);
       throw corrupt("its frames add up to " + found + ", its header says " + expected);
     }
   }

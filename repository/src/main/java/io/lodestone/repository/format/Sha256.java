@@ -71,6 +71,17 @@ public record Sha256(@JsonValue String hex) {
     }
   }
 
+  // The generated equals and hashCode take a command tens of milliseconds to link.
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Sha256 hash && hex.equals(hash.hex);
+  }
+
+  @Override
+  public int hashCode() {
+    return hex.hashCode();
+  }
+
   @Override
   public String toString() {
     return hex;
