@@ -455,6 +455,9 @@
             <argLine>-Xmx512m -XX:+UseSerialGC ${test.jit} -XX:+EnableDynamicAgentLoading -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Djava.io.tmpdir=${test.tmpdir} -Dlodestone.native=${project.build.directory}/native</argLine>
             <environmentVariables>
               <LODESTONE_WARM_UP>false</LODESTONE_WARM_UP>
+              <!-- etcd and Kubernetes share the cores with many other processes. So they take a quarter less time of them. -->
+              <GOMAXPROCS>1</GOMAXPROCS>
+              <GOGC>200</GOGC>
             </environmentVariables>
             <properties>
               <configurationParameters>

@@ -1,9 +1,12 @@
 package io.lodestone.sandbox;
 
 import java.io.File;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** Builds the command that runs a class of this JVM's class path in a new JVM. */
 public final class JavaProgram {
@@ -83,6 +86,13 @@ public final class JavaProgram {
         "-XX:ArchiveRelocationMode=0",
         "-Xlog:cds=off",
         "-cp",
-        archived + File.pathSeparator + own);
+        archived + File.pathSeparator + notIn(lib, own));
+  }
+
+  /** The JVM opens every jar at its start, so it should get none twice. */
+  private static String notIn(Path lib, String classPath) {
+    return Arrays.stream(classPath.split(File.pathSeparator))
+        .filter(entry -> !Files.isRegularFile(lib.resolve(new File(entry).getName())))
+        .collect(Collectors.joining(File.pathSeparator));
   }
 }
