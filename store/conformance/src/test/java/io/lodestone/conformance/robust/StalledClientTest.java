@@ -131,7 +131,7 @@ final class StalledClientTest {
     await().atMost(TIMEOUT).until(() -> quick.events.get() == 1);
   }
 
-  /** Takes minutes: the kernel's buffers take a gigabyte of JSON before a connection stalls. */
+  /** Takes a minute: the kernel's buffers take a gigabyte of JSON before a connection stalls. */
   @Test
   @Timeout(330)
   @EnabledIfSystemProperty(named = "lodestone.stalled.gateway", matches = "true")
