@@ -3,6 +3,7 @@ package io.lodestone.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -175,6 +176,29 @@ final class ProxyMemoryTest extends SharedEtcdTestBase {
         KVBlockingStub kv =
             KVGrpc.newBlockingStub(client.channel()).withDeadlineAfter(30, TimeUnit.SECONDS);
         assertThat(kv.range(read).getCount()).isOne();
+      }
+    } finally {
+      slow.shutdownNow();
+    }
+  }
+
+  @Test
+  void unreadWatchesOfALargeValueInTheHistoryWaitForTheirClient() throws Exception {
+    long revision = direct.put("past/k", MEGABYTE);
+    ManagedChannel slow =
+        NettyChannelBuilder.forTarget(endpoint).usePlaintext().flowControlWindow(64 << 10).build();
+    try {
+      List<TestWatch> watches = new ArrayList<>();
+      for (int i = 0; i < CROWD; i++) {
+        // The ranges differ, so that each watch gets a copy of its own from the cluster.
+        ByteString end = ByteString.copyFromUtf8("past/z" + i);
+        watches.add(
+            new TestWatch(slow, TestWatch.of("past/").setRangeEnd(end).setStartRevision(revision)));
+      }
+
+      watches.forEach(watch -> watch.stream.request());
+      for (TestWatch watch : watches) {
+        assertThat(watch.revisionsThrough(revision)).containsExactly(revision);
       }
     } finally {
       slow.shutdownNow();

@@ -53,10 +53,16 @@ final class TestStream<Q, A> implements AutoCloseable {
     return poll(TestClient.TIMEOUT).orElseThrow(() -> new AssertionError("no response"));
   }
 
-  Optional<A> poll(Duration timeout) throws InterruptedException {
+  /** Lets the next response arrive, without waiting for it. */
+  void request() {
     if (!requested) {
       call.request(1);
+      requested = true;
     }
+  }
+
+  Optional<A> poll(Duration timeout) throws InterruptedException {
+    request();
     Optional<A> next = received.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
     requested = Objects.isNull(next);
     return requested ? Optional.empty() : Optional.of(next.orElseThrow(end::asRuntimeException));

@@ -82,6 +82,11 @@ public final class DownstreamCall {
     return memory.admits(response);
   }
 
+  /** Whether the client takes a response of any size now, and there is memory for it. */
+  public boolean takesLargeResponse() {
+    return isReady() && memory.admitsLarge();
+  }
+
   /** Sends the only response once there is memory for it, and ends the call. */
   public Cancellable respond(RawMessage response) {
     return memory.whenAdmitted(

@@ -37,7 +37,11 @@ public final class ResponseBudgets {
   }
 
   boolean admits(RawMessage response) {
-    return response.sizeBytes() <= MemoryLimiter.SMALL_BYTES || sent.isFree();
+    return response.sizeBytes() <= MemoryLimiter.SMALL_BYTES || admitsLarge();
+  }
+
+  boolean admitsLarge() {
+    return sent.isFree();
   }
 
   /** Runs {@code send} once clients have taken enough of other responses. */

@@ -6,6 +6,7 @@ import io.lodestone.api.etcdserverpb.ResponseHeader;
 import io.lodestone.api.etcdserverpb.WatchCreateRequest;
 import io.lodestone.api.etcdserverpb.WatchRequest;
 import io.lodestone.api.etcdserverpb.WatchResponse;
+import io.lodestone.ports.call.MemoryLimiter;
 import io.lodestone.proxy.call.CallMetadata;
 import io.lodestone.proxy.call.DownstreamCall;
 import io.lodestone.proxy.call.RawMessage;
@@ -177,9 +178,11 @@ final class DownstreamWatchStream implements DownstreamCall.Listener {
       if (events.get(i).lastRevision() < watch.nextRevision) {
         continue;
       }
-      if (queue.isFull()) {
+      boolean large = events.get(i).sizeBytes() > MemoryLimiter.SMALL_BYTES;
+      if (queue.isFull() || (large && !queue.hasRoomForLarge())) {
         backlogs.put(watch, events.subList(i, events.size()));
         paused.add(watch);
+        awaitMemoryIfBlocked();
         return false;
       }
       sendEvents(watch, events.get(i));
@@ -238,7 +241,12 @@ final class DownstreamWatchStream implements DownstreamCall.Listener {
     }
     watch.account.sent(response);
     queue.add(response);
-    if (queue.awaitsMemory()) {
+    awaitMemoryIfBlocked();
+  }
+
+  /** A client that is ready will not say so again, so the multiplexer has to retry for it. */
+  private void awaitMemoryIfBlocked() {
+    if ((!queue.isEmpty() || !paused.isEmpty()) && call.isReady()) {
       multiplexer.awaitMemory(this);
     }
   }
@@ -246,12 +254,10 @@ final class DownstreamWatchStream implements DownstreamCall.Listener {
   @Override
   public void onReady() {
     queue.drain();
-    if (queue.awaitsMemory()) {
-      multiplexer.awaitMemory(this);
-    }
-    while (queue.isEmpty() && !paused.isEmpty()) {
+    while (queue.isEmpty() && queue.hasRoomForLarge() && !paused.isEmpty()) {
       resume(paused.element());
     }
+    awaitMemoryIfBlocked();
     if (queue.isEmpty() && readsWhenDrained) {
       readNext();
     }

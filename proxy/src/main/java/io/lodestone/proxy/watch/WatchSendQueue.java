@@ -65,9 +65,9 @@ final class WatchSendQueue {
     return waitingBytes >= MOST_BYTES || (waitingBytes > 0 && !memory.isFree());
   }
 
-  /** Whether the client would take a response that has to wait for memory. */
-  boolean awaitsMemory() {
-    return !waiting.isEmpty() && call.isReady();
+  /** Once all queues together are full, a large response may come only if it is sent at once. */
+  boolean hasRoomForLarge() {
+    return memory.isFree() || (waiting.isEmpty() && call.takesLargeResponse());
   }
 
   void clear() {
