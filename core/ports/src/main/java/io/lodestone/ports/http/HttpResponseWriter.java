@@ -23,10 +23,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Sends the response to one HTTP request: either a complete response or a stream of lines. May be
- * used from any thread. Lines keep their order, because each one goes to the event loop.
+ * used from any thread. Lines keep their order, because each one passes the event loop's queue,
+ * even if it comes from the loop itself.
  */
 final class HttpResponseWriter {
   private static final Map<String, String> FROM_GRPC =
@@ -34,7 +36,11 @@ final class HttpResponseWriter {
 
   private static final int PIECE_CHARACTERS = 64 << 10;
 
+  /** With this many characters of lines in the event loop's queue, no more should come. */
+  private static final int MOST_QUEUED_CHARACTERS = 64 << 10;
+
   private final Channel channel;
+  private final AtomicLong queuedCharacters = new AtomicLong();
   private volatile boolean keepAlive;
   private final boolean head;
   private final Map<String, String> crossOrigin;
@@ -63,7 +69,7 @@ final class HttpResponseWriter {
   }
 
   boolean isWritable() {
-    return channel.isWritable();
+    return channel.isWritable() && queuedCharacters.get() < MOST_QUEUED_CHARACTERS;
   }
 
   SocketAddress clientAddress() {
@@ -78,9 +84,13 @@ final class HttpResponseWriter {
     }
   }
 
+  private void afterQueuedLines(Runnable task) {
+    channel.eventLoop().execute(task);
+  }
+
   /** Runs {@code task} on the event loop once the complete response is sent, or has failed. */
   void whenSent(Runnable task) {
-    onEventLoop(
+    afterQueuedLines(
         () -> {
           if (rest.isPresent() && channel.isActive()) {
             whenEnded.add(task);
@@ -152,15 +162,21 @@ final class HttpResponseWriter {
         });
   }
 
-  /** The line is written on this thread, so that {@link #isWritable} counts it at once. */
   void line(String json) {
-    onEventLoop(() -> begin(HttpResponseStatus.OK));
-    write(json + "\n");
+    queuedCharacters.addAndGet(json.length());
+    afterQueuedLines(
+        () -> {
+          begin(HttpResponseStatus.OK);
+          write(json + "\n");
+          if (queuedCharacters.getAndAdd(-json.length()) >= MOST_QUEUED_CHARACTERS) {
+            channel.pipeline().fireChannelWritabilityChanged();
+          }
+        });
   }
 
   /** Reports a failure of a stream. Sets the HTTP status if nothing was sent before. */
   void errorLine(Status status, String json) {
-    onEventLoop(
+    afterQueuedLines(
         () -> {
           begin(GatewayErrors.http(status.getCode()));
           write(json);
@@ -168,7 +184,7 @@ final class HttpResponseWriter {
   }
 
   void endLines() {
-    onEventLoop(
+    afterQueuedLines(
         () -> {
           if (begun) {
             finish(LastHttpContent.EMPTY_LAST_CONTENT);
