@@ -119,10 +119,11 @@ final class StalledClientTest {
     for (int i = 0; i < CALLS; i++) {
       Watching unread = new Watching(slow).read(1);
       unread.watch("large", revision);
+      // After ten seconds of this, the store disconnects the client, which then connects again.
       await()
           .pollInterval(Duration.ofMillis(5))
           .atMost(TIMEOUT)
-          .until(() -> unread.created.get() == 1);
+          .until(() -> unread.created.get() == 1 || unread.ended.get());
     }
 
     Watching quick = new Watching(other).read(Integer.MAX_VALUE);

@@ -5,10 +5,12 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
+import io.grpc.Status;
 import io.lodestone.api.etcdserverpb.WatchCreateRequest;
 import io.lodestone.api.etcdserverpb.WatchGrpc;
 import io.lodestone.api.etcdserverpb.WatchRequest;
 import io.lodestone.api.etcdserverpb.WatchResponse;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** One stream of watches that counts what it is told, and reads no more than it asks for. */
@@ -18,6 +20,8 @@ final class Watching extends ClientCall.Listener<WatchResponse> implements AutoC
 
   /** Of all events; equal for two watchers that were told the same ones. */
   final AtomicLong revisions = new AtomicLong();
+
+  final AtomicBoolean ended = new AtomicBoolean();
 
   private final ClientCall<WatchRequest, WatchResponse> call;
 
@@ -51,6 +55,11 @@ final class Watching extends ClientCall.Listener<WatchResponse> implements AutoC
     }
     response.getEventsList().forEach(event -> revisions.addAndGet(event.getKv().getModRevision()));
     events.addAndGet(response.getEventsCount());
+  }
+
+  @Override
+  public void onClose(Status status, Metadata trailers) {
+    ended.set(true);
   }
 
   @Override
