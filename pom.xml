@@ -455,7 +455,7 @@
             <argLine>-Xmx512m -XX:+UseSerialGC ${test.jit} -XX:+EnableDynamicAgentLoading -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Djava.io.tmpdir=${test.tmpdir} -Dlodestone.native=${project.build.directory}/native</argLine>
             <environmentVariables>
               <LODESTONE_WARM_UP>false</LODESTONE_WARM_UP>
-              <!-- etcd and Kubernetes share the cores with many other processes. So they take a quarter less time of them. -->
+              <!-- Go programs share the cores with many other processes. With these, etcd takes a quarter less processor time. -->
               <GOMAXPROCS>1</GOMAXPROCS>
               <GOGC>200</GOGC>
             </environmentVariables>
