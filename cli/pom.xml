@@ -20,6 +20,7 @@
     <!-- The last module has the machine for itself, and most of its tests wait for processes. -->
     <test.forks>2</test.forks>
     <maven.javadoc.skip>true</maven.javadoc.skip>
+    <unmerged.groups>io.lodestone,org.rocksdb</unmerged.groups>
   </properties>
 
   <dependencies>
@@ -174,7 +175,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- The program as it runs: every jar in one folder, for the launcher's class path. -->
+        <!-- The program as it runs, in app/lib: our jars, RocksDB's, which scripts/image cuts down, and one with all other libraries. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
@@ -185,7 +186,41 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
+              <includeGroupIds>${unmerged.groups}</includeGroupIds>
               <outputDirectory>${project.build.directory}/app/lib</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>list-libraries</id>
+            <phase>${jar.phase}</phase>
+            <goals>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <excludeGroupIds>${unmerged.groups}</excludeGroupIds>
+              <outputProperty>merged.libraries</outputProperty>
+              <outputFile>${project.build.directory}/libraries.classpath</outputFile>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>merge-libraries</id>
+            <phase>${jar.phase}</phase>
+            <goals>
+              <goal>java</goal>
+            </goals>
+            <configuration>
+              <mainClass>io.lodestone.cli.packaging.JarMerger</mainClass>
+              <arguments>
+                <argument>${project.build.directory}/app/lib/libraries.jar</argument>
+                <argument>${merged.libraries}</argument>
+              </arguments>
             </configuration>
           </execution>
         </executions>

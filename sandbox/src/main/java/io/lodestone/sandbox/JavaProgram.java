@@ -1,12 +1,16 @@
 package io.lodestone.sandbox;
 
 import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.zip.ZipFile;
 
 /** Builds the command that runs a class of this JVM's class path in a new JVM. */
 public final class JavaProgram {
@@ -91,8 +95,16 @@ public final class JavaProgram {
 
   /** The JVM opens every jar at its start, so it should get none twice. */
   private static String notIn(Path lib, String classPath) {
-    return Arrays.stream(classPath.split(File.pathSeparator))
-        .filter(entry -> !Files.isRegularFile(lib.resolve(new File(entry).getName())))
-        .collect(Collectors.joining(File.pathSeparator));
+    try (ZipFile merged = new ZipFile(lib.resolve("libraries.jar").toFile())) {
+      Predicate<String> isInstalled =
+          jar ->
+              Files.isRegularFile(lib.resolve(jar))
+                  || merged.getEntry("META-INF/libraries/" + jar + "/") != null;
+      return Arrays.stream(classPath.split(File.pathSeparator))
+          .filter(entry -> !isInstalled.test(new File(entry).getName()))
+          .collect(Collectors.joining(File.pathSeparator));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }
