@@ -111,7 +111,13 @@ public final class Lodestone implements Program {
 
   private static boolean isShortLivedClient(String... arguments) {
     String line = String.join(" ", arguments) + " ";
-    return SHORT_LIVED_CLIENTS.stream().anyMatch(command -> line.startsWith(command + " "));
+    // No lambda: one that the archive of classes lacks takes the JVM 10 ms and more to link.
+    for (String command : SHORT_LIVED_CLIENTS) {
+      if (line.startsWith(command + " ")) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Whether the arguments are the name of a command and {@code --help} or {@code --version}. */

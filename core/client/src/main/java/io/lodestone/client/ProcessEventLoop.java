@@ -1,10 +1,13 @@
 package io.lodestone.client;
 
 import io.grpc.netty.NettyChannelBuilder;
+import io.lodestone.concurrent.Threads;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +20,10 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 @SuppressWarnings("deprecation") // Netty 4.1, which embedding projects bring, has no other loops.
 public final class ProcessEventLoop {
+  /** gRPC's own pool loads the JDK's locale data to number its threads. */
+  private static final Executor RESOLVER =
+      Executors.newCachedThreadPool(Threads.daemons("name-resolver"));
+
   private static volatile boolean usedForTcp;
   private static @Nullable EventLoopGroup loop;
 
@@ -42,6 +49,11 @@ public final class ProcessEventLoop {
   }
 
   static NettyChannelBuilder applyToTcp(NettyChannelBuilder builder) {
-    return usedForTcp ? builder.channelType(NioSocketChannel.class).eventLoopGroup(get()) : builder;
+    return usedForTcp
+        ? builder
+            .channelType(NioSocketChannel.class)
+            .eventLoopGroup(get())
+            .offloadExecutor(RESOLVER)
+        : builder;
   }
 }
