@@ -17,6 +17,8 @@
 
   <properties>
     <module.name>io.lodestone.tls</module.name>
+    <!-- Only the second compiler makes RSA keys quickly. -->
+    <test.jit>-XX:MaxInlineLevel=3</test.jit>
   </properties>
 
   <dependencies>
