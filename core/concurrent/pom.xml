@@ -13,13 +13,17 @@
 
   <artifactId>lodestone-concurrent</artifactId>
   <name>Lodestone core/concurrent</name>
-  <description>Named threads, and pauses between attempts.</description>
+  <description>Named threads, periodic tasks, and pauses between attempts.</description>
 
   <properties>
     <module.name>io.lodestone.concurrent</module.name>
   </properties>
 
   <dependencies>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>

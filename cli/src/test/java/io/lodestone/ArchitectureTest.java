@@ -349,6 +349,19 @@ final class ArchitectureTest {
             .noneMatch(type -> type.isEquivalentTo(ThreadFactory.class));
   }
 
+  /** The reports of make-mirror are meant to end if their output is lost. */
+  @Test
+  void noPeriodicTaskEndsSilentlyAtItsFirstFailure() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("io.lodestone.concurrent")
+        .and()
+        .doNotHaveSimpleName("MirrorCommand")
+        .should()
+        .callMethodWhere(target(nameMatching("schedule(AtFixedRate|WithFixedDelay)")))
+        .check(HOUSE);
+  }
+
   @Test
   void jsonMappersAreMadeOnlyByTheFactory() {
     // By name, since the superclasses of libraries' classes are not imported.

@@ -2,6 +2,7 @@ package io.lodestone.backup;
 
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.BackupAudit;
 import io.lodestone.repository.BackupVerdict;
@@ -16,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -89,10 +89,7 @@ final class BackupMonitor implements AutoCloseable {
   }
 
   void start() {
-    long millis = LOOK_EVERY.toMillis();
-    Future<?> unused =
-        thread.scheduleWithFixedDelay(
-            () -> attempt(this::look), millis, millis, TimeUnit.MILLISECONDS);
+    PeriodicTasks.withFixedDelay(thread, LOOK_EVERY, () -> attempt(this::look));
   }
 
   /** Audits {@code lineage}, which has a base, at once and from now on. Returns at once. */

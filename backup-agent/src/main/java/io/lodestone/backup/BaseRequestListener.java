@@ -1,6 +1,7 @@
 package io.lodestone.backup;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.BaseRequests;
 import io.lodestone.repository.Lineage;
@@ -11,9 +12,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,8 +45,7 @@ final class BaseRequestListener implements AutoCloseable {
     this.agent = agent;
     this.backup = backup;
     this.thread = Executors.newSingleThreadScheduledExecutor(Threads.daemons("backup-requests"));
-    Future<?> unused =
-        thread.scheduleWithFixedDelay(this::look, 0, LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS);
+    PeriodicTasks.withFixedDelay(thread, Duration.ZERO, LOOK_EVERY, this::look);
   }
 
   private void look() {

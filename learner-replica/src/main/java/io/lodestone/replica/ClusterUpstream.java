@@ -7,6 +7,7 @@ import io.lodestone.api.etcdserverpb.StatusRequest;
 import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.api.replicapb.ReplicaResponse;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.mvcc.Engine;
 import io.lodestone.server.ReplicaServer;
@@ -18,7 +19,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,9 +61,7 @@ final class ClusterUpstream implements SourceCluster, Upstream, AutoCloseable {
   /** Requests the source's leader now, and regularly from now on. */
   void start() {
     poll();
-    var unused =
-        thread.scheduleWithFixedDelay(
-            this::poll, STATUS_MILLIS, STATUS_MILLIS, TimeUnit.MILLISECONDS);
+    PeriodicTasks.withFixedDelay(thread, Duration.ofMillis(STATUS_MILLIS), this::poll);
   }
 
   private void poll() {

@@ -5,6 +5,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.HashKVResponse;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.mvcc.Engine;
 import io.lodestone.mvcc.EngineView;
@@ -47,8 +48,7 @@ final class PeriodicVerification implements AutoCloseable {
   }
 
   void start(Duration interval) {
-    long millis = interval.toMillis();
-    var unused = thread.scheduleWithFixedDelay(this::verify, millis, millis, TimeUnit.MILLISECONDS);
+    PeriodicTasks.withFixedDelay(thread, interval, this::verify);
   }
 
   /** Compares the replica with its source. If that fails, the next interval tries again. */

@@ -3,6 +3,7 @@ package io.lodestone.replica;
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.mvcc.Engine;
 import io.lodestone.mvcc.EngineView;
@@ -71,10 +72,8 @@ final class StandbyDrill implements AutoCloseable {
   }
 
   void start(Duration interval) {
-    long millis = interval.toMillis();
-    var unused =
-        thread.scheduleWithFixedDelay(
-            this::drill, Math.min(millis, FIRST.toMillis()), millis, TimeUnit.MILLISECONDS);
+    Duration first = interval.compareTo(FIRST) < 0 ? interval : FIRST;
+    PeriodicTasks.withFixedDelay(thread, first, interval, this::drill);
   }
 
   private void drill() {

@@ -14,6 +14,7 @@ import io.lodestone.api.etcdserverpb.LeaseRevokeRequest;
 import io.lodestone.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.lodestone.api.etcdserverpb.LeaseTimeToLiveResponse;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.Lineage;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +23,6 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -208,9 +208,7 @@ final class AgentLease implements AutoCloseable {
       }
       renewing = true;
     }
-    Future<?> unused =
-        renewals.scheduleWithFixedDelay(
-            this::renew, RENEW_EVERY.toMillis(), RENEW_EVERY.toMillis(), TimeUnit.MILLISECONDS);
+    PeriodicTasks.withFixedDelay(renewals, RENEW_EVERY, this::renew);
   }
 
   private void renew() {

@@ -7,6 +7,7 @@ import io.lodestone.backup.config.ClusterSettings;
 import io.lodestone.backup.config.DeletionPolicy;
 import io.lodestone.backup.notify.Notifier;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
@@ -20,9 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,9 +73,7 @@ public final class DeletionAlarm implements AgentListener, AutoCloseable {
             cluster, policy, settings.prefix().map(KeyRange::prefix).orElseGet(cluster::keyspace));
     this.thread =
         Executors.newSingleThreadScheduledExecutor(Threads.daemons("agent-" + name + "-deletions"));
-    long millis = LOOK_EVERY.toMillis();
-    Future<?> unused =
-        thread.scheduleWithFixedDelay(this::look, millis, millis, TimeUnit.MILLISECONDS);
+    PeriodicTasks.withFixedDelay(thread, LOOK_EVERY, this::look);
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.TruncatedDataException;
+import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.files.FileSet;
 import io.lodestone.repository.files.FileSets;
@@ -22,7 +23,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -118,9 +118,7 @@ public final class FileKeeper {
   public static ScheduledExecutorService repeat(Duration delay, Runnable task) {
     ScheduledExecutorService timer =
         Executors.newSingleThreadScheduledExecutor(Threads.daemons("file-keeper"));
-    var unused =
-        timer.scheduleWithFixedDelay(
-            task, delay.toMillis(), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    PeriodicTasks.withFixedDelay(timer, delay, INTERVAL, task);
     return timer;
   }
 

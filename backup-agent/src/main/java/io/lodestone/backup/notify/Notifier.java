@@ -2,15 +2,14 @@ package io.lodestone.backup.notify;
 
 import io.lodestone.backup.config.NotifySettings;
 import io.lodestone.backup.metrics.ClusterMetrics;
+import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,8 +62,7 @@ public final class Notifier implements AutoCloseable {
   }
 
   private void repeat(Runnable work) {
-    Future<?> unused =
-        timers.scheduleWithFixedDelay(work, 0, LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS);
+    PeriodicTasks.withFixedDelay(timers, Duration.ZERO, LOOK_EVERY, work);
   }
 
   /** Reports something that has happened. Returns at once. */
@@ -73,10 +71,16 @@ public final class Notifier implements AutoCloseable {
   }
 
   private void look() {
-    for (Alerts.Change change : alerts.look(clock.instant())) {
-      send(notification(change.event(), change.kind(), change.text(), Optional.empty()));
+    boolean looked = false;
+    try {
+      for (Alerts.Change change : alerts.look(clock.instant())) {
+        send(notification(change.event(), change.kind(), change.text(), Optional.empty()));
+      }
+      looked = true;
+    } finally {
+      // Pings must stop while no alert could be raised.
+      well = looked && alerts.isWell();
     }
-    well = alerts.isWell();
   }
 
   private void send(Notification notification) {

@@ -3,6 +3,7 @@ package io.lodestone.console.monitor;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.tree.KeyTree;
+import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.console.config.ClusterConfig;
 import io.lodestone.console.config.ClusterConfig.BackupConfig;
 import io.lodestone.console.request.Parameters;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -70,8 +70,7 @@ public final class Cluster {
 
   void startPolling(ScheduledExecutorService threads, Duration interval) {
     for (Poll poll : polls) {
-      Future<?> unused =
-          threads.scheduleWithFixedDelay(poll, 0, interval.toMillis(), TimeUnit.MILLISECONDS);
+      PeriodicTasks.withFixedDelay(threads, Duration.ZERO, interval, poll);
     }
   }
 

@@ -2,6 +2,7 @@ package io.lodestone.concurrent;
 
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 /**
  * Makes named threads, and starts none of them.
@@ -24,6 +25,22 @@ public final class Threads {
   /** Returns a thread that is a daemon only if the calling thread is one. */
   public static Thread named(String name, Runnable task) {
     return new Thread(task, name);
+  }
+
+  /**
+   * Returns a task that tells {@code owner} of an {@link Error} that ends {@code task}, and throws
+   * it on. A process that embeds Lodestone may survive such an error, and the owner must not go on
+   * as if the task still ran.
+   */
+  public static Runnable reportingErrors(Runnable task, Consumer<? super Error> owner) {
+    return () -> {
+      try {
+        task.run();
+      } catch (Error e) {
+        owner.accept(e);
+        throw e;
+      }
+    };
   }
 
   /** Returns a factory of daemon threads that all have the same name. */

@@ -3,10 +3,12 @@ package io.lodestone.peer;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.raftpb.Message;
+import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -15,7 +17,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,8 +71,7 @@ public final class LearnerNetwork implements AutoCloseable {
   /** Listens from now on. */
   public void start() {
     port.start();
-    var unused =
-        timer.scheduleWithFixedDelay(this::beat, BEAT_MILLIS, BEAT_MILLIS, TimeUnit.MILLISECONDS);
+    PeriodicTasks.withFixedDelay(timer, Duration.ofMillis(BEAT_MILLIS), this::beat);
   }
 
   private void beat() {

@@ -1,5 +1,6 @@
 package io.lodestone.proxy.call;
 
+import io.lodestone.concurrent.PeriodicTasks;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -42,9 +43,7 @@ public final class ProxyThread implements Executor {
 
   /** Runs {@code task} after each {@code interval}, also if it has failed before. */
   public Cancellable repeat(Duration interval, Runnable task) {
-    long nanos = interval.toNanos();
-    Future<?> timer = loop.scheduleWithFixedDelay(logged(task), nanos, nanos, TimeUnit.NANOSECONDS);
-    return () -> timer.cancel(false);
+    return PeriodicTasks.withFixedDelay(loop, interval, task)::run;
   }
 
   /** Computes a value on this thread, for a caller on any thread. */

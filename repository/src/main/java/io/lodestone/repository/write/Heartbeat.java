@@ -1,14 +1,13 @@
 package io.lodestone.repository.write;
 
+import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.WriterStatus;
 import io.lodestone.repository.format.WriterIdentity;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,9 +34,7 @@ public final class Heartbeat {
   }
 
   public void start(ScheduledExecutorService executor, Duration every) {
-    Future<?> unused =
-        executor.scheduleWithFixedDelay(
-            this::beat, every.toMillis(), every.toMillis(), TimeUnit.MILLISECONDS);
+    PeriodicTasks.withFixedDelay(executor, every, this::beat);
   }
 
   public void moveTo(Place next) {

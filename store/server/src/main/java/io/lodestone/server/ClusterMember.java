@@ -7,6 +7,7 @@ import io.lodestone.api.etcdserverpb.Attributes;
 import io.lodestone.api.etcdserverpb.ClusterMemberAttrSetRequest;
 import io.lodestone.api.etcdserverpb.InternalRaftRequest;
 import io.lodestone.api.etcdserverpb.Member;
+import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.mvcc.Durability;
 import io.lodestone.mvcc.Engine;
@@ -335,14 +336,17 @@ final class ClusterMember implements RunningMember {
   }
 
   private RunningServices serve(Engine current) throws IOException {
-    return new RunningServices(
-        config,
-        current,
-        new RunningServices.Identity(self.clusterId(), self.localId()),
-        membership(),
-        leaseTimes(),
-        proposals,
-        metrics);
+    RunningServices made =
+        new RunningServices(
+            config,
+            current,
+            new RunningServices.Identity(self.clusterId(), self.localId()),
+            membership(),
+            leaseTimes(),
+            proposals,
+            metrics);
+    environment.endOn(made.failure());
+    return made;
   }
 
   /**
@@ -475,9 +479,7 @@ final class ClusterMember implements RunningMember {
   }
 
   private void tickRegularly() {
-    var unused =
-        timer("store-cluster")
-            .scheduleWithFixedDelay(this::tick, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
+    PeriodicTasks.withFixedDelay(timer("store-cluster"), Duration.ZERO, TICK, this::tick);
   }
 
   private ScheduledExecutorService timer(String name) {
@@ -526,19 +528,14 @@ final class ClusterMember implements RunningMember {
             log.atWarn().setCause(e).log("the members could not be compared this time");
           }
         };
-    long nanos = time.toNanos();
-    var unused = executor.scheduleWithFixedDelay(whileLeading, nanos, nanos, TimeUnit.NANOSECONDS);
+    PeriodicTasks.withFixedDelay(executor, time, whileLeading);
   }
 
   private void tick() {
-    try {
-      if (!published) {
-        publish();
-      }
-      reconfiguration.tick();
-    } catch (RuntimeException e) {
-      log.atError().setCause(e).log("a periodic task failed");
+    if (!published) {
+      publish();
     }
+    reconfiguration.tick();
   }
 
   /** Tells the others this member's name and client URLs, until they know. */

@@ -2,6 +2,7 @@ package io.lodestone.server;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,7 +15,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,8 +44,7 @@ public final class DataDirectoryWatch implements AutoCloseable {
   /** {@code lost} receives once, on a separate thread, the reason why the process has to end. */
   public DataDirectoryWatch(Consumer<LodestoneException> lost) {
     this.lost = lost;
-    long nanos = INTERVAL.toNanos();
-    var unused = timer.scheduleWithFixedDelay(this::check, nanos, nanos, TimeUnit.NANOSECONDS);
+    PeriodicTasks.withFixedDelay(timer, INTERVAL, this::check);
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.lodestone.server;
 
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -13,4 +14,10 @@ import java.util.function.Consumer;
  *     removed from the cluster
  */
 record MemberEnvironment(
-    StartupPorts startup, DataDirectoryWatch files, Consumer<Optional<Throwable>> ended) {}
+    StartupPorts startup, DataDirectoryWatch files, Consumer<Optional<Throwable>> ended) {
+
+  /** Stops the member with the result of {@code failure}, once that completes. */
+  void endOn(CompletableFuture<Throwable> failure) {
+    var unused = failure.thenAccept(cause -> ended.accept(Optional.of(cause)));
+  }
+}

@@ -105,7 +105,12 @@ public final class ReplicaServer implements AutoCloseable {
   }
 
   private Optional<String> fault() {
-    return promoted ? Optional.empty() : source.fault();
+    return promoted ? Optional.empty() : source.fault().or(this::lostThread);
+  }
+
+  private Optional<String> lostThread() {
+    return Optional.ofNullable(parts.serving().failure().getNow(null))
+        .map(cause -> "a thread has ended with " + cause + "; restart the replica");
   }
 
   /** Adds a metric of the replica's own. */

@@ -2,10 +2,12 @@ package io.lodestone.server;
 
 import io.lodestone.auth.TokenProvider;
 import io.lodestone.auth.token.TokenSpec;
+import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.mvcc.Engine;
 import io.lodestone.mvcc.EngineView;
 import io.lodestone.ports.CloseStack;
 import io.lodestone.ports.Listeners;
+import io.lodestone.ports.call.UnreadResponses;
 import io.lodestone.ports.transport.ListenUrl;
 import io.lodestone.raft.RaftConfig;
 import io.lodestone.revisions.StreamOrigin;
@@ -30,8 +32,8 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -175,6 +177,8 @@ final class RunningServices implements AutoCloseable {
   }
 
   private void startTicks() {
+    every(UnreadResponses.TICK, services.answers::tick);
+    every(UnreadResponses.TICK, services.unreadEvents::tick);
     every(LEASE_TICK, services.leaseExpiry::tick);
     if (config.leaseCheckpointPersist()) {
       every(LeaseCheckpoints.TICK, services.leaseCheckpoints::tick);
@@ -204,19 +208,13 @@ final class RunningServices implements AutoCloseable {
     return ReportedVersion.CLUSTER.substring(0, ReportedVersion.CLUSTER.lastIndexOf('.'));
   }
 
-  /** Runs {@code tick} regularly. A failure is logged, and does not prevent the next run. */
   private void every(Duration interval, Runnable tick) {
-    Runnable guarded =
-        () -> {
-          try {
-            tick.run();
-          } catch (RuntimeException e) {
-            log.atError().setCause(e).log("a periodic task failed");
-          }
-        };
-    var unused =
-        pools.timer.scheduleAtFixedRate(
-            guarded, interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
+    PeriodicTasks.atFixedRate(pools.timer, interval, tick);
+  }
+
+  /** Completes if an error has ended all watches. Thread-safe. */
+  CompletableFuture<Throwable> failure() {
+    return services.watches.failure();
   }
 
   /** The threads for tasks that take long. */

@@ -41,7 +41,6 @@ import io.lodestone.server.proposal.Proposals;
 import io.lodestone.server.proposal.RequestIds;
 import io.lodestone.server.watch.WatchService;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** Creates the gRPC services over one engine, and connects them. Immutable. */
 final class Services {
@@ -60,6 +59,8 @@ final class Services {
   final Proposals proposals;
   final LeaseExpiry leaseExpiry;
   final LeaseCheckpoints leaseCheckpoints;
+  final ResponseMemoryLimit answers;
+  final UnreadResponses unreadEvents;
   final RangeReads reads;
   final WatchHub watches;
   final List<BindableService> all;
@@ -92,13 +93,8 @@ final class Services {
             MemoryLimiter.ofMemory(PROPOSALS_PART),
             RaftConfig.requestTimeout(config.electionTimeout()));
     Quota quota = new Quota(engine, submissions, headers.memberId(), quotaBytes(config));
-    ResponseMemoryLimit answers = new ResponseMemoryLimit(MemoryLimiter.ofMemory(ANSWERS_PART));
-    UnreadResponses unreadEvents = new UnreadResponses(MemoryLimiter.ofMemory(ANSWERS_PART));
-    long tickMillis = UnreadResponses.TICK.toMillis();
-    for (Runnable tick : List.<Runnable>of(answers::tick, unreadEvents::tick)) {
-      var unused =
-          pools.timer.scheduleAtFixedRate(tick, tickMillis, tickMillis, TimeUnit.MILLISECONDS);
-    }
+    answers = new ResponseMemoryLimit(MemoryLimiter.ofMemory(ANSWERS_PART));
+    unreadEvents = new UnreadResponses(MemoryLimiter.ofMemory(ANSWERS_PART));
     RangeReads reads =
         new RangeReads(
             engine, proposals, access, headers, metrics.keyspace(), answers, pools.reads);

@@ -149,6 +149,7 @@ final class StandaloneMember implements RunningMember {
   }
 
   private synchronized void startWriting() {
+    environment.endOn(serving.failure());
     engine.leases().promote(Duration.ZERO);
     direct.start();
     closeables.add(this::closeLog);
@@ -175,7 +176,7 @@ final class StandaloneMember implements RunningMember {
   private SingleMemberWriter newLog() {
     SingleMemberWriter made =
         new SingleMemberWriter(engine, config.synced() ? Durability.SYNCED : Durability.BY_LOG);
-    var unused = made.failure().thenAccept(cause -> environment.ended().accept(Optional.of(cause)));
+    environment.endOn(made.failure());
     return made;
   }
 

@@ -46,13 +46,14 @@ public final class Compactor implements AutoCloseable {
   private final LinkedBlockingQueue<Task> tasks = new LinkedBlockingQueue<>();
   private final ConcurrentSkipListMap<Long, CompletableFuture<Void>> waiting =
       new ConcurrentSkipListMap<>();
-  private final Thread thread = Threads.named("compaction", this::run);
+  private final Thread thread =
+      Threads.named("compaction", Threads.reportingErrors(this::run, this::fail));
   private volatile long finished;
 
   /** The rows at the start, if they have to be counted. */
   private Optional<RocksView> uncounted = Optional.empty();
 
-  private volatile Optional<Exception> failure = Optional.empty();
+  private volatile Optional<Throwable> failure = Optional.empty();
   private volatile boolean stopping;
 
   /**
@@ -143,10 +144,14 @@ public final class Compactor implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (IOException | RuntimeException e) {
-      LOG.atError().setCause(e).log("compaction stopped; it resumes after the next start");
-      failure = Optional.of(e);
-      waiting.values().forEach(done -> done.completeExceptionally(e));
+      fail(e);
     }
+  }
+
+  private void fail(Throwable cause) {
+    LOG.atError().setCause(cause).log("compaction stopped; it resumes after the next start");
+    failure = Optional.of(cause);
+    waiting.values().forEach(done -> done.completeExceptionally(cause));
   }
 
   /** Leaves out compactions that a later one includes, since each of them scans the index. */

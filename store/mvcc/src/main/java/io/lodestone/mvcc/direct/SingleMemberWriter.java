@@ -42,9 +42,10 @@ public final class SingleMemberWriter implements AutoCloseable {
   private final Engine engine;
   private final Durability durability;
   private final BlockingQueue<Proposal> queue = new ArrayBlockingQueue<>(LONGEST_QUEUE);
-  private final Thread writer = Threads.named("apply", this::run);
   private final long term;
   private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
+  private final Thread writer =
+      Threads.named("apply", Threads.reportingErrors(this::run, failure::complete));
   private final AtomicBoolean hasRedoLog = new AtomicBoolean();
   private volatile boolean stopping;
   private volatile boolean stopped;
@@ -199,7 +200,7 @@ public final class SingleMemberWriter implements AutoCloseable {
       }
     } catch (DiskFullException e) {
       batch.forEach(proposal -> fail(proposal, ErrorCode.DISK_FULL));
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException | Error e) {
       batch.forEach(proposal -> proposal.answer().completeExceptionally(failure(e)));
       throw e;
     }
@@ -254,7 +255,7 @@ public final class SingleMemberWriter implements AutoCloseable {
     }
   }
 
-  private static StoreException failure(Exception cause) {
+  private static StoreException failure(Throwable cause) {
     return new StoreException(
         ErrorCode.STOPPED, ErrorCode.STOPPED.text(), "see the server's log", cause);
   }

@@ -3,14 +3,20 @@ package io.lodestone.mvcc.watch;
 import io.lodestone.concurrent.Threads;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
 
 /** Reads the history for unsynced watchers, one group at a time. Thread-safe. */
 final class UnsyncedWatcherThread implements AutoCloseable {
   /** Reads that wait for the thread; at most one. */
   private final BlockingQueue<Runnable> readings = new LinkedBlockingQueue<>();
 
-  private final Thread thread = Threads.daemon("watch-history", this::run);
+  private final Thread thread;
   private volatile boolean closed;
+
+  /** {@code lost} is called with an error that ends the thread. */
+  UnsyncedWatcherThread(Consumer<Error> lost) {
+    thread = Threads.daemon("watch-history", Threads.reportingErrors(this::run, lost));
+  }
 
   void start() {
     thread.start();

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -49,7 +50,8 @@ public final class WatchHub implements ChangeListener, AutoCloseable {
   private final WatcherIndex synced = new WatcherIndex();
   private final Set<Watcher> waiting = new LinkedHashSet<>();
   private final List<Watcher> touched = new ArrayList<>();
-  private final UnsyncedWatcherThread history = new UnsyncedWatcherThread();
+  private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
+  private final UnsyncedWatcherThread history = new UnsyncedWatcherThread(failure::complete);
   private final AtomicLong watchers = new AtomicLong();
   private final AtomicLong watchersOfPrevious = new AtomicLong();
   private boolean reading;
@@ -67,7 +69,12 @@ public final class WatchHub implements ChangeListener, AutoCloseable {
   WatchHub(Supplier<EngineView> views, long maxHandedOverBytes) {
     this.views = views;
     this.inbox =
-        new WatchInbox(maxHandedOverBytes, () -> watchers.get() > 0, this::deliver, this::overrun);
+        new WatchInbox(
+            maxHandedOverBytes,
+            () -> watchers.get() > 0,
+            this::deliver,
+            this::overrun,
+            failure::complete);
     try (EngineView view = views.get()) {
       head = view.revision();
     }
@@ -76,6 +83,11 @@ public final class WatchHub implements ChangeListener, AutoCloseable {
   public void start() {
     history.start();
     inbox.start();
+  }
+
+  /** Completes if an error has ended one of the threads. Watchers get no further events then. */
+  public CompletableFuture<Throwable> failure() {
+    return failure.copy();
   }
 
   @Override

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +29,7 @@ final class WatchInbox implements AutoCloseable {
   }
 
   private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
-  private final Thread thread = Threads.daemon("watch", this::run);
+  private final Thread thread;
   private final long maxBytes;
   private final BooleanSupplier watched;
   private final Delivery delivery;
@@ -54,8 +55,15 @@ final class WatchInbox implements AutoCloseable {
   /**
    * @param watched whether there are watchers, including those that are not registered yet
    * @param overrun called in place of dropped changes, with their last revision
+   * @param lost called with an error that ends the watch thread
    */
-  WatchInbox(long maxBytes, BooleanSupplier watched, Delivery delivery, LongConsumer overrun) {
+  WatchInbox(
+      long maxBytes,
+      BooleanSupplier watched,
+      Delivery delivery,
+      LongConsumer overrun,
+      Consumer<Error> lost) {
+    this.thread = Threads.daemon("watch", Threads.reportingErrors(this::run, lost));
     this.maxBytes = maxBytes;
     this.watched = watched;
     this.delivery = delivery;

@@ -16,6 +16,7 @@ import io.lodestone.mvcc.rocks.ColumnFamily;
 import io.lodestone.mvcc.rocks.RocksSettings;
 import io.lodestone.mvcc.rocks.RocksStore;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -70,6 +71,27 @@ final class SingleMemberWriterTest {
     try (RocksStore store = RocksStore.open(directory, RocksSettings.serving(8 << 20))) {
       assertThat(store.latest().get(ColumnFamily.META, ByteString.copyFromUtf8("format")))
           .contains(ByteString.copyFromUtf8("lodestone-engine 2"));
+    }
+  }
+
+  @Test
+  void anErrorOnTheApplyThreadFailsTheProposalAndIsReported() throws Exception {
+    Error error = new OutOfMemoryError("Java heap space");
+    try (Engine engine = Engine.open(directory, EngineOptions.DEFAULT);
+        SingleMemberWriter log = new SingleMemberWriter(engine)) {
+      engine.listen(
+          (revision, changes) -> {
+            throw error;
+          });
+      log.start();
+
+      CompletableFuture<ApplyResult> answer = log.propose(request(put("a", "1")));
+
+      assertThat(answer)
+          .failsWithin(Duration.ofSeconds(60))
+          .withThrowableThat()
+          .withCauseInstanceOf(StoreException.class);
+      assertThat(log.failure()).succeedsWithin(Duration.ofSeconds(60)).isSameAs(error);
     }
   }
 

@@ -202,6 +202,39 @@ class WatchHubTest {
     await().atMost(Duration.ofSeconds(60)).until(() -> sink.events().size() == 5);
   }
 
+  @Test
+  void anErrorOnTheWatchThreadIsReported() {
+    Error error = new OutOfMemoryError("Cannot reserve direct buffer memory");
+
+    hub.revision(
+        revision -> {
+          throw error;
+        });
+
+    assertThat(hub.failure()).succeedsWithin(Duration.ofSeconds(60)).isSameAs(error);
+  }
+
+  @Test
+  void anErrorWhileTheHistoryIsReadIsReported() throws IOException {
+    Error error = new OutOfMemoryError("Java heap space");
+    AtomicBoolean made = new AtomicBoolean();
+    put(3);
+    try (WatchHub failing =
+        new WatchHub(
+            () -> {
+              if (made.getAndSet(true)) {
+                throw error;
+              }
+              return store.engine().view();
+            })) {
+      failing.start();
+
+      failing.watch(new WatchRequest(KeyRange.all(), 1, Set.of(), false), sink);
+
+      assertThat(failing.failure()).succeedsWithin(Duration.ofSeconds(60)).isSameAs(error);
+    }
+  }
+
   /** Each comes while nobody else watches, and changes go on. */
   @Test
   void whoComesBehindChangesThatNobodyWatchedMissesNone() throws Exception {

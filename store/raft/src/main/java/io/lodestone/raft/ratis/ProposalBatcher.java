@@ -60,7 +60,7 @@ final class ProposalBatcher implements AutoCloseable {
   private final Supplier<LeaderAddress> leader;
   private final Transport transport;
   private final Consumer<Throwable> failed;
-  private final Thread sender = Threads.daemon("raft-propose", this::run);
+  private final Thread sender;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
@@ -101,6 +101,7 @@ final class ProposalBatcher implements AutoCloseable {
     this.leader = leader;
     this.transport = transport;
     this.failed = failed;
+    this.sender = Threads.daemon("raft-propose", Threads.reportingErrors(this::run, failed));
   }
 
   void start() {

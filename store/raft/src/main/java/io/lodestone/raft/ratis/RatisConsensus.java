@@ -1,5 +1,6 @@
 package io.lodestone.raft.ratis;
 
+import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.raft.Consensus;
 import io.lodestone.raft.ConsensusException;
@@ -285,15 +286,13 @@ public final class RatisConsensus<R> implements Consensus<R> {
     server.start();
     service.open(new Requests());
     batcher.start();
-    var unused =
-        timer.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    Duration tick = Duration.ofMillis(TICK_MILLIS);
+    PeriodicTasks.withFixedDelay(timer, tick, this::tick);
     Runnable recorder =
         new SyncedIndexRecorder(
             syncedIndexFile(config),
             () -> Math.min(division.committedIndex(), division.writtenIndex()));
-    var unusedToo =
-        recording.scheduleWithFixedDelay(
-            () -> doOnce(recorder), 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    PeriodicTasks.withFixedDelay(recording, Duration.ZERO, tick, recorder);
   }
 
   private void tick() {

@@ -10,6 +10,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 final class ProposalBatcherTest {
@@ -32,6 +33,22 @@ final class ProposalBatcherTest {
             .containsExactly(next.commands());
       }
       assertThat(failed).isNotDone();
+    }
+  }
+
+  @Test
+  void anErrorOnTheSendingThreadIsReported() {
+    Error error = new OutOfMemoryError("Java heap space");
+    CompletableFuture<Throwable> failed = new CompletableFuture<>();
+    Supplier<LeaderAddress> leader =
+        () -> {
+          throw error;
+        };
+    try (ProposalBatcher batcher =
+        new ProposalBatcher(leader, this::carryForEver, failed::complete)) {
+      batcher.start();
+
+      assertThat(failed).succeedsWithin(TestCluster.TIMEOUT).isSameAs(error);
     }
   }
 

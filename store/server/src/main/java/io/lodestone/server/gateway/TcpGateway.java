@@ -2,6 +2,7 @@ package io.lodestone.server.gateway;
 
 import com.google.common.net.HostAndPort;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.ports.transport.NettyTransport;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
@@ -81,12 +82,7 @@ public final class TcpGateway implements AutoCloseable {
           bound.cause());
     }
     server = bound.channel();
-    var unused =
-        loops.scheduleWithFixedDelay(
-            this::tryUnreachable,
-            retryDelay.toMillis(),
-            retryDelay.toMillis(),
-            TimeUnit.MILLISECONDS);
+    PeriodicTasks.withFixedDelay(loops, retryDelay, this::tryUnreachable);
     return (InetSocketAddress) server.localAddress();
   }
 

@@ -1,12 +1,11 @@
 package io.lodestone.server.watch;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.lodestone.concurrent.PeriodicTasks;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Triggers progress notifications on one watch stream at regular intervals. It starts with the
@@ -18,7 +17,7 @@ final class ProgressTimer {
   private final Object lock = new Object();
 
   @GuardedBy("lock")
-  private Optional<ScheduledFuture<?>> ticking = Optional.empty();
+  private Optional<Runnable> cancellation = Optional.empty();
 
   @GuardedBy("lock")
   private boolean stopped;
@@ -51,11 +50,9 @@ final class ProgressTimer {
 
   void start() {
     synchronized (lock) {
-      if (!stopped && ticking.isEmpty()) {
-        long nanos = interval.nanos();
-        ticking =
-            Optional.of(
-                interval.executor().scheduleAtFixedRate(tick, nanos, nanos, TimeUnit.NANOSECONDS));
+      if (!stopped && cancellation.isEmpty()) {
+        Duration period = Duration.ofNanos(interval.nanos());
+        cancellation = Optional.of(PeriodicTasks.atFixedRate(interval.executor(), period, tick));
       }
     }
   }
@@ -63,7 +60,7 @@ final class ProgressTimer {
   void stop() {
     synchronized (lock) {
       stopped = true;
-      ticking.ifPresent(ticks -> ticks.cancel(false));
+      cancellation.ifPresent(Runnable::run);
     }
   }
 }
