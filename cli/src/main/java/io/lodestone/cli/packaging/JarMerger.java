@@ -50,6 +50,11 @@ public final class JarMerger {
       Pattern.compile(
           "META-INF/(INDEX\\.LIST|[^/]+\\.(SF|RSA|DSA|EC))|(META-INF/.*)?module-info\\.class");
 
+  /**
+   * zstd's classes for JDK 22 call its library through method handles, which take 0.2 s to link.
+   */
+  private static final String SLOW_TO_START = VERSIONS + "22/com/github/luben/zstd/";
+
   private static final Pattern LEGAL_TEXT =
       Pattern.compile("(?i)(META-INF/)?(?=[^/]*+$).*(licen[cs]e|notice).*");
 
@@ -106,7 +111,8 @@ public final class JarMerger {
     boolean multiRelease = isMultiRelease(library);
     for (ZipArchiveEntry entry : Collections.list(library.getEntries())) {
       String name = entry.getName();
-      if (DROPPED.matcher(name).matches() || (name.startsWith(VERSIONS) && !multiRelease)) {
+      boolean unusedVersion = name.startsWith(multiRelease ? SLOW_TO_START : VERSIONS);
+      if (unusedVersion || DROPPED.matcher(name).matches()) {
         continue;
       }
       if (name.startsWith(SERVICES) && !entry.isDirectory()) {
