@@ -28,15 +28,15 @@ public final class Threads {
   }
 
   /**
-   * Returns a task that tells {@code owner} of an {@link Error} that ends {@code task}, and throws
-   * it on. A process that embeds Lodestone may survive such an error, and the owner must not go on
+   * Returns a task that tells {@code owner} of a failure that ends {@code task}, and throws it on.
+   * A process that embeds Lodestone may survive even an {@link Error}, and the owner must not go on
    * as if the task still ran.
    */
-  public static Runnable reportingErrors(Runnable task, Consumer<? super Error> owner) {
+  public static Runnable reportingFailure(Runnable task, Consumer<Throwable> owner) {
     return () -> {
       try {
         task.run();
-      } catch (Error e) {
+      } catch (RuntimeException | Error e) {
         owner.accept(e);
         throw e;
       }

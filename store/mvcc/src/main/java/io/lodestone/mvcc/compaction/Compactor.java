@@ -47,7 +47,7 @@ public final class Compactor implements AutoCloseable {
   private final ConcurrentSkipListMap<Long, CompletableFuture<Void>> waiting =
       new ConcurrentSkipListMap<>();
   private final Thread thread =
-      Threads.named("compaction", Threads.reportingErrors(this::run, this::fail));
+      Threads.named("compaction", Threads.reportingFailure(this::run, this::fail));
   private volatile long finished;
 
   /** The rows at the start, if they have to be counted. */

@@ -45,7 +45,7 @@ public final class SingleMemberWriter implements AutoCloseable {
   private final long term;
   private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
   private final Thread writer =
-      Threads.named("apply", Threads.reportingErrors(this::run, failure::complete));
+      Threads.named("apply", Threads.reportingFailure(this::run, failure::complete));
   private final AtomicBoolean hasRedoLog = new AtomicBoolean();
   private volatile boolean stopping;
   private volatile boolean stopped;

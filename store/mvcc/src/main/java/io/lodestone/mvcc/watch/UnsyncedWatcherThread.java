@@ -13,9 +13,9 @@ final class UnsyncedWatcherThread implements AutoCloseable {
   private final Thread thread;
   private volatile boolean closed;
 
-  /** {@code lost} is called with an error that ends the thread. */
-  UnsyncedWatcherThread(Consumer<Error> lost) {
-    thread = Threads.daemon("watch-history", Threads.reportingErrors(this::run, lost));
+  /** {@code lost} is called with the failure that ends the thread. */
+  UnsyncedWatcherThread(Consumer<Throwable> lost) {
+    thread = Threads.daemon("watch-history", Threads.reportingFailure(this::run, lost));
   }
 
   void start() {

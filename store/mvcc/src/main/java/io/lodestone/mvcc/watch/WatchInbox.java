@@ -55,15 +55,15 @@ final class WatchInbox implements AutoCloseable {
   /**
    * @param watched whether there are watchers, including those that are not registered yet
    * @param overrun called in place of dropped changes, with their last revision
-   * @param lost called with an error that ends the watch thread
+   * @param lost called with the failure that ends the watch thread
    */
   WatchInbox(
       long maxBytes,
       BooleanSupplier watched,
       Delivery delivery,
       LongConsumer overrun,
-      Consumer<Error> lost) {
-    this.thread = Threads.daemon("watch", Threads.reportingErrors(this::run, lost));
+      Consumer<Throwable> lost) {
+    this.thread = Threads.daemon("watch", Threads.reportingFailure(this::run, lost));
     this.maxBytes = maxBytes;
     this.watched = watched;
     this.delivery = delivery;

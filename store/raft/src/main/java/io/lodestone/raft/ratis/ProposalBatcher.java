@@ -101,7 +101,7 @@ final class ProposalBatcher implements AutoCloseable {
     this.leader = leader;
     this.transport = transport;
     this.failed = failed;
-    this.sender = Threads.daemon("raft-propose", Threads.reportingErrors(this::run, failed));
+    this.sender = Threads.daemon("raft-propose", Threads.reportingFailure(this::run, failed));
   }
 
   void start() {
