@@ -27,7 +27,7 @@ import org.apache.commons.compress.archivers.zip.ZipFile;
 
 /**
  * Merges the program's libraries into one jar. The JVM opens every jar of its class path when it
- * first looks for a service, and two hundred of them take a third of a short command's time.
+ * first looks for a service, and two hundred of them take up to a third of a short command's time.
  *
  * <p>The merged jar behaves like the class path: of several entries with one name the first counts,
  * and a service has the providers of all libraries. The other entries of that name, and each
