@@ -1,66 +1,24 @@
 package io.lodestone.sandbox;
 
+import io.lodestone.api.LoopbackPorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
+import java.io.UncheckedIOException;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 
-/**
- * Finds loopback ports on which nobody listens. Linux gives ports of another range to outgoing
- * connections. So a server can be stopped, and started again on the same port. If another server
- * has taken the port meanwhile, try again with a new one.
- *
- * <p>A port that is returned is in the state TIME_WAIT for a minute. So no process gets it from
- * this class again, while a server, which sets SO_REUSEADDR, can listen on it.
- */
+/** Reserves {@link LoopbackPorts} for callers that cannot throw a checked exception. */
 public final class FreePorts {
-  private static final int ATTEMPTS = 1000;
-  private static final int LOWEST = 10_000;
-  private static final int CONNECT_MILLIS = 1000;
-
-  /**
-   * The first port that Linux gives to outgoing connections: its {@code ip_local_port_range} begins
-   * here.
-   */
-  private static final int LOWEST_GIVEN = 32_768;
-
   private FreePorts() {}
 
   /** {@code count} different free ports. */
   public static List<Integer> take(int count) {
-    List<Integer> ports =
-        ThreadLocalRandom.current()
-            .ints(ATTEMPTS, LOWEST, LOWEST_GIVEN)
-            .distinct()
-            .filter(FreePorts::reserve)
-            .limit(count)
-            .boxed()
-            .toList();
-    if (ports.size() < count) {
-      throw new IllegalStateException("no free port on loopback");
+    try {
+      return LoopbackPorts.reserve(count);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
-    return ports;
   }
 
   public static int take() {
     return take(1).get(0);
-  }
-
-  private static boolean reserve(int port) {
-    InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
-    try (ServerSocket server = new ServerSocket();
-        Socket client = new Socket()) {
-      server.setReuseAddress(false); // refuses a port in TIME_WAIT
-      server.bind(address);
-      server.setReuseAddress(true); // lets servers use this one
-      client.connect(address, CONNECT_MILLIS);
-      server.accept().close(); // the side that closes first goes to TIME_WAIT
-      return true;
-    } catch (IOException e) {
-      return false; // somebody has it
-    }
   }
 }

@@ -1,5 +1,6 @@
 package io.lodestone.server;
 
+import io.lodestone.api.LoopbackPorts;
 import io.lodestone.ports.CloseStack;
 import io.lodestone.revisions.files.DurableFiles;
 import java.io.IOException;
@@ -65,7 +66,7 @@ public final class EmbeddedCluster implements AutoCloseable {
      * Starts all members. When this returns, clients can connect; one of the members leads soon.
      */
     public EmbeddedCluster start() throws IOException {
-      ports = LoopbackPorts.free(2 * members);
+      ports = LoopbackPorts.reserve(2 * members);
       Path directory =
           folder.isPresent() ? folder.get() : Files.createTempDirectory("lodestone-cluster");
       EmbeddedCluster cluster = new EmbeddedCluster(this, directory);

@@ -1,5 +1,6 @@
 package io.lodestone.server;
 
+import io.lodestone.api.LoopbackPorts;
 import io.lodestone.ports.transport.ListenUrl;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.server.config.StoreConfig;
@@ -77,7 +78,7 @@ public final class EmbeddedStore implements AutoCloseable {
         StoreConfig config =
             config(
                 dataDir.or(() -> temporary).orElseThrow(),
-                port > 0 ? port : LoopbackPorts.free(1).get(0));
+                port > 0 ? port : LoopbackPorts.reserve(1).get(0));
         StoreServer server =
             listensToMembers() ? StoreServer.start(config) : StoreServer.startUnreachable(config);
         return new EmbeddedStore(server, temporary);

@@ -1,4 +1,4 @@
-package io.lodestone.sandbox;
+package io.lodestone.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,18 +8,18 @@ import java.net.ServerSocket;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-final class FreePortsTest {
+final class LoopbackPortsTest {
   @Test
-  void aPortIsNotOfferedAgainBeforeItsServerHasStarted() {
+  void aPortIsNotOfferedAgainBeforeItsServerHasStarted() throws IOException {
     // By chance alone, two such lists would share about seven ports.
-    List<Integer> first = FreePorts.take(400);
+    List<Integer> first = LoopbackPorts.reserve(400);
 
-    assertThat(FreePorts.take(400)).doesNotContainAnyElementsOf(first);
+    assertThat(LoopbackPorts.reserve(400)).doesNotContainAnyElementsOf(first);
   }
 
   @Test
   void aServerCanListenOnAPortAtOnce() throws IOException {
-    int port = FreePorts.take();
+    int port = LoopbackPorts.reserve(1).get(0);
 
     try (ServerSocket server = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
       assertThat(server.getLocalPort()).isEqualTo(port);
