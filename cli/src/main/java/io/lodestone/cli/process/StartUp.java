@@ -7,7 +7,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Sets up the process while the main thread builds the commands. The DNS settings make the JDK open
- * every jar in search of a logger, which takes a fifth of a short command's time.
+ * every jar in search of a logger, which takes a tenth of a short command's time.
  *
  * <p>SLF4J is left to the main thread: a logger that one thread gets while another starts SLF4J can
  * stay silent for good.
