@@ -1,5 +1,6 @@
 package io.lodestone.bench.migrate;
 
+import com.google.common.base.Stopwatch;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.bench.migrate.MovingWriters.Waits;
@@ -22,7 +23,11 @@ import java.util.concurrent.TimeUnit;
 final class CutoverBench {
   static final String STEPS = "fence, drain, seed, align, proof, handover, command ms";
 
-  private static final int WRITERS = 50;
+  private static final int LEAST_WRITERS = 50;
+
+  /** There are enough writers to keep the pace while a put takes 50 ms. */
+  private static final int WRITES_A_SECOND_OF_EACH = 20;
+
   private static final Duration STEADY = Duration.ofSeconds(3);
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -56,7 +61,7 @@ final class CutoverBench {
         "%d to %d members, %d writers, %,d writes a second, %,d keys of %d bytes%n",
         members,
         members,
-        WRITERS,
+        writers(perSecond),
         perSecond,
         SmallPuts.KEYS,
         SmallPuts.VALUE_BYTES);
@@ -83,6 +88,10 @@ final class CutoverBench {
         waits.get(waits.size() - 1));
   }
 
+  private static int writers(int perSecond) {
+    return Math.max(LEAST_WRITERS, perSecond / WRITES_A_SECOND_OF_EACH);
+  }
+
   private static PutRequest ballast(int number) {
     return PutRequest.newBuilder()
         .setKey(ByteString.copyFromUtf8("ballast/" + number))
@@ -104,20 +113,20 @@ final class CutoverBench {
       new Burst(source).put(SmallPuts.KEYS, SmallPuts::put);
       try (MovingWriters writers =
           new MovingWriters(
-                  source.endpoints(),
-                  newcomer.endpoints(),
-                  run.moved(),
-                  WRITERS,
-                  perSecond,
-                  SmallPuts::any)
-              .start()) {
+              source.endpoints(),
+              newcomer.endpoints(),
+              run.moved(),
+              writers(perSecond),
+              perSecond,
+              SmallPuts::any)) {
         long predicted = run.predictedMillis();
         run.start();
         run.awaitClose();
         long before = writers.acknowledged();
+        Stopwatch steady = Stopwatch.createStarted();
         TimeUnit.NANOSECONDS.sleep(STEADY.toNanos());
-        long rate = (writers.acknowledged() - before) / STEADY.toSeconds();
         run.open();
+        long rate = (writers.acknowledged() - before) * 1000 / steady.elapsed().toMillis();
         Waits waits = writers.awaitArrival(TIMEOUT);
         writers.stop();
         run.cutOver();

@@ -38,17 +38,18 @@ final class KubernetesBench {
       new Burst(source).put(objects.count(), objects::create);
       try (MovingWriters writers =
           new MovingWriters(
-                  source.endpoints(),
-                  newcomer.endpoints(),
-                  run.moved(),
-                  WRITERS,
-                  KubernetesObjects.UPDATES_PER_SECOND,
-                  objects::update)
-              .start()) {
+              source.endpoints(),
+              newcomer.endpoints(),
+              run.moved(),
+              WRITERS,
+              KubernetesObjects.UPDATES_PER_SECOND,
+              objects::update)) {
         run.start();
         run.awaitClose();
         run.cutOver();
-        print(objects, run, writers.awaitArrival(TIMEOUT));
+        Waits waits = writers.awaitArrival(TIMEOUT);
+        writers.stop();
+        print(objects, run, waits);
       }
     }
   }

@@ -1,67 +1,52 @@
 package io.lodestone.bench.migrate;
 
-import com.google.common.util.concurrent.Uninterruptibles;
-import io.grpc.ManagedChannel;
-import io.grpc.Status;
-import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.stub.StreamObserver;
-import io.lodestone.api.etcdserverpb.KVGrpc;
+import com.google.common.io.Closer;
 import io.lodestone.api.etcdserverpb.PutRequest;
-import io.lodestone.api.etcdserverpb.PutResponse;
-import io.lodestone.concurrent.Threads;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioSocketChannel;
+import io.lodestone.concurrent.BackgroundTask;
+import java.io.IOException;
+import java.nio.channels.Selector;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Clients that write at a steady pace, one request at a time each. One that the source refuses for
- * good waits until the clients may move, and sends the same request to the destination.
+ * Clients that write at a steady pace, one request at a time each. One that the source refuses
+ * waits until the clients may move, and sends the same request to the destination.
  *
- * <p>All run on one event loop, so that they leave the cores to what is measured. Thread-safe.
+ * <p>All run on one thread, and write HTTP/2 frames directly: grpc-java's client would take more of
+ * the shared cores than the source does. Thread-safe.
  */
 final class MovingWriters implements AutoCloseable {
-  private static final long DEADLINE_SECONDS = 10;
+  private static final long TICK_MILLIS = 1;
   private static final double NANOS_PER_MILLI = 1e6;
   private static final double NANOS_PER_SECOND = 1e9;
 
-  private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-
-  /** A task that the loop scheduled itself would make it spin for the last half millisecond. */
-  private final ScheduledExecutorService ticker =
-      Executors.newSingleThreadScheduledExecutor(Threads.daemons("writers-tick"));
-
-  private final List<ManagedChannel> source;
-  private final List<ManagedChannel> destination;
+  private final Closer closer = Closer.create();
+  private final Selector selector = closer.register(Selector.open());
   private final Path moved;
   private final Supplier<PutRequest> requests;
   private final double perSecond;
   private final List<Writer> writers;
   private final CountDownLatch arrived;
-  private final CountDownLatch ended;
   private final AtomicLong acknowledged = new AtomicLong();
   private final AcknowledgedWrites writes = new AcknowledgedWrites();
-  private volatile Optional<IllegalStateException> failure = Optional.empty();
+  private final BackgroundTask<Boolean> loop;
   private volatile boolean stopped;
 
   // Confined to the loop.
+  private final List<MemberPuts> members = new ArrayList<>();
   private final Deque<Writer> idle = new ArrayDeque<>();
   private final Deque<Writer> refused = new ArrayDeque<>();
-  private long tickNanos;
+  private long tickNanos = System.nanoTime();
   private double permits;
   private boolean open;
 
@@ -69,6 +54,8 @@ final class MovingWriters implements AutoCloseable {
   record Waits(double betweenAll, double slowest) {}
 
   /**
+   * Begins to write.
+   *
    * @param moved is there as soon as clients may move
    */
   MovingWriters(
@@ -77,32 +64,27 @@ final class MovingWriters implements AutoCloseable {
       Path moved,
       int count,
       double perSecond,
-      Supplier<PutRequest> requests) {
-    this.source = from.stream().map(this::channel).toList();
-    this.destination = to.stream().map(this::channel).toList();
+      Supplier<PutRequest> requests)
+      throws IOException {
+    List<MemberPuts> source = from.stream().map(this::member).toList();
+    List<MemberPuts> destination = to.stream().map(this::member).toList();
     this.moved = moved;
     this.requests = requests;
     this.perSecond = perSecond;
     this.arrived = new CountDownLatch(count);
-    this.ended = new CountDownLatch(count);
-    this.writers = IntStream.range(0, count).mapToObj(Writer::new).toList();
+    this.writers =
+        IntStream.range(0, count)
+            .mapToObj(n -> new Writer(source.get(n % from.size()), destination.get(n % to.size())))
+            .toList();
     idle.addAll(writers);
+    this.loop = BackgroundTask.start("writers", this::run);
   }
 
-  private ManagedChannel channel(String endpoint) {
-    return NettyChannelBuilder.forTarget(endpoint)
-        .usePlaintext()
-        .eventLoopGroup(loop)
-        .channelType(NioSocketChannel.class)
-        .directExecutor()
-        .build();
-  }
-
-  MovingWriters start() {
-    tickNanos = System.nanoTime();
-    var unused =
-        ticker.scheduleAtFixedRate(() -> loop.execute(this::tick), 0, 1, TimeUnit.MILLISECONDS);
-    return this;
+  private MemberPuts member(String endpoint) {
+    MemberPuts member = new MemberPuts(endpoint, selector);
+    closer.register(member::close);
+    members.add(member);
+    return member;
   }
 
   AcknowledgedWrites writes() {
@@ -113,84 +95,88 @@ final class MovingWriters implements AutoCloseable {
     return acknowledged.get();
   }
 
-  private void tick() {
+  private boolean run() throws IOException {
+    while (!Thread.currentThread().isInterrupted()
+        && (!stopped || idle.size() + refused.size() < writers.size())) {
+      if (!stopped) {
+        sendWhatIsDue();
+      }
+      for (MemberPuts member : members) {
+        member.flush();
+      }
+      selector.selectedKeys().clear();
+      selector.select(TICK_MILLIS);
+      for (MemberPuts member : members) {
+        member.read();
+      }
+    }
+    return true;
+  }
+
+  private void sendWhatIsDue() throws IOException {
     long now = System.nanoTime();
     permits = Math.min(writers.size(), permits + (now - tickNanos) * perSecond / NANOS_PER_SECOND);
     tickNanos = now;
     open = open || (!refused.isEmpty() && Files.exists(moved));
-    while ((open || stopped) && !refused.isEmpty()) {
-      refused.remove().move();
+    if (open) {
+      for (int left = refused.size(); left > 0; left--) {
+        refused.remove().move();
+      }
+    } else if (!refused.isEmpty()) {
+      boolean unused = refused.getLast().destination.connect(); // meanwhile
     }
-    while ((permits >= 1 || stopped) && !idle.isEmpty()) {
-      permits--;
+    for (; permits >= 1 && !idle.isEmpty(); permits--) {
       idle.remove().write(requests.get());
     }
   }
 
   /** One client. Confined to the loop, until it has arrived. */
-  private final class Writer implements StreamObserver<PutResponse> {
-    private final int number;
+  private final class Writer implements MemberPuts.Outcome {
+    private final MemberPuts source;
+    private final MemberPuts destination;
     private PutRequest put = PutRequest.getDefaultInstance();
     private boolean there;
     private long lastAtSource;
     private long firstAtDestination;
 
-    Writer(int number) {
-      this.number = number;
+    Writer(MemberPuts source, MemberPuts destination) {
+      this.source = source;
+      this.destination = destination;
     }
 
-    void move() {
+    void move() throws IOException {
       there = true;
       write(put);
     }
 
-    void write(PutRequest request) {
-      if (stopped) {
-        ended.countDown();
-        return;
-      }
+    void write(PutRequest request) throws IOException {
       put = request;
-      List<ManagedChannel> members = there ? destination : source;
-      KVGrpc.newStub(members.get(number % members.size()))
-          .withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS)
-          .put(put, this);
+      (there ? destination : source).put(put, this);
     }
 
     @Override
-    public void onNext(PutResponse response) {
+    public void acknowledged(long revision) {
       acknowledged.incrementAndGet();
-      try {
-        writes.add(response.getHeader().getRevision(), put.getKey());
-      } catch (IllegalStateException e) {
-        failure = Optional.of(e);
-      }
+      writes.add(revision, put.getKey());
       if (!there) {
         lastAtSource = System.nanoTime();
       } else if (firstAtDestination == 0) {
         firstAtDestination = System.nanoTime();
         arrived.countDown();
       }
-    }
-
-    @Override
-    public void onCompleted() {
       idle.add(this);
     }
 
     @Override
-    public void onError(Throwable cause) {
-      if (!there && Status.fromThrowable(cause).getCode() == Status.Code.DATA_LOSS) {
-        refused.add(this);
-        destination.get(number % destination.size()).getState(true); // connects meanwhile
-      } else {
-        loop.execute(() -> write(put));
-      }
+    public void refused() {
+      refused.add(this);
     }
   }
 
   /** Returns when every writer has an acknowledged write at the destination. */
   Waits awaitArrival(Duration timeout) throws InterruptedException {
     if (!arrived.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+      loop.throwIfFailed();
       throw new IllegalStateException(arrived.getCount() + " writers did not arrive");
     }
     long last = Long.MIN_VALUE;
@@ -204,23 +190,15 @@ final class MovingWriters implements AutoCloseable {
     return new Waits((first - last) / NANOS_PER_MILLI, slowest / NANOS_PER_MILLI);
   }
 
-  /** When this returns, nothing more is written. */
-  void stop() {
+  /** When this returns, nothing more is written. Fails if a revision was acknowledged twice. */
+  void stop() throws IOException, InterruptedException {
     stopped = true;
-    Uninterruptibles.awaitUninterruptibly(ended);
+    boolean unused = loop.result();
   }
 
-  /** Fails if a revision was acknowledged twice. */
   @Override
-  public void close() {
-    stopped = true;
-    ticker.shutdownNow();
-    source.forEach(ManagedChannel::shutdownNow);
-    destination.forEach(ManagedChannel::shutdownNow);
-    var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
-    failure.ifPresent(
-        twice -> {
-          throw twice;
-        });
+  public void close() throws IOException {
+    loop.close();
+    closer.close();
   }
 }

@@ -1,5 +1,6 @@
 package io.lodestone.server.warmup;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -57,6 +58,15 @@ public final class LeanConnection implements AutoCloseable {
   private long window = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
   private final Set<Integer> answered = new HashSet<>();
 
+  /** Is told what arrives, with the numbers that {@link #call} has returned. */
+  public interface Listener {
+    /** The {@code response} is valid until this returns. */
+    void answered(int call, ByteBuffer response) throws IOException;
+
+    /** A call that was not answered before its end has failed. */
+    void ended(int call, long latencyNanos) throws IOException;
+  }
+
   /** Connects, and attaches this object to its key in {@code selector}. */
   public LeanConnection(SocketAddress server, String method, Selector selector, int bufferBytes)
       throws IOException {
@@ -98,10 +108,13 @@ public final class LeanConnection implements AutoCloseable {
     return ByteBufUtil.getBytes(encoded);
   }
 
-  /** Queues a call for the next {@link #flush}. */
-  public void call(byte[] request) {
-    sentNanos.put(nextStream + 2 * unsent.size(), System.nanoTime());
+  /** Queues a call for the next {@link #flush}, and returns its number. */
+  @CanIgnoreReturnValue
+  public int call(byte[] request) {
+    int stream = nextStream + 2 * unsent.size();
+    sentNanos.put(stream, System.nanoTime());
     unsent.add(request);
+    return stream;
   }
 
   /** Sends as many queued calls as flow control and the socket accept. */
@@ -135,8 +148,30 @@ public final class LeanConnection implements AutoCloseable {
     return out.putInt(length << Byte.SIZE | type).put((byte) flags).putInt(stream);
   }
 
-  /** Reads what has arrived, and passes the latency of each completed call in nanoseconds. */
+  /**
+   * Reads what has arrived, and passes the latency of each completed call in nanoseconds. Fails if
+   * a call has.
+   */
   public void read(LongConsumer completed) throws IOException {
+    read(
+        new Listener() {
+          @Override
+          public void answered(int call, ByteBuffer response) {
+            answered.add(call);
+          }
+
+          @Override
+          public void ended(int call, long latencyNanos) throws IOException {
+            if (!answered.remove(call)) {
+              throw new IOException("a call has ended without a response");
+            }
+            completed.accept(latencyNanos);
+          }
+        });
+  }
+
+  /** Reads what has arrived. */
+  public void read(Listener listener) throws IOException {
     if (socket.read(in) < 0) {
       throw new EOFException("the server has closed the connection");
     }
@@ -147,19 +182,23 @@ public final class LeanConnection implements AutoCloseable {
       Http2Flags flags = new Http2Flags(in.get());
       int stream = in.getInt();
       int end = in.position() + (lengthAndType >>> Byte.SIZE);
-      received((byte) lengthAndType, flags, stream, completed);
-      in.position(end);
+      int limit = in.limit();
+      in.limit(end);
+      received((byte) lengthAndType, flags, stream, listener);
+      in.limit(limit).position(end);
     }
     in.compact();
   }
 
-  private void received(byte type, Http2Flags flags, int stream, LongConsumer completed)
+  private void received(byte type, Http2Flags flags, int stream, Listener listener)
       throws IOException {
     switch (type) {
-      case Http2FrameTypes.DATA -> answered.add(stream);
+      case Http2FrameTypes.DATA ->
+          listener.answered(
+              stream, in.position(in.position() + Math.min(MESSAGE_HEADER, in.remaining())));
       case Http2FrameTypes.HEADERS -> {
         if (flags.endOfStream()) {
-          complete(stream, completed);
+          listener.ended(stream, System.nanoTime() - sentNanos.remove(stream));
         }
       }
       case Http2FrameTypes.WINDOW_UPDATE -> window += stream == 0 ? in.getInt() : 0;
@@ -173,11 +212,9 @@ public final class LeanConnection implements AutoCloseable {
     }
   }
 
-  private void complete(int stream, LongConsumer completed) throws IOException {
-    if (!answered.remove(stream)) {
-      throw new IOException("a call has ended without a response");
-    }
-    completed.accept(System.nanoTime() - sentNanos.remove(stream));
+  /** Whether the selector has this connection among its selected keys. */
+  public boolean isSelected() {
+    return selection.selector().selectedKeys().contains(selection);
   }
 
   /** Whether every call is completed. */
