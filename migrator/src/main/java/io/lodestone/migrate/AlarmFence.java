@@ -30,7 +30,8 @@ final class AlarmFence implements Fence {
   @Override
   public void prepare() {
     named = OptionalLong.of(lowestMember());
-    Object unused = AlarmMember.parser(); // loaded before writers wait for the alarm's response
+    // Loads the code for the alarm's response before writers wait for it.
+    AlarmResponse unused = AlarmResponse.newBuilder().addAlarms(AlarmMember.newBuilder()).build();
     List<AlarmMember> left = corruptAlarms(cluster);
     if (!left.isEmpty()) {
       throw new LodestoneException(

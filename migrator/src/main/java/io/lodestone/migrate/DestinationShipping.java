@@ -20,6 +20,12 @@ final class DestinationShipping implements RunningDestination {
   /** Changes gather for so long, since each batch costs every member a request and a sync. */
   private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
+  /**
+   * If etcd applies more than 128 revisions at once, its watches fall behind for up to 100 ms.
+   * Writers would wait for that, since the running digests come from watches.
+   */
+  private static final int MOST_REVISIONS_IN_FENCE = 64;
+
   private final ShippingSink sink;
   private final LeaseKeepAlive keeper;
   private final MigrationStateTracker tracker;
@@ -38,12 +44,16 @@ final class DestinationShipping implements RunningDestination {
   @Override
   public void accept(StreamItem item) throws IOException, InterruptedException {
     sink.accept(item);
+    if (fenced && sink.revision() - settledRevision >= MOST_REVISIONS_IN_FENCE) {
+      settle();
+    }
   }
 
   @Override
   public void settle() throws InterruptedException {
     if (fenced) {
       sink.replicate();
+      settledRevision = sink.revision();
       return;
     }
     long begun = System.nanoTime();

@@ -3,6 +3,7 @@ package io.lodestone.migrate;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.concurrent.Threads;
+import io.lodestone.migrate.journal.Journal;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
@@ -39,6 +40,7 @@ final class FenceWarmUp {
       for (int round = 0; round < ROUNDS && !stopped; round++) {
         long unusedRevision = source.appliedRevision(source.endpoints().get(0));
         long unusedLeader = destination.leaderKnownTo(destination.endpoints().get(0));
+        Journal.warmUp();
         TimeUnit.MILLISECONDS.sleep(1);
       }
     } catch (LodestoneException e) {

@@ -118,21 +118,27 @@ public final class Journal implements AutoCloseable {
   /** Adds an entry that may be lost in a power loss, but not if the process dies. */
   public void note(Event event, Map<String, String> facts) throws IOException {
     JournalEntry entry = new JournalEntry(clock.instant(), event, facts);
-    ByteBuffer line = ByteBuffer.wrap(line(entry));
+    OptionalLong synced =
+        syncedBytes < channel.position() ? OptionalLong.of(syncedBytes) : OptionalLong.empty();
+    ByteBuffer line = ByteBuffer.wrap(line(entry, synced));
     while (line.hasRemaining()) {
       channel.write(line);
     }
     entries.add(entry);
   }
 
-  private byte[] line(JournalEntry entry) throws IOException {
+  /** Makes a line and drops it, so that the code is compiled. May be called from any thread. */
+  public static void warmUp() {
+    byte[] unused =
+        line(new JournalEntry(Instant.now(), Event.PROVED, Map.of("", "")), OptionalLong.of(0));
+  }
+
+  private static byte[] line(JournalEntry entry, OptionalLong synced) {
     Map<String, String> object = new LinkedHashMap<>();
     object.put("at", entry.at().toString());
     object.put("event", entry.event().name());
     object.putAll(entry.facts());
-    if (syncedBytes < channel.position()) {
-      object.put(SYNCED, Long.toString(syncedBytes));
-    }
+    synced.ifPresent(bytes -> object.put(SYNCED, Long.toString(bytes)));
     try {
       String json = JSON.writeValueAsString(object);
       String checksum = checksum(json.getBytes(StandardCharsets.UTF_8));

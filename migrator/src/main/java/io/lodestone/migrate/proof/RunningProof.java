@@ -100,7 +100,9 @@ public final class RunningProof implements AutoCloseable {
 
   @Override
   public void close() {
-    digests.forEach(MemberDigest::close);
+    for (MemberDigest digest : digests) {
+      digest.close();
+    }
     bulk.close();
   }
 }

@@ -57,10 +57,9 @@ public final class Handover {
     long deadline = System.nanoTime() + ATTEMPT.toNanos();
     do {
       // The first request mostly comes too early, and asking for the leader takes longer than one.
-      for (int request = 0; request < 2; request++) {
-        resigning.requestCampaign(heir);
-        TimeUnit.MILLISECONDS.sleep(CAMPAIGN_POLL_MILLIS);
-      }
+      resigning.requestCampaign(heir);
+      TimeUnit.MILLISECONDS.sleep(CAMPAIGN_POLL_MILLIS);
+      resigning.requestCampaign(heir);
       if (isElected()) {
         return true;
       }

@@ -1,6 +1,5 @@
 package io.lodestone.migrate.shipping;
 
-import com.google.common.collect.Lists;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.Member;
@@ -209,10 +208,9 @@ public final class Leader implements AutoCloseable {
     state.withholdCommits();
     // The heir comes last, so that the others know of the removals when it asks for their votes.
     List<Message> appends = state.lastAppends(removals);
-    for (Message append : Lists.reverse(appends)) {
-      boolean unused = network.delivers(append);
+    for (int member = appends.size() - 1; member >= 0; member--) {
+      boolean unused = network.delivers(appends.get(member));
     }
-    network.stop(); // only now, since ending threads would delay the posts
     return appends.get(0).getTo();
   }
 

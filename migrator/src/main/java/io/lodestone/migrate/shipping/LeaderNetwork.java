@@ -101,16 +101,9 @@ final class LeaderNetwork implements AutoCloseable {
     }
   }
 
-  /** Ends the threads. Until {@link #close}, messages can still be posted by {@link #delivers}. */
-  void stop() {
-    for (Thread thread : threads) {
-      thread.interrupt();
-    }
-  }
-
   @Override
   public void close() {
-    stop();
+    threads.forEach(Thread::interrupt);
     links.values().forEach(FollowerLink::close);
     client.close();
   }

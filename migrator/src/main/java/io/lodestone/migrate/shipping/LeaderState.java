@@ -161,7 +161,7 @@ final class LeaderState {
   /** Waits until a message for {@code member} is due, and returns it. */
   synchronized Message nextMessage(long member) throws InterruptedException {
     Follower follower = follower(member);
-    while (follower.readAnswers.isEmpty() && nanosUntilDue(follower) > 0) {
+    while (nanosUntilDue(follower) > 0) {
       TimeUnit.NANOSECONDS.timedWait(this, nanosUntilDue(follower));
     }
     return follower.readAnswers.isEmpty() ? nextAppend(member) : follower.readAnswers.remove();
@@ -170,6 +170,9 @@ final class LeaderState {
   private long nanosUntilDue(Follower follower) {
     if (resigned) {
       return Long.MAX_VALUE;
+    }
+    if (!follower.readAnswers.isEmpty()) {
+      return 0;
     }
     long idle = System.nanoTime() - follower.sentNanos;
     if (!leading) {
@@ -222,7 +225,8 @@ final class LeaderState {
    * A message for each follower that brings the {@code last} entries and commits them. A member
    * then syncs the commit before it applies them. From 3.6 on, one that lost the commit of the
    * placeholders' removal in a crash would refuse them, and still need their votes. So {@link
-   * #nextMessage} sends no more appends: they would bring the entries without their commit.
+   * #nextMessage} sends nothing more: an append would bring the entries without their commit, and
+   * the answer to a read could be older than the next leader's writes.
    */
   synchronized List<Message> lastAppends(List<Entry> last) {
     resigned = true;

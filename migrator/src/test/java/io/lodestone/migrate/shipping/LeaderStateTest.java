@@ -88,6 +88,18 @@ final class LeaderStateTest {
   }
 
   @Test
+  void aLeaderThatHasResignedAnswersNoRead() {
+    state.receive(from(1, MessageType.MsgReadIndex).build());
+    List<Message> unused = state.lastAppends(List.of(COMPACTION));
+    state.receive(from(2, MessageType.MsgReadIndex).build());
+
+    for (long member : List.of(1L, 2L)) {
+      Thread.currentThread().interrupt(); // ends the wait for a message
+      assertThatThrownBy(() -> state.nextMessage(member)).isInstanceOf(InterruptedException.class);
+    }
+  }
+
+  @Test
   void whatAFollowerRejectsIsSentAgainInItsHigherTerm() throws Exception {
     Message first = state.nextMessage(1);
     state.receive(from(1, MessageType.MsgAppResp).setTerm(30).setIndex(5).setReject(true).build());
