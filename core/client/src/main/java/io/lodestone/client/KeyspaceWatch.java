@@ -1,8 +1,10 @@
 package io.lodestone.client;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.CallOptions;
 import io.grpc.ClientInterceptors;
+import io.grpc.KnownLength;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.MetadataUtils;
@@ -120,7 +122,8 @@ public final class KeyspaceWatch implements AutoCloseable {
                     watch.toBuilder(watch.getRequestMarshaller(), new Bytes()).build(),
                     CallOptions.DEFAULT.withMaxInboundMessageSize(
                         fragments ? Integer.MAX_VALUE : LARGEST_UNFRAGMENTED)),
-            fragments ? PREFETCH : UNFRAGMENTED_PREFETCH);
+            fragments ? PREFETCH : UNFRAGMENTED_PREFETCH,
+            ByteString::size);
     WatchCreateRequest.Builder create =
         WatchCreateRequest.newBuilder()
             .setKey(range.start())
@@ -163,7 +166,7 @@ public final class KeyspaceWatch implements AutoCloseable {
           null);
     }
     if (response.isPresent()) {
-      connection.identity().check(response.get(), endpoint);
+      connection.identity().check(response.get().getHeader(), endpoint);
       if (response.get().getCanceled()
           && !response.get().getCreated()
           && response.get().getCompactRevision() == 0) {
@@ -216,7 +219,10 @@ public final class KeyspaceWatch implements AutoCloseable {
     @Override
     public ByteString parse(InputStream message) {
       try {
-        return ByteString.readFrom(message);
+        // A small message is read into one array, which is decoded faster than several.
+        return message instanceof KnownLength && message.available() < DECODED_AT_ONCE
+            ? UnsafeByteOperations.unsafeWrap(message.readNBytes(message.available()))
+            : ByteString.readFrom(message);
       } catch (IOException e) {
         throw new UncheckedIOException("a message that has arrived cannot be read", e);
       }
