@@ -18,6 +18,10 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class SourceFollowing implements AutoCloseable {
   private static final int USER_COPIES = 5;
+  private static final Duration SMALL_DIGEST_LAG = Duration.ofMillis(30);
+
+  /** Over a long distance, the digests' lag never becomes small. */
+  private static final int DIGEST_ROUNDS = 20;
 
   private final MigrationContext migration;
   private final MigrationStateTracker tracker;
@@ -107,8 +111,22 @@ final class SourceFollowing implements AutoCloseable {
       replication.closeUp();
     } while (!verification.hasSeen(target));
     replication.carry(Duration.ZERO);
-    long afterBurst = destination.revision();
-    replication.followUntil(() -> verification.hasSeen(afterBurst));
+    for (int round = 0; round < DIGEST_ROUNDS; round++) {
+      if (digestLag().compareTo(SMALL_DIGEST_LAG) < 0) {
+        return;
+      }
+    }
+  }
+
+  /**
+   * Follows until the digests have what the destination has now, and returns how long that took. If
+   * it was long, a fast source has left them far behind again.
+   */
+  private Duration digestLag() throws IOException, InterruptedException {
+    long begun = System.nanoTime();
+    long target = destination.revision();
+    replication.followUntil(() -> verification.hasSeen(target));
+    return Duration.ofNanos(System.nanoTime() - begun);
   }
 
   /** Returns whether there was anything to copy. */
