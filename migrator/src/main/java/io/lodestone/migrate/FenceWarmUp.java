@@ -10,8 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the reads that writers will wait for in advance, so that their code is loaded and compiled
- * by then. Following a cluster needs few single requests, and uncompiled each takes milliseconds.
+ * Makes the reads and journal lines that writers will wait for in advance, so that their code is
+ * loaded and compiled by then. Following a cluster needs few single requests, and uncompiled each
+ * takes milliseconds.
  */
 @NullMarked
 final class FenceWarmUp {

@@ -34,7 +34,8 @@ public final class KeyspaceWatch implements AutoCloseable {
       Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
   /**
-   * The number of responses that may wait. They have at most 2 MiB, except for single large events.
+   * The number of responses that may wait besides small ones. They have at most 2 MiB, except for
+   * single large events.
    */
   private static final int PREFETCH = 8;
 
