@@ -58,14 +58,19 @@ final class Cutover {
       return;
     }
     long graceEnd = System.nanoTime() + options.leaseGrace().toNanos();
+    awaitTick(); // The clients' first requests should not compete with the comparison's snapshots.
     try (LateComparison comparison = LateComparison.start(migration)) {
       await(graceEnd);
       destination.releaseLeases();
       while (!comparison.isDone()) {
-        await(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS));
+        awaitTick();
       }
       comparison.finish();
     }
+  }
+
+  private void awaitTick() throws IOException, InterruptedException {
+    await(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS));
   }
 
   private void await(long end) throws IOException, InterruptedException {

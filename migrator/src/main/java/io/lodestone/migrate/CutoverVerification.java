@@ -81,7 +81,8 @@ final class CutoverVerification implements AutoCloseable {
     return proof.bulk();
   }
 
-  private boolean isRunning() {
+  /** Whether running digests can prove the cutover. */
+  boolean isRunning() {
     return running.filter(RunningProof::isUnbroken).isPresent()
         && generation == receiver.generation();
   }

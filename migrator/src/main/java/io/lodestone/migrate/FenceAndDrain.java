@@ -1,12 +1,14 @@
 package io.lodestone.migrate;
 
 import com.google.common.base.Throwables;
+import io.lodestone.concurrent.BackgroundTask;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.journal.Phase;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -43,11 +45,14 @@ final class FenceAndDrain {
     return last;
   }
 
-  /**
-   * Waits until the source refuses writes; forever if that fails. May be called from any thread.
-   */
-  void awaitFence() throws InterruptedException {
-    raised.await();
+  /** Makes {@code call} as soon as the source refuses writes; never if that fails. */
+  <T> BackgroundTask<T> onceFenced(String threadName, Callable<T> call) {
+    return BackgroundTask.start(
+        threadName,
+        () -> {
+          raised.await();
+          return call.call();
+        });
   }
 
   /**

@@ -4,6 +4,8 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.migrate.journal.Journal;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
@@ -18,8 +20,11 @@ import org.slf4j.LoggerFactory;
 final class FenceWarmUp {
   private static final Logger LOG = LoggerFactory.getLogger(FenceWarmUp.class);
 
-  /** Java compiles a method after 200 calls. */
+  /** Java compiles a method after 256 calls, or later while its compilers are busy. */
   private static final int ROUNDS = 400;
+
+  private static final int LINES_EACH_ROUND = 4;
+  private static final Duration LONGEST_WAIT = Duration.ofSeconds(5);
 
   private final EtcdConnection source;
   private final EtcdConnection destination;
@@ -41,7 +46,9 @@ final class FenceWarmUp {
       for (int round = 0; round < ROUNDS && !stopped; round++) {
         long unusedRevision = source.appliedRevision(source.endpoints().get(0));
         long unusedLeader = destination.leaderKnownTo(destination.endpoints().get(0));
-        Journal.warmUp();
+        for (int line = 0; line < LINES_EACH_ROUND; line++) {
+          Journal.warmUp();
+        }
         TimeUnit.MILLISECONDS.sleep(1);
       }
     } catch (LodestoneException e) {
@@ -49,6 +56,18 @@ final class FenceWarmUp {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /**
+   * Follows the source until the warm-up has ended and the compilers are idle, for a few seconds at
+   * most. A compiler would take a core from the cutover.
+   */
+  void await(CatchUpReplication replication) throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + LONGEST_WAIT.toNanos();
+    CompilerActivity compilers = CompilerActivity.watch();
+    LOG.atDebug().log("waiting until the cutover's code is compiled");
+    replication.followUntil(
+        () -> (compilers.isIdle() && !thread.isAlive()) || System.nanoTime() - deadline > 0);
   }
 
   /** Makes no further requests. */

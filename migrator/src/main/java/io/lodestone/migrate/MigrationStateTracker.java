@@ -6,8 +6,10 @@ import io.lodestone.migrate.journal.Phase;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Keeps the current phase of a migration: writes the journal, calls the listener, and handles
@@ -15,6 +17,10 @@ import org.slf4j.LoggerFactory;
  */
 final class MigrationStateTracker {
   private static final Logger log = LoggerFactory.getLogger(MigrationStateTracker.class);
+
+  /** These mostly take little longer than a log line, for which writers would wait. */
+  private static final Set<Phase> BRIEF =
+      Set.of(Phase.DRAIN, Phase.ALIGN, Phase.CONSISTENCY_CHECK, Phase.HANDOVER);
 
   private final Journal journal;
   private final MigrationDirectory directory;
@@ -45,7 +51,9 @@ final class MigrationStateTracker {
     } else {
       journal.note(Event.ENTERED, facts);
     }
-    log.atInfo().addKeyValue("phase", next).log("starting a phase");
+    log.atLevel(BRIEF.contains(next) ? Level.DEBUG : Level.INFO)
+        .addKeyValue("phase", next)
+        .log("starting a phase");
     listener.entered(next);
   }
 

@@ -1,13 +1,17 @@
 package io.lodestone.migrate;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.api.LeaseId;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.client.CompactionProbe;
+import io.lodestone.client.EtcdConnection;
 import io.lodestone.concurrent.BackgroundTask;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.revisions.RevisionStream;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.NullMarked;
 
@@ -74,15 +78,15 @@ final class SourceFollowing implements AutoCloseable {
   /** Asks for the source's leases and compaction while its last revisions are on their way. */
   private long fenceAndAlign() throws IOException, InterruptedException {
     FenceAndDrain fencing = new FenceAndDrain(migration.fence(), replication, tracker);
-    long compacted = destination.compactRevision();
-    Callable<LeasesAndCompaction> asking =
-        () -> {
-          fencing.awaitFence();
-          return LeasesAndCompaction.of(migration.source(), compacted);
-        };
-    try (BackgroundTask<LeasesAndCompaction> state = BackgroundTask.start("migrate-ask", asking)) {
+    EtcdConnection source = migration.source();
+    long known = destination.compactRevision();
+    try (BackgroundTask<Set<LeaseId>> leases =
+            fencing.onceFenced("migrate-leases", source::leasesOfLastMember);
+        BackgroundTask<Long> compacted =
+            fencing.onceFenced(
+                "migrate-compaction", () -> new CompactionProbe(source).compactRevision(known))) {
       long last = fencing.run();
-      verification.align(state.result());
+      verification.align(new LeasesAndCompaction(leases.result(), compacted.result()));
       return last;
     }
   }
@@ -91,6 +95,10 @@ final class SourceFollowing implements AutoCloseable {
     migration.fence().prepare();
     copyUsers();
     verification.rehearse(replication);
+    if (verification.isRunning()) { // HashKV behind the fence takes longer than cold code does
+      destination.hurry();
+      warmUp.await(replication);
+    }
     if (copyUsers()) {
       verification.rehearse(replication);
     }

@@ -16,7 +16,7 @@ final class WaitEstimate {
   private static final int SAMPLES = 9;
   private static final double FIXED_MILLIS = 30;
   private static final double COMMITS_BY_API = 6;
-  private static final double COMMITS_BY_LOG = 5;
+  private static final double COMMITS_BY_LOG = 3;
   private static final double HASH_MILLIS_PER_MIB = 0.7;
   private static final double START_MILLIS = 1000;
   private static final double START_MILLIS_PER_MIB = 2;

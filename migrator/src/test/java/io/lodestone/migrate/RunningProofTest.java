@@ -3,7 +3,13 @@ package io.lodestone.migrate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lodestone.api.LeaseId;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.etcdserverpb.AuthGrpc;
+import io.lodestone.api.etcdserverpb.AuthRoleAddRequest;
+import io.lodestone.api.etcdserverpb.LeaseGrantRequest;
+import io.lodestone.api.etcdserverpb.LeaseGrpc;
+import io.lodestone.client.CompactionProbe;
 import io.lodestone.migrate.journal.JournalEntry;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.migrate.proof.RunningProof;
@@ -19,6 +25,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -156,6 +163,39 @@ final class RunningProofTest {
         .hasMessageContaining("after it was fenced");
     writer.stop();
     move.assertSourceTakesWrites();
+  }
+
+  @Test
+  void aRoleThatIsAddedBehindTheFenceArrivesWithTheNextCutover() throws Exception {
+    AuthRoleAddRequest role = AuthRoleAddRequest.newBuilder().setName("late").build();
+    at(Phase.ALIGN, () -> move.old.write(AuthGrpc.getRoleAddMethod(), role));
+    askForCutover();
+    assertThat(Move.failure(run)).hasMessageContaining("users or roles changed");
+    writer.stop();
+    move.assertSourceTakesWrites();
+
+    move.onPhase(phase -> {}).migration(true).run();
+
+    assertThat(move.destination().etcdctl("role", "list")).contains("late");
+    writer.assertAllAt(move.fresh());
+  }
+
+  @Test
+  void leasesAndACompactionJustBeforeTheFenceArrive() throws Exception {
+    LeaseGrantRequest lease = LeaseGrantRequest.newBuilder().setID(7).setTTL(600).build();
+    AtomicLong compacted = new AtomicLong();
+    at(
+        Phase.FENCE,
+        () -> {
+          move.old.write(LeaseGrpc.getLeaseGrantMethod(), lease);
+          compacted.set(move.fresh().revision() - 1);
+          move.old.compact(compacted.get());
+        });
+    askForCutover();
+    run.join();
+
+    assertThat(move.fresh().leases()).containsExactly(new LeaseId(7));
+    assertThat(new CompactionProbe(move.fresh()).compactRevision()).isEqualTo(compacted.get());
   }
 
   @Test

@@ -38,6 +38,7 @@ public final class Leader implements AutoCloseable {
   private static final Duration REFUSAL = Duration.ofSeconds(5);
 
   private final Placeholders cluster;
+  private final Map<Long, String> followers;
   private final TlsOptions tls;
   private final Journal journal;
   private final TermHistory terms;
@@ -61,10 +62,11 @@ public final class Leader implements AutoCloseable {
       Duration timeout,
       Runnable checkpoint) {
     this.cluster = cluster;
+    this.followers = cluster.followers();
     this.tls = tls;
     this.journal = journal;
     this.terms = new TermHistory(journal, cluster.seedPosition());
-    this.state = new LeaderState(cluster.leader(), cluster.followers().keySet());
+    this.state = new LeaderState(cluster.leader(), followers.keySet());
     this.network = new LeaderNetwork(cluster, tls, state);
     this.timeout = timeout;
     this.checkpoint = checkpoint;
@@ -146,7 +148,7 @@ public final class Leader implements AutoCloseable {
     io.lodestone.api.raftpb.Snapshot snapshot =
         new NewClusterLog(cluster.seeded().clusterId(), members)
             .raftSnapshot(index, position.term());
-    for (long member : cluster.followers().keySet()) {
+    for (long member : followers.keySet()) {
       checkpoint.run();
       send(state.message(MessageType.MsgSnap, member).setSnapshot(snapshot).build(), file);
     }
@@ -177,7 +179,7 @@ public final class Leader implements AutoCloseable {
    */
   private List<Member> announcedMembers() throws InterruptedException {
     Map<List<String>, Member> announced = new HashMap<>();
-    for (long member : cluster.followers().keySet()) {
+    for (long member : followers.keySet()) {
       try {
         network.link(member).members().stream()
             .filter(known -> known.getClientURLsCount() > 0)
@@ -228,7 +230,7 @@ public final class Leader implements AutoCloseable {
   }
 
   boolean isFollower(long member) {
-    return cluster.followers().containsKey(member);
+    return followers.containsKey(member);
   }
 
   Duration timeout() {
@@ -278,7 +280,7 @@ public final class Leader implements AutoCloseable {
   }
 
   private String url(long member) {
-    return Objects.requireNonNull(cluster.followers().get(member));
+    return Objects.requireNonNull(followers.get(member));
   }
 
   static LodestoneException failure(String message) {
