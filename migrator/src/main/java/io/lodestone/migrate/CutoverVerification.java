@@ -57,7 +57,7 @@ final class CutoverVerification implements AutoCloseable {
               ? migration.comparison().keysIfComparableAt(receiver.revision())
               : compareBulk(replication);
       found.ifPresent(CutoverVerification::requireEqual);
-      if (found.isPresent() && (inFence || isRunning())) {
+      if (found.isPresent() && (inFence || hasRunningDigests())) {
         long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
         tracker
             .journal()
@@ -82,14 +82,14 @@ final class CutoverVerification implements AutoCloseable {
   }
 
   /** Whether running digests can prove the cutover. */
-  boolean isRunning() {
+  boolean hasRunningDigests() {
     return running.filter(RunningProof::isUnbroken).isPresent()
         && generation == receiver.generation();
   }
 
   /** Whether the running digests, if there are any, have come up to {@code revision}. */
   boolean hasSeen(long revision) {
-    return !isRunning() || running.orElseThrow().reached() >= revision;
+    return !hasRunningDigests() || running.orElseThrow().reached() >= revision;
   }
 
   /** Fails, with {@code hint}, if users or roles are not those of the source. */
@@ -121,7 +121,7 @@ final class CutoverVerification implements AutoCloseable {
   }
 
   private void compare(long last) throws IOException, InterruptedException {
-    if (isRunning() && running.orElseThrow().agreesAt(last)) {
+    if (hasRunningDigests() && running.orElseThrow().agreesAt(last)) {
       requireStandstill(last);
       String members = Integer.toString(running.orElseThrow().members());
       tracker.journal().note(Event.PROVED, Map.of("proof", RunningProof.NAME, "members", members));

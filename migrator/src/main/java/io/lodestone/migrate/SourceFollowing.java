@@ -95,7 +95,8 @@ final class SourceFollowing implements AutoCloseable {
     migration.fence().prepare();
     copyUsers();
     verification.rehearse(replication);
-    if (verification.isRunning()) { // HashKV behind the fence takes longer than cold code does
+    // Without digests, writers wait for HashKV, beside which uncompiled code matters little.
+    if (verification.hasRunningDigests()) {
       destination.hurry();
       warmUp.await(replication);
     }
