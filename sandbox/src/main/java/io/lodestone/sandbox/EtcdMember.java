@@ -97,6 +97,11 @@ public final class EtcdMember implements AutoCloseable {
     return process != null && process.isAlive();
   }
 
+  /** The id of the running process. */
+  public long pid() {
+    return process.pid();
+  }
+
   /** Ends the process by SIGKILL. */
   public void kill() {
     process.kill();

@@ -62,6 +62,11 @@ final class OrderedTxnWriter {
         }
         throw diverged(revision, found);
       } catch (LodestoneException e) {
+        // etcd can apply the request that reaches its quota and still answer with an error.
+        // Its NOSPACE alarm then stops the next one.
+        if (isOverQuota(e) && isThere(revision, last)) {
+          return;
+        }
         if (!UnavailableException.isAbsence(e)) {
           throw explained(revision, e);
         }
@@ -103,7 +108,7 @@ final class OrderedTxnWriter {
     leader = Optional.empty();
   }
 
-  /** Whether an attempt whose response was lost has been applied. */
+  /** Whether an attempt without a successful response has been applied. */
   private boolean isThere(long revision, long last) throws InterruptedException {
     long reached = calls.insist(destination::revision);
     if (reached < revision - 1 || reached > last) {
@@ -145,7 +150,7 @@ final class OrderedTxnWriter {
       return failure;
     }
     String what = "revision " + revision + " cannot be replayed: ";
-    if (failure instanceof StoreException refused && refused.code() == ErrorCode.NO_SPACE) {
+    if (isOverQuota(failure)) {
       return new LodestoneException(
               what + direction.target() + "'s quota is reached",
               "start its members with a larger --quota-backend-bytes, " + direction.afterQuota(),
@@ -165,6 +170,10 @@ final class OrderedTxnWriter {
           failure);
     }
     return failure;
+  }
+
+  private static boolean isOverQuota(LodestoneException failure) {
+    return failure instanceof StoreException refused && refused.code() == ErrorCode.NO_SPACE;
   }
 
   private static boolean isTooLarge(LodestoneException failure) {

@@ -6,11 +6,15 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.etcdserverpb.HashKVResponse;
+import io.lodestone.api.etcdserverpb.HashRequest;
+import io.lodestone.api.etcdserverpb.HashResponse;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.LeaseGrpc;
 import io.lodestone.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.lodestone.api.etcdserverpb.LeaseTimeToLiveResponse;
+import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
 import io.lodestone.api.etcdserverpb.PutRequest;
+import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
@@ -19,15 +23,22 @@ import io.lodestone.revisions.RowScan;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.digest.HashKv;
 import io.lodestone.sandbox.EtcdCluster;
+import io.lodestone.sandbox.ProgramRunner;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 
 /** A stock cluster that is replayed into. */
 final class Destination implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  private static final String PENDING = "etcd_server_proposals_pending";
 
   final EtcdCluster etcd;
   final EtcdConnection connection;
@@ -70,6 +81,31 @@ final class Destination implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /**
+   * Pauses the follower of two members until the leader has a proposal from {@code request}, and
+   * makes the leader write its database before it can apply that proposal.
+   */
+  <T> T flushingBeforeApply(Callable<T> request) throws Exception {
+    StatusResponse first = connection.status(connection.endpoints().get(0));
+    int leaderIndex = first.getLeader() == first.getHeader().getMemberId() ? 0 : 1;
+    Endpoint leader = connection.endpoints().get(leaderIndex);
+    String follower = Long.toString(etcd.member(1 - leaderIndex).pid());
+    FutureTask<T> result = new FutureTask<>(request);
+    ProgramRunner.run(List.of("kill", "-STOP", follower));
+    try {
+      new Thread(result, "request").start();
+      await()
+          .atMost(TIMEOUT)
+          .pollInterval(Duration.ofMillis(10))
+          .until(() -> connection.metrics().sums(leader, Set.of(PENDING)).get(PENDING) > 0);
+      HashResponse unused =
+          connection.ask(leader, MaintenanceGrpc.getHashMethod(), HashRequest.getDefaultInstance());
+    } finally {
+      ProgramRunner.run(List.of("kill", "-CONT", follower));
+    }
+    return result.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
   LeaseTimeToLiveResponse timeToLive(LeaseId lease) {

@@ -355,6 +355,30 @@ final class RevisionReplaySinkTest {
   }
 
   @Test
+  void aRevisionThatIsAppliedAboveTheQuotaCountsAsReplayed() throws Exception {
+    MadeHistory history = new MadeHistory();
+    ByteString big = ByteString.copyFrom(new byte[1 << 20]);
+    EtcdCluster.Plan plan =
+        EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("etcd"))
+            .members(2)
+            .flags("--quota-backend-bytes=2000000", "--backend-batch-interval=1h");
+    try (Destination destination = new Destination(plan.start());
+        RevisionReplaySink sink = destination.sink()) {
+      Destination.replay(sink, history.put("below", big, 0).commit());
+      List<StreamItem> above = history.put("above", big, 0).commit();
+
+      long replayed = destination.flushingBeforeApply(() -> Destination.replay(sink, above));
+
+      assertThat(replayed).isEqualTo(3);
+      assertThat(destination.etcd.etcdctl("alarm", "list")).contains("NOSPACE");
+      List<StreamItem> next = history.put("next", ByteString.EMPTY, 0).commit();
+      assertThatThrownBy(() -> Destination.replay(sink, next))
+          .hasMessage("revision 4 cannot be replayed: the destination's quota is reached");
+      destination.assertHash(history.rows(), -1, 3);
+    }
+  }
+
+  @Test
   void leasesLiveAsLongAsTheSourcesDo() throws Exception {
     MadeHistory history = new MadeHistory();
     try (Destination destination = fresh("3.5");
