@@ -222,17 +222,20 @@ final class CatchUpReplication {
     }
   }
 
+  /** Whether the lag grows and is more than a second's writes. A smaller lag comes and goes. */
+  static boolean isFallingBehind(long lag, double writtenPerSecond, double replayedPerSecond) {
+    return lag > Math.max(CLOSE, writtenPerSecond) && writtenPerSecond > replayedPerSecond;
+  }
+
   /** Warns early if the source is too fast for the destination to follow. */
   private void judge() {
-    long written = last.source() - windowStart.source();
-    long replayed = last.destination() - windowStart.destination();
-    fallingBehind = !isClose() && written > replayed;
+    double written = last.perSecond(last.source() - windowStart.source(), windowStart);
+    double replayed = last.perSecond(last.destination() - windowStart.destination(), windowStart);
+    fallingBehind = isFallingBehind(last.lag(), written, replayed);
     windowsBehind = fallingBehind ? windowsBehind + 1 : 0;
     if (fallingBehind) {
       SourceTooFastException outrun =
-          new SourceTooFastException(
-              Math.round(last.perSecond(written, windowStart)),
-              Math.round(last.perSecond(replayed, windowStart)));
+          new SourceTooFastException(Math.round(written), Math.round(replayed));
       if (endsWhenOutrun && windowsBehind >= OUTRUN_WINDOWS) {
         throw outrun;
       }
