@@ -201,6 +201,12 @@ public final class LeanConnection implements AutoCloseable {
           listener.ended(stream, System.nanoTime() - sentNanos.remove(stream));
         }
       }
+      case Http2FrameTypes.RST_STREAM -> {
+        // A server may reset a stream after its complete response (RFC 9113, 8.1), and etcd does.
+        if (sentNanos.containsKey(stream)) {
+          throw new IOException("the server has reset a call with error code " + in.getInt());
+        }
+      }
       case Http2FrameTypes.WINDOW_UPDATE -> window += stream == 0 ? in.getInt() : 0;
       case Http2FrameTypes.SETTINGS -> {
         if (!flags.ack()) {
