@@ -19,7 +19,7 @@ final class UnixEndpointTest {
   @TempDir Path folder;
 
   @Test
-  void ctlBackupInspectAndTheProxyTakeASocket() throws Exception {
+  void ctlBackupInspectProxyAndGatewayTakeASocket() throws Exception {
     String socket = "unix://" + folder.resolve("store.sock");
     String endpoints = "--endpoints=" + socket;
     String repository = "--repository=" + folder.resolve("backup");
@@ -36,8 +36,16 @@ final class UnixEndpointTest {
             "--advertise-client-urls=" + socket);
     ChildProcess proxy =
         Cli.start(folder.resolve("proxy.log"), "proxy", endpoints, "--listen-addr=" + proxied);
+    String forwarded = "127.0.0.1:" + FreePorts.take();
+    ChildProcess gateway =
+        Cli.start(
+            folder.resolve("gateway.log"),
+            "gateway",
+            endpoints + ",unix://" + folder.resolve("absent.sock"),
+            "--listen-addr=" + forwarded);
     try (store;
-        proxy) {
+        proxy;
+        gateway) {
       await()
           .atMost(Duration.ofMinutes(1))
           .until(
@@ -48,6 +56,12 @@ final class UnixEndpointTest {
       Cli.run("backup", "snapshot", endpoints, repository).succeeded();
       assertThat(Cli.run("backup", "get", "key", repository).succeeded().out()).contains("through");
       assertThat(Cli.run("inspect", endpoints).out()).contains("revision");
+
+      await().atMost(Duration.ofMinutes(1)).until(() -> gateway.output().contains(forwarded));
+      // The second connection goes to the absent socket first.
+      assertThat(ctl("put", "key", "forwarded", "--endpoints=" + forwarded)).contains("OK");
+      assertThat(ctl("get", "key", "--endpoints=" + forwarded)).contains("forwarded");
+      assertThat(gateway.output()).contains("a member is unreachable", "absent.sock");
     }
   }
 

@@ -1,6 +1,5 @@
 package io.lodestone.cli.proxy;
 
-import io.lodestone.api.LodestoneException;
 import io.lodestone.cli.option.CommaList;
 import io.lodestone.cli.option.EtcdctlVariables;
 import io.lodestone.cli.option.UsageErrors;
@@ -11,6 +10,8 @@ import io.lodestone.server.gateway.TcpGateway;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.settings.ListenAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -118,7 +119,7 @@ public final class GatewayCommand implements Callable<Integer> {
       throw new ParameterException(
           command.commandLine(), "Missing required option: '--endpoints=HOST:PORT'");
     }
-    List<InetSocketAddress> members =
+    List<SocketAddress> members =
         UsageErrors.in(
             "--endpoints",
             () -> named.stream().map(Endpoint::parse).map(GatewayCommand::address).toList());
@@ -139,12 +140,10 @@ public final class GatewayCommand implements Callable<Integer> {
     }
   }
 
-  private static InetSocketAddress address(Endpoint member) {
-    if (member.socket().isPresent()) {
-      throw new LodestoneException(
-          "the gateway forwards only to TCP ports, and " + member + " is a Unix socket",
-          "use the gRPC proxy instead");
-    }
-    return InetSocketAddress.createUnresolved(member.host(), member.port());
+  private static SocketAddress address(Endpoint member) {
+    return member
+        .socket()
+        .<SocketAddress>map(UnixDomainSocketAddress::of)
+        .orElseGet(() -> InetSocketAddress.createUnresolved(member.host(), member.port()));
   }
 }

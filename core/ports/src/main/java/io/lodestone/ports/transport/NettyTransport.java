@@ -1,14 +1,20 @@
 package io.lodestone.ports.transport;
 
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollDomainSocketChannel;
 import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
@@ -29,7 +35,8 @@ public enum NettyTransport {
   EPOLL(
       EpollServerSocketChannel.class,
       EpollServerDomainSocketChannel.class,
-      EpollSocketChannel.class) {
+      EpollSocketChannel.class,
+      EpollDomainSocketChannel.class) {
     @Override
     EventLoopGroup loops(int threads, ThreadFactory factory) {
       return new EpollEventLoopGroup(threads, factory);
@@ -42,7 +49,11 @@ public enum NettyTransport {
   },
 
   /** Uses Java's own sockets, which are available everywhere. */
-  NIO(NioServerSocketChannel.class, NioServerDomainSocketChannel.class, NioSocketChannel.class) {
+  NIO(
+      NioServerSocketChannel.class,
+      NioServerDomainSocketChannel.class,
+      NioSocketChannel.class,
+      NioDomainSocketChannel.class) {
     @Override
     EventLoopGroup loops(int threads, ThreadFactory factory) {
       return new NioEventLoopGroup(threads, factory);
@@ -60,14 +71,17 @@ public enum NettyTransport {
   private final Class<? extends ServerChannel> server;
   private final Class<? extends ServerChannel> unixServer;
   private final Class<? extends SocketChannel> client;
+  private final Class<? extends Channel> unixClient;
 
   NettyTransport(
       Class<? extends ServerChannel> server,
       Class<? extends ServerChannel> unixServer,
-      Class<? extends SocketChannel> client) {
+      Class<? extends SocketChannel> client,
+      Class<? extends Channel> unixClient) {
     this.server = server;
     this.unixServer = unixServer;
     this.client = client;
+    this.unixClient = unixClient;
   }
 
   abstract EventLoopGroup loops(int threads, ThreadFactory factory);
@@ -93,5 +107,16 @@ public enum NettyTransport {
   /** The type of channel that connects to a port. */
   public Class<? extends SocketChannel> client() {
     return client;
+  }
+
+  /**
+   * Connects to a port or a {@link UnixDomainSocketAddress}.
+   *
+   * @param bootstrap has no type of channel yet
+   */
+  public ChannelFuture connect(Bootstrap bootstrap, SocketAddress remote) {
+    return remote instanceof UnixDomainSocketAddress socket
+        ? bootstrap.channel(unixClient).connect(address(socket.getPath()))
+        : bootstrap.channel(client).option(ChannelOption.TCP_NODELAY, true).connect(remote);
   }
 }

@@ -16,6 +16,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -45,11 +46,11 @@ public final class TcpGateway implements AutoCloseable {
   /**
    * Creates a gateway that does not listen yet.
    *
-   * @param members at least one; their names are resolved at each connection
+   * @param members at least one port or Unix socket; host names are resolved at each connection
    * @param retryDelay how long a member that cannot be reached is skipped
    */
   public TcpGateway(
-      InetSocketAddress listen, List<InetSocketAddress> members, Duration retryDelay) {
+      InetSocketAddress listen, List<? extends SocketAddress> members, Duration retryDelay) {
     this.listen = listen;
     this.remotes = new GatewayEndpoints(members);
     this.retryDelay = retryDelay;
@@ -96,21 +97,19 @@ public final class TcpGateway implements AutoCloseable {
   }
 
   /** Tries one member after the other; if none is left, closes the client's connection. */
-  private void connect(Channel client, Iterator<InetSocketAddress> candidates) {
+  private void connect(Channel client, Iterator<SocketAddress> candidates) {
     if (!candidates.hasNext()) {
       var unused = client.close();
       return;
     }
-    InetSocketAddress candidate = candidates.next();
-    ChannelFuture connecting =
+    SocketAddress candidate = candidates.next();
+    Bootstrap bootstrap =
         new Bootstrap()
             .group(client.eventLoop())
-            .channel(NettyTransport.HERE.client())
             .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
-            .option(ChannelOption.TCP_NODELAY, true)
             .option(ChannelOption.AUTO_READ, false)
-            .handler(new TcpRelay(client))
-            .connect(candidate);
+            .handler(new TcpRelay(client));
+    ChannelFuture connecting = NettyTransport.HERE.connect(bootstrap, candidate);
     connecting.addListener(
         done -> {
           if (done.isSuccess()) {
@@ -134,13 +133,14 @@ public final class TcpGateway implements AutoCloseable {
   }
 
   private void tryUnreachable() {
-    for (InetSocketAddress remote : remotes.unreachable()) {
-      new Bootstrap()
-          .group(loops)
-          .channel(NettyTransport.HERE.client())
-          .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
-          .handler(new ChannelInboundHandlerAdapter())
-          .connect(remote)
+    for (SocketAddress remote : remotes.unreachable()) {
+      Bootstrap bootstrap =
+          new Bootstrap()
+              .group(loops)
+              .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
+              .handler(new ChannelInboundHandlerAdapter());
+      NettyTransport.HERE
+          .connect(bootstrap, remote)
           .addListener(
               (ChannelFuture tried) -> {
                 if (tried.isSuccess()) {
@@ -211,11 +211,11 @@ public final class TcpGateway implements AutoCloseable {
   private static final class GatewayEndpoints {
     private static final Logger LOG = LoggerFactory.getLogger(GatewayEndpoints.class);
 
-    private final List<InetSocketAddress> all;
-    private final Set<InetSocketAddress> down = ConcurrentHashMap.newKeySet();
+    private final List<SocketAddress> all;
+    private final Set<SocketAddress> down = ConcurrentHashMap.newKeySet();
     private final AtomicInteger turn = new AtomicInteger();
 
-    GatewayEndpoints(List<InetSocketAddress> all) {
+    GatewayEndpoints(List<? extends SocketAddress> all) {
       this.all = List.copyOf(all);
     }
 
@@ -223,19 +223,19 @@ public final class TcpGateway implements AutoCloseable {
      * The members to try for a new connection, one after the other. Each time, another member is
      * the first.
      */
-    List<InetSocketAddress> inTurn() {
+    List<SocketAddress> inTurn() {
       int first = Math.floorMod(turn.getAndIncrement(), all.size());
-      List<InetSocketAddress> order = new ArrayList<>(all.subList(first, all.size()));
+      List<SocketAddress> order = new ArrayList<>(all.subList(first, all.size()));
       order.addAll(all.subList(0, first));
       order.removeIf(down::contains);
       return order;
     }
 
-    List<InetSocketAddress> unreachable() {
+    List<SocketAddress> unreachable() {
       return List.copyOf(down);
     }
 
-    void failed(InetSocketAddress remote, Throwable why) {
+    void failed(SocketAddress remote, Throwable why) {
       if (down.add(remote)) {
         LOG.atWarn()
             .addKeyValue("member", name(remote))
@@ -244,14 +244,16 @@ public final class TcpGateway implements AutoCloseable {
       }
     }
 
-    void reached(InetSocketAddress remote) {
+    void reached(SocketAddress remote) {
       if (down.remove(remote)) {
         LOG.atInfo().addKeyValue("member", name(remote)).log("a member can be reached again");
       }
     }
 
-    private static String name(InetSocketAddress remote) {
-      return HostAndPort.fromParts(remote.getHostString(), remote.getPort()).toString();
+    private static String name(SocketAddress remote) {
+      return remote instanceof InetSocketAddress port
+          ? HostAndPort.fromParts(port.getHostString(), port.getPort()).toString()
+          : remote.toString();
     }
   }
 }
