@@ -202,7 +202,7 @@ public final class LeanConnection implements AutoCloseable {
         }
       }
       case Http2FrameTypes.RST_STREAM -> {
-        // A server may reset a stream after its complete response (RFC 9113, 8.1), and etcd does.
+        // A server may reset a stream after its complete response (RFC 9113, 8.1).
         if (sentNanos.containsKey(stream)) {
           throw new IOException("the server has reset a call with error code " + in.getInt());
         }
