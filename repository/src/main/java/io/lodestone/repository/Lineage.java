@@ -8,6 +8,7 @@ import io.lodestone.repository.objects.StoredObject;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
@@ -93,6 +94,6 @@ public record Lineage(long clusterId, int timeline) implements Comparable<Lineag
   /** The name as used in object names: {@code <cluster id, 16 hex digits>-<timeline>}. */
   @Override
   public String toString() {
-    return String.format(Locale.ROOT, "%016x-%d", clusterId, timeline);
+    return HexFormat.of().toHexDigits(clusterId) + "-" + timeline;
   }
 }

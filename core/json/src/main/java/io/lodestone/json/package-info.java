@@ -1,4 +1,7 @@
-/** Makes the JSON mappers of all modules: {@link io.lodestone.json.JsonMappers}. */
+/**
+ * Makes the JSON mappers of all modules: {@link io.lodestone.json.JsonMappers}. {@link
+ * io.lodestone.json.RecordCodec} converts the records of a stored format without a mapper.
+ */
 @NullMarked
 package io.lodestone.json;
 

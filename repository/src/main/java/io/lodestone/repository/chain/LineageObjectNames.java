@@ -1,6 +1,7 @@
 package io.lodestone.repository.chain;
 
-import java.util.Locale;
+import com.google.common.base.Strings;
+import java.util.HexFormat;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
@@ -135,7 +136,7 @@ public record LineageObjectNames(String lineage) {
   }
 
   public String part(String set, int number) {
-    return parts() + set + "/" + String.format(Locale.ROOT, "%06d", number);
+    return parts() + set + "/" + padded(number, 6);
   }
 
   /** The prefix of the names of all key indexes of a set. */
@@ -152,7 +153,7 @@ public record LineageObjectNames(String lineage) {
 
   /** The name of the key index of the parts [firstPart, lastPart] of a set. */
   public String keyIndex(String set, int firstPart, int lastPart) {
-    return keyIndexes(set) + String.format(Locale.ROOT, "%06d-%06d", firstPart, lastPart);
+    return keyIndexes(set) + padded(firstPart, 6) + "-" + padded(lastPart, 6);
   }
 
   /** True for the name of a key index, of whatever set. */
@@ -221,10 +222,15 @@ public record LineageObjectNames(String lineage) {
   }
 
   private static String hex(long random) {
-    return String.format(Locale.ROOT, "%016x", random);
+    return HexFormat.of().toHexDigits(random);
   }
 
   private static String digits(long seq) {
-    return String.format(Locale.ROOT, "%020d", seq);
+    return padded(seq, 20);
+  }
+
+  /** Not by {@code String.format}, which loads the JDK's locale data. */
+  private static String padded(long number, int digits) {
+    return Strings.padStart(Long.toString(number), digits, '0');
   }
 }

@@ -1,6 +1,5 @@
 package io.lodestone.repository.format;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -10,7 +9,7 @@ import java.util.Optional;
  * present; {@code docs/formats/repository.md} has the table. Immutable.
  *
  * @param previous hash of the previous entry; {@link Sha256#NONE} for the first one, with seq 1
- * @param state the state of the source after this entry
+ * @param state the state of the source after this entry; {@code standing} in JSON
  * @param parts the objects that hold the beginning of the content, in order. The rest of the
  *     content is in the entry itself
  * @param span present if this object replaces several entries. Then {@code seq}, epoch and state
@@ -22,7 +21,7 @@ public record EntryHeader(
     long epoch,
     long seq,
     Sha256 previous,
-    @JsonProperty("standing") LogState state,
+    LogState state,
     FrameStatistics content,
     List<PartReference> parts,
     LeaseCheckpointRef leases,

@@ -1,47 +1,35 @@
 package io.lodestone.repository.format;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.protobuf.ByteString;
-import io.lodestone.json.JsonMappers;
+import io.lodestone.json.RecordCodec;
 import java.io.IOException;
+import java.time.Instant;
+import java.util.Map;
 
 /**
  * Converts object headers, and small documents such as {@code repository.json}, to and from JSON.
  * Unknown fields and anything else unexpected count as damage of the object. Times are in ISO-8601.
  */
 public final class HeaderJson {
-  private static final JsonMapper MAPPER =
-      JsonMappers.withOptionalsAndTimes()
-          .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-          .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-          .defaultPropertyInclusion(
-              JsonInclude.Value.construct(
-                  JsonInclude.Include.NON_ABSENT, JsonInclude.Include.ALWAYS))
-          .build();
+  private static final RecordCodec CODEC =
+      new RecordCodec(
+          Map.of(Instant.class, Instant::parse, Sha256.class, Sha256::new),
+          Map.of(EntryHeader.class, Map.of("state", "standing")));
 
   private HeaderJson() {}
 
+  /**
+   * @param document a record of the types that {@link RecordCodec} lists
+   */
   public static ByteString write(Object document) {
-    try {
-      return ByteString.copyFrom(MAPPER.writeValueAsBytes(document));
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException("cannot write " + document, e);
-    }
+    return ByteString.copyFrom(CODEC.write(document));
   }
 
   /** Reads the bytes [from, to) of an object; anything unexpected counts as corruption. */
   static <T> T read(Class<T> type, String object, byte[] bytes, int from, int to) {
     try {
-      T document = MAPPER.readValue(bytes, from, to - from, type);
-      if (document == null) {
-        throw CorruptionErrors.corrupt(object, from, "its header is empty");
-      }
-      return document;
-    } catch (IOException | RuntimeException e) {
+      return CODEC.read(type, bytes, from, to);
+    } catch (IOException e) {
       throw CorruptionErrors.corrupt(object, from, "its header is invalid", e);
     }
   }

@@ -1,7 +1,5 @@
 package io.lodestone.repository.format;
 
-import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonValue;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,7 +10,7 @@ import java.util.HexFormat;
 import java.util.regex.Pattern;
 
 /** The hash of an object; {@code hex} is 64 lower-case digits. Immutable. */
-public record Sha256(@JsonValue String hex) {
+public record Sha256(String hex) {
   private static final Pattern FORM = Pattern.compile("[0-9a-f]{64}");
 
   /** Stands for "no object before this one". */
@@ -20,7 +18,6 @@ public record Sha256(@JsonValue String hex) {
 
   static final int LENGTH = 32;
 
-  @JsonCreator
   public Sha256 {
     if (!FORM.matcher(hex).matches()) {
       throw new IllegalArgumentException("not a SHA-256: " + hex);
