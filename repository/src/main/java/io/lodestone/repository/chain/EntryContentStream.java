@@ -2,6 +2,7 @@ package io.lodestone.repository.chain;
 
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.FrameReader;
+import io.lodestone.repository.format.ObjectBuffer;
 import io.lodestone.repository.format.OpenedObject;
 import io.lodestone.repository.format.PartReference;
 import io.lodestone.revisions.StreamItem;
@@ -19,6 +20,7 @@ public final class EntryContentStream implements AutoCloseable {
   private final OpenedObject<EntryHeader> entry;
   private final Iterator<PartReference> parts;
   private final Optional<ObjectPrefetcher.Parts> partsAhead;
+  private final ObjectBuffer buffer = new ObjectBuffer();
   private FrameReader frames;
   private boolean inEntry;
 
@@ -52,7 +54,7 @@ public final class EntryContentStream implements AutoCloseable {
   private FrameReader nextFrames() throws IOException {
     if (partsAhead.isPresent() ? partsAhead.get().hasNext() : parts.hasNext()) {
       OpenedObject<?> part =
-          partsAhead.isPresent() ? partsAhead.get().next() : log.read(parts.next());
+          partsAhead.isPresent() ? partsAhead.get().next() : log.read(parts.next(), buffer);
       return part.frames();
     }
     inEntry = true;

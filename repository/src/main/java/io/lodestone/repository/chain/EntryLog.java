@@ -10,6 +10,7 @@ import io.lodestone.repository.format.CorruptionErrors;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.HeaderJson;
 import io.lodestone.repository.format.KeyIndexHeader;
+import io.lodestone.repository.format.ObjectBuffer;
 import io.lodestone.repository.format.OpenedObject;
 import io.lodestone.repository.format.OpenedObject.KeyIndexHead;
 import io.lodestone.repository.format.PartHeader;
@@ -277,10 +278,15 @@ public sealed class EntryLog permits MirroredLog, PatchedLog {
   }
 
   /** Reads a complete part and checks it against its reference in the entry. */
-  public OpenedObject<PartHeader> read(PartReference facts) throws IOException {
+  public final OpenedObject<PartHeader> read(PartReference facts) throws IOException {
+    return read(facts, new ObjectBuffer());
+  }
+
+  /** The same, into memory that an earlier part may have used. */
+  OpenedObject<PartHeader> read(PartReference facts, ObjectBuffer buffer) throws IOException {
     String name = names.part(facts.set(), facts.number());
     try (InputStream in = store.read(name, 0, SealedObject.MAX_BYTES + 1L)) {
-      OpenedObject<PartHeader> part = OpenedObject.part(name, in, cipher);
+      OpenedObject<PartHeader> part = OpenedObject.part(name, in, cipher, buffer);
       PartHeader header = part.header();
       boolean here =
           header.lineage().equals(names.lineage())

@@ -3,6 +3,7 @@ package io.lodestone.repository.chain;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.EntryHeader.Kind;
+import io.lodestone.repository.format.ObjectBuffer;
 import io.lodestone.repository.format.OpenedObject;
 import io.lodestone.repository.format.PartHeader;
 import io.lodestone.repository.format.PartReference;
@@ -73,14 +74,14 @@ public final class MirroredLog extends EntryLog {
   }
 
   @Override
-  public OpenedObject<PartHeader> read(PartReference part) throws IOException {
+  OpenedObject<PartHeader> read(PartReference part, ObjectBuffer buffer) throws IOException {
     try {
-      return super.read(part);
+      return super.read(part, buffer);
     } catch (LodestoneException e) {
       Damage damage = Damage.orRethrow(e);
       // The parts of a span that the copy has merged itself were never here.
       return fromCopy(
-              copy -> Optional.of(copy.read(part)),
+              copy -> Optional.of(copy.read(part, buffer)),
               Optional.of(damage)
                   .filter(found -> !(e instanceof MissingObjectException) || isOwn(part)))
           .orElseThrow(() -> e);

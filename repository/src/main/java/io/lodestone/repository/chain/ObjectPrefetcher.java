@@ -2,6 +2,7 @@ package io.lodestone.repository.chain;
 
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.format.EntryHeader;
+import io.lodestone.repository.format.ObjectBuffer;
 import io.lodestone.repository.format.OpenedObject;
 import io.lodestone.repository.format.PartHeader;
 import io.lodestone.repository.format.PartReference;
@@ -11,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -29,6 +31,8 @@ public final class ObjectPrefetcher implements AutoCloseable {
   private final Deque<Reading> entries = new ArrayDeque<>();
 
   private record Reading(long seq, Future<OpenedObject<EntryHeader>> object) {}
+
+  private record PartReading(ObjectBuffer buffer, Future<OpenedObject<PartHeader>> object) {}
 
   /**
    * @param count objects in progress at a time, above 0; each is held in memory
@@ -83,7 +87,8 @@ public final class ObjectPrefetcher implements AutoCloseable {
   /** Parts that are read ahead. Confined to the reader. */
   final class Parts {
     private final Deque<PartReference> waiting;
-    private final Deque<Future<OpenedObject<PartHeader>>> underWay = new ArrayDeque<>();
+    private final Deque<PartReading> underWay = new ArrayDeque<>();
+    private Optional<ObjectBuffer> inUse = Optional.empty();
 
     private Parts(List<PartReference> parts) {
       this.waiting = new ArrayDeque<>(parts);
@@ -93,16 +98,23 @@ public final class ObjectPrefetcher implements AutoCloseable {
       return !waiting.isEmpty() || !underWay.isEmpty();
     }
 
+    /** Returns the next part. The one before is overwritten, and must no longer be read. */
     OpenedObject<PartHeader> next() throws IOException {
       while (underWay.size() < count && !waiting.isEmpty()) {
         PartReference part = waiting.remove();
-        underWay.add(executor.submit(() -> log.read(part)));
+        ObjectBuffer buffer = inUse.orElseGet(ObjectBuffer::new);
+        inUse = Optional.empty();
+        underWay.add(new PartReading(buffer, executor.submit(() -> log.read(part, buffer))));
       }
-      return result(underWay.remove());
+      inUse = Optional.empty();
+      PartReading oldest = underWay.remove();
+      OpenedObject<PartHeader> part = result(oldest.object);
+      inUse = Optional.of(oldest.buffer);
+      return part;
     }
 
     void discard() {
-      new ArrayList<>(underWay).forEach(reading -> reading.cancel(false));
+      new ArrayList<>(underWay).forEach(reading -> reading.object.cancel(false));
       underWay.clear();
     }
   }

@@ -1,6 +1,7 @@
 package io.lodestone.repository.chain;
 
 import io.lodestone.repository.format.EntryHeader;
+import io.lodestone.repository.format.ObjectBuffer;
 import io.lodestone.repository.format.OpenedObject;
 import io.lodestone.repository.format.PartHeader;
 import io.lodestone.repository.format.PartReference;
@@ -45,7 +46,7 @@ public final class PatchedLog extends EntryLog {
   }
 
   @Override
-  public OpenedObject<PartHeader> read(PartReference part) throws IOException {
-    return log.read(part);
+  OpenedObject<PartHeader> read(PartReference part, ObjectBuffer buffer) throws IOException {
+    return log.read(part, buffer);
   }
 }

@@ -21,9 +21,13 @@ public final class OpenedObject<H extends ObjectHeader> {
   private static final int VERSION_OFFSET = 8;
   private static final int LENGTH_OFFSET = 12;
 
+  /** More than encryption adds to the content of a part. */
+  private static final int ENCRYPTION_OVERHEAD = 16 << 10;
+
   private final String name;
   private final H header;
   private final byte[] bytes;
+  private final int size;
   private final int framesOffset;
   private final Sha256 hash;
   private final ContentCipher cipher;
@@ -31,26 +35,29 @@ public final class OpenedObject<H extends ObjectHeader> {
   /** The decrypted content, once it was needed. */
   private Optional<byte[]> decrypted = Optional.empty();
 
-  private OpenedObject(
-      String name, H header, byte[] bytes, int framesOffset, Sha256 hash, ContentCipher cipher) {
+  private OpenedObject(String name, Head<H> head, byte[] bytes, int size, ContentCipher cipher) {
     this.name = name;
-    this.header = header;
+    this.header = head.header;
     this.bytes = bytes;
-    this.framesOffset = framesOffset;
-    this.hash = hash;
+    this.size = size;
+    this.framesOffset = head.bytes.length;
+    this.hash = Sha256.of(bytes, hashOffset());
     this.cipher = cipher;
   }
 
   /** Reads an entry of a backup log from its first byte on; the stream is not closed. */
   public static OpenedObject<EntryHeader> entry(String name, InputStream in, ContentCipher cipher)
       throws IOException {
-    return open(name, in, EntryHeader.class, cipher);
+    return open(name, in, EntryHeader.class, cipher, new ObjectBuffer());
   }
 
-  /** Reads a part from its first byte on; the stream is not closed. */
-  public static OpenedObject<PartHeader> part(String name, InputStream in, ContentCipher cipher)
-      throws IOException {
-    return open(name, in, PartHeader.class, cipher);
+  /**
+   * Reads a part from its first byte on; the stream is not closed. The result is valid until
+   * another object is read into {@code buffer}.
+   */
+  public static OpenedObject<PartHeader> part(
+      String name, InputStream in, ContentCipher cipher, ObjectBuffer buffer) throws IOException {
+    return open(name, in, PartHeader.class, cipher, buffer);
   }
 
   /**
@@ -63,19 +70,19 @@ public final class OpenedObject<H extends ObjectHeader> {
   /** Reads a key index from its first byte on; the stream is not closed. */
   public static OpenedObject<KeyIndexHeader> keyIndex(
       String name, InputStream in, ContentCipher cipher) throws IOException {
-    return open(name, in, KeyIndexHeader.class, cipher);
+    return open(name, in, KeyIndexHeader.class, cipher, new ObjectBuffer());
   }
 
   /** Reads an inspection record from its first byte on; the stream is not closed. */
   public static OpenedObject<InspectionHeader> inspection(
       String name, InputStream in, ContentCipher cipher) throws IOException {
-    return open(name, in, InspectionHeader.class, cipher);
+    return open(name, in, InspectionHeader.class, cipher, new ObjectBuffer());
   }
 
   /** Reads a file set from its first byte on; the stream is not closed. */
   public static OpenedObject<FileSetHeader> fileSet(
       String name, InputStream in, ContentCipher cipher) throws IOException {
-    return open(name, in, FileSetHeader.class, cipher);
+    return open(name, in, FileSetHeader.class, cipher, new ObjectBuffer());
   }
 
   /** Reads no more than the header of a key index. */
@@ -98,10 +105,11 @@ public final class OpenedObject<H extends ObjectHeader> {
   }
 
   private static <H extends ObjectHeader> OpenedObject<H> open(
-      String name, InputStream in, Class<H> type, ContentCipher cipher) throws IOException {
+      String name, InputStream in, Class<H> type, ContentCipher cipher, ObjectBuffer buffer)
+      throws IOException {
     Head<H> head = head(name, in, type);
     if (head.header.encryption().isPresent()) {
-      return checked(name, head, readFully(name, head.bytes, in), cipher);
+      return openEncrypted(name, head, in, cipher, buffer);
     }
     int framesOffset = head.bytes.length;
     long size = (long) framesOffset + head.header.content().bytes() + Sha256.LENGTH;
@@ -109,43 +117,49 @@ public final class OpenedObject<H extends ObjectHeader> {
       throw CorruptionErrors.corrupt(
           name, SealedObject.PREFIX_LENGTH, "it says it has " + size + " bytes");
     }
-    byte[] bytes = Arrays.copyOf(head.bytes, (int) size);
-    fill(name, in, bytes, framesOffset);
+    byte[] bytes = buffer.beginningWith(head.bytes, framesOffset, (int) size);
+    fill(name, in, bytes, framesOffset, (int) size);
     if (in.read() >= 0) {
       throw CorruptionErrors.corrupt(name, size, "there are bytes after its end");
     }
-    return checked(name, head, bytes, cipher);
+    return new OpenedObject<>(name, head, bytes, (int) size, cipher).checked();
   }
 
   /** Reads to the end of the object, since the length of encrypted content is known only there. */
-  private static byte[] readFully(String name, byte[] head, InputStream in) throws IOException {
-    byte[] rest = in.readNBytes(SealedObject.MAX_BYTES - head.length + 1);
-    long size = (long) head.length + rest.length;
+  private static <H extends ObjectHeader> OpenedObject<H> openEncrypted(
+      String name, Head<H> head, InputStream in, ContentCipher cipher, ObjectBuffer buffer)
+      throws IOException {
+    byte[] bytes = head.bytes;
+    int size = bytes.length;
+    long content = Math.min(Math.max(head.header.content().bytes(), 0), SealedObject.MAX_BYTES);
+    long room = size + content + ENCRYPTION_OVERHEAD;
+    do {
+      bytes = buffer.beginningWith(bytes, size, (int) Math.min(room, SealedObject.MAX_BYTES + 1L));
+      size += in.readNBytes(bytes, size, bytes.length - size);
+      room = 2L * size;
+    } while (size == bytes.length && size <= SealedObject.MAX_BYTES);
     if (size > SealedObject.MAX_BYTES) {
       throw CorruptionErrors.corrupt(name, size, "it exceeds the maximum object size");
     }
-    if (rest.length < Sha256.LENGTH) {
+    if (size - head.bytes.length < Sha256.LENGTH) {
       throw CorruptionErrors.truncated(name, size, "it ends here, before its hash");
     }
-    byte[] bytes = Arrays.copyOf(head, (int) size);
-    System.arraycopy(rest, 0, bytes, head.length, rest.length);
-    return bytes;
+    return new OpenedObject<>(name, head, bytes, size, cipher).checked();
   }
 
-  private static <H extends ObjectHeader> OpenedObject<H> checked(
-      String name, Head<H> head, byte[] bytes, ContentCipher cipher) {
-    H header = head.header;
-    int hashOffset = bytes.length - Sha256.LENGTH;
-    Sha256 hash = Sha256.of(bytes, hashOffset);
-    var opened = new OpenedObject<>(name, header, bytes, head.bytes.length, hash, cipher);
-    if (!hash.equals(Sha256.stored(bytes, hashOffset))) {
+  private OpenedObject<H> checked() {
+    if (!hash.equals(Sha256.stored(bytes, hashOffset()))) {
       boolean hasFrames = header instanceof EntryHeader || header instanceof PartHeader;
       if (hasFrames && header.encryption().isEmpty()) {
-        opened.pointAtDamage();
+        pointAtDamage();
       }
-      throw CorruptionErrors.corrupt(name, hashOffset, "its hash does not match its bytes");
+      throw CorruptionErrors.corrupt(name, hashOffset(), "its hash does not match its bytes");
     }
-    return opened;
+    return this;
+  }
+
+  private int hashOffset() {
+    return size - Sha256.LENGTH;
   }
 
   /** Fails with the offset of the first damaged frame, if the damage is in one. */
@@ -160,11 +174,11 @@ public final class OpenedObject<H extends ObjectHeader> {
   private static <H extends ObjectHeader> Head<H> head(String name, InputStream in, Class<H> type)
       throws IOException {
     byte[] prefix = new byte[SealedObject.PREFIX_LENGTH];
-    fill(name, in, prefix, 0);
+    fill(name, in, prefix, 0, prefix.length);
     int headerLength = headerLength(name, prefix, in, type);
     int end = SealedObject.PREFIX_LENGTH + headerLength;
     byte[] bytes = Arrays.copyOf(prefix, end + SealedObject.CHECKSUM_LENGTH);
-    fill(name, in, bytes, SealedObject.PREFIX_LENGTH);
+    fill(name, in, bytes, SealedObject.PREFIX_LENGTH, bytes.length);
     if (!hasHeaderChecksum(bytes, end)) {
       throw CorruptionErrors.corrupt(name, end, "the checksum of its header does not match");
     }
@@ -241,8 +255,9 @@ public final class OpenedObject<H extends ObjectHeader> {
     return type == PartHeader.class ? SealedObject.PART_MAGIC : SealedObject.KEYS_MAGIC;
   }
 
-  private static void fill(String name, InputStream in, byte[] bytes, int from) throws IOException {
-    int missing = bytes.length - from;
+  private static void fill(String name, InputStream in, byte[] bytes, int from, int to)
+      throws IOException {
+    int missing = to - from;
     int count = in.readNBytes(bytes, from, missing);
     if (count < missing) {
       throw CorruptionErrors.truncated(
@@ -256,7 +271,7 @@ public final class OpenedObject<H extends ObjectHeader> {
 
   /** The complete object, as it is stored. */
   public ByteString stored() {
-    return UnsafeByteOperations.unsafeWrap(bytes);
+    return UnsafeByteOperations.unsafeWrap(bytes, 0, size);
   }
 
   public Sha256 hash() {
@@ -265,7 +280,7 @@ public final class OpenedObject<H extends ObjectHeader> {
 
   /** Size of the complete object. */
   public long sizeBytes() {
-    return bytes.length;
+    return size;
   }
 
   /** The items in its frames; the caller closes the reader. */
@@ -274,16 +289,15 @@ public final class OpenedObject<H extends ObjectHeader> {
       byte[] content = decrypted();
       return new FrameReader(name, content, 0, content.length, header.content());
     }
-    return new FrameReader(
-        name, bytes, framesOffset, bytes.length - Sha256.LENGTH, header.content());
+    return new FrameReader(name, bytes, framesOffset, hashOffset(), header.content());
   }
 
   /** Returns the decrypted content; throws a LodestoneException if the key is missing. */
   private byte[] decrypted() {
     if (decrypted.isEmpty()) {
-      ByteString all = UnsafeByteOperations.unsafeWrap(bytes);
+      ByteString all = stored();
       ByteString head = all.substring(0, framesOffset - SealedObject.CHECKSUM_LENGTH);
-      ByteString sealed = all.substring(framesOffset, bytes.length - Sha256.LENGTH);
+      ByteString sealed = all.substring(framesOffset, hashOffset());
       int expected = (int) Math.max(0, Math.min(header.content().bytes(), sealed.size()));
       byte[] content = cipher.open(name, header.encryption().orElseThrow(), sealed, head, expected);
       if (content.length != header.content().bytes()) {
@@ -309,7 +323,7 @@ public final class OpenedObject<H extends ObjectHeader> {
   public static ByteString document(OpenedObject<?> record) {
     return record.header.encryption().isPresent()
         ? UnsafeByteOperations.unsafeWrap(record.decrypted())
-        : record.stored().substring(record.framesOffset, record.bytes.length - Sha256.LENGTH);
+        : record.stored().substring(record.framesOffset, record.hashOffset());
   }
 
   /** A failure that points into this object's header. */

@@ -232,7 +232,8 @@ final class HostileObjectTest {
   private static List<StreamItem> items(ByteString object) throws IOException {
     List<StreamItem> items = new ArrayList<>();
     try (FrameReader frames =
-        OpenedObject.part(NAME, object.newInput(), ContentCipher.NONE).frames()) {
+        OpenedObject.part(NAME, object.newInput(), ContentCipher.NONE, new ObjectBuffer())
+            .frames()) {
       for (Optional<StreamItem> i = frames.next(); i.isPresent(); i = frames.next()) {
         items.add(i.get());
       }
