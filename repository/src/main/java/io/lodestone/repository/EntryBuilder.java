@@ -19,6 +19,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
 
 /**
  * Builds the content of an entry of the backup log. If the content is large, it is divided into
@@ -40,7 +42,7 @@ public final class EntryBuilder implements AutoCloseable {
   private final PartUploader uploader;
   private final FrameWriter frames;
   private final KeyIndexWriter keys = new KeyIndexWriter();
-  private final List<PartReference> parts = new ArrayList<>();
+  private final List<Future<PartUploader.Stored>> parts = new ArrayList<>();
   private final List<String> stored = new ArrayList<>();
 
   public EntryBuilder(
@@ -75,14 +77,9 @@ public final class EntryBuilder implements AutoCloseable {
 
   private void uploadPart(CompressedFrames piece) throws IOException, InterruptedException {
     int number = parts.size() + 1;
-    SealedObject part =
-        SealedObject.part(
-            cipher,
-            new PartHeader(
-                names.lineage(), set, number, FrameStatistics.of(piece), Optional.empty()),
-            piece);
-    parts.add(new PartReference(set, number, part.bytes().size(), part.hash()));
-    upload(names.part(set, number), part);
+    PartHeader header =
+        new PartHeader(names.lineage(), set, number, FrameStatistics.of(piece), Optional.empty());
+    parts.add(upload(names.part(set, number), () -> SealedObject.part(cipher, header, piece)));
     keys.endPart(number);
     if (keys.isFull()) {
       uploadKeys();
@@ -93,15 +90,17 @@ public final class EntryBuilder implements AutoCloseable {
     Optional<KeyIndex> index = keys.take(names.lineage(), set);
     if (index.isPresent()) {
       KeyIndexHeader header = index.get().header();
-      upload(
-          names.keyIndex(set, header.firstPart(), header.lastPart()),
-          SealedObject.keyIndex(cipher, index.get()));
+      var unused =
+          upload(
+              names.keyIndex(set, header.firstPart(), header.lastPart()),
+              () -> SealedObject.keyIndex(cipher, index.get()));
     }
   }
 
-  private void upload(String name, SealedObject object) throws IOException, InterruptedException {
+  private Future<PartUploader.Stored> upload(String name, Supplier<SealedObject> sealing)
+      throws IOException, InterruptedException {
     stored.add(name);
-    uploader.upload(name, object);
+    return uploader.upload(name, sealing);
   }
 
   /** Ends the content. When this returns, all its parts and their key indexes are durable. */
@@ -114,7 +113,16 @@ public final class EntryBuilder implements AutoCloseable {
     }
     uploadKeys();
     uploader.await();
-    return new Content(rest, List.copyOf(parts));
+    return new Content(rest, references());
+  }
+
+  private List<PartReference> references() throws IOException, InterruptedException {
+    List<PartReference> references = new ArrayList<>();
+    for (Future<PartUploader.Stored> upload : parts) {
+      PartUploader.Stored part = PartUploader.result(upload);
+      references.add(new PartReference(set, references.size() + 1, part.bytes(), part.hash()));
+    }
+    return List.copyOf(references);
   }
 
   /** Deletes the objects that were stored, since the entry will never exist. */

@@ -5,7 +5,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.revisions.files.PrivateFiles;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
@@ -145,12 +145,8 @@ public final class FileObjectStore implements ObjectStore {
     Path temporary = directory.resolve(UUID.randomUUID().toString());
     try (FileChannel channel =
         PrivateFiles.open(temporary, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-      // For one large write, the JDK would keep as much memory outside the heap for this thread.
-      OutputStream out = Channels.newOutputStream(channel);
-      for (int from = 0; from < bytes.size(); from += BoundedStream.PIECE_BYTES) {
-        bytes
-            .substring(from, Math.min(bytes.size(), from + BoundedStream.PIECE_BYTES))
-            .writeTo(out);
+      for (ByteBuffer buffer : bytes.asReadOnlyByteBufferList()) {
+        write(buffer, channel);
       }
       channel.force(true);
       giveToOwner(temporary);
@@ -158,6 +154,14 @@ public final class FileObjectStore implements ObjectStore {
     } catch (IOException e) {
       Files.deleteIfExists(temporary);
       throw new IOException("cannot write " + target + ": " + e.getMessage(), e);
+    }
+  }
+
+  /** For one large write, the JDK would keep as much memory outside the heap for this thread. */
+  private static void write(ByteBuffer bytes, FileChannel channel) throws IOException {
+    int end = bytes.limit();
+    while (bytes.position() < end) {
+      channel.write(bytes.limit(Math.min(end, bytes.position() + BoundedStream.PIECE_BYTES)));
     }
   }
 

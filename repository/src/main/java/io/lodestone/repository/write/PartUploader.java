@@ -1,8 +1,10 @@
 package io.lodestone.repository.write;
 
+import com.google.common.base.Suppliers;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.chain.IdempotentCreate;
 import io.lodestone.repository.format.SealedObject;
+import io.lodestone.repository.format.Sha256;
 import io.lodestone.repository.objects.ObjectStore;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -11,6 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Supplier;
 
 /**
  * Uploads parts (large pieces of an entry's content) and key indexes on threads of its own, while
@@ -21,7 +24,7 @@ public final class PartUploader implements AutoCloseable {
   private final ObjectStore store;
   private final int uploads;
   private final ExecutorService executor;
-  private final Deque<Future<?>> underWay = new ArrayDeque<>();
+  private final Deque<Future<Stored>> underWay = new ArrayDeque<>();
 
   /**
    * @param uploads the most uploads that are in progress at a time
@@ -32,19 +35,33 @@ public final class PartUploader implements AutoCloseable {
     this.executor = Executors.newFixedThreadPool(uploads, Threads.daemons("repository-parts"));
   }
 
-  /** Waits until another upload may begin, then begins to store this part. */
-  public void upload(String name, SealedObject part) throws IOException, InterruptedException {
+  /** The size and the hash of an object that is durable. */
+  public record Stored(long bytes, Sha256 hash) {}
+
+  /**
+   * Waits until another upload may begin, then begins to store a part. Sealing hashes and encrypts
+   * it. If the store keeps up, the upload's thread does that, while the writer continues. Otherwise
+   * the writer does it, instead of only waiting.
+   */
+  public Future<Stored> upload(String name, Supplier<SealedObject> sealing)
+      throws IOException, InterruptedException {
+    Supplier<SealedObject> part = Suppliers.memoize(sealing::get);
+    if (underWay.size() >= uploads && !underWay.element().isDone()) {
+      SealedObject unused = part.get();
+    }
     while (underWay.size() >= uploads) {
       awaitOldest();
     }
-    underWay.add(
-        executor.submit(
-            () -> {
-              if (!IdempotentCreate.create(store, name, part.bytes())) {
-                throw new IOException("object " + name + " already exists with different contents");
-              }
-              return name;
-            }));
+    Future<Stored> upload = executor.submit(() -> create(name, part.get()));
+    underWay.add(upload);
+    return upload;
+  }
+
+  private Stored create(String name, SealedObject part) throws IOException {
+    if (!IdempotentCreate.create(store, name, part.bytes())) {
+      throw new IOException("object " + name + " already exists with different contents");
+    }
+    return new Stored(part.bytes().size(), part.hash());
   }
 
   /**
@@ -64,8 +81,13 @@ public final class PartUploader implements AutoCloseable {
   }
 
   private void awaitOldest() throws IOException, InterruptedException {
+    Stored unused = result(underWay.remove());
+  }
+
+  /** Waits for one upload. If it has failed, throws its failure. */
+  public static Stored result(Future<Stored> upload) throws IOException, InterruptedException {
     try {
-      underWay.remove().get();
+      return upload.get();
     } catch (ExecutionException e) {
       if (e.getCause() instanceof RuntimeException failure) {
         throw failure;
