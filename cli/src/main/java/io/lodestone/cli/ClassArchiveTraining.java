@@ -1,5 +1,7 @@
 package io.lodestone.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -18,6 +20,7 @@ import io.lodestone.ctl.Ctl;
 import io.lodestone.ctl.ProcessHost;
 import io.lodestone.ctl.StreamHost;
 import io.lodestone.ctl.command.CtlHost;
+import io.lodestone.json.JsonMappers;
 import io.lodestone.sandbox.FreePorts;
 import io.lodestone.server.EmbeddedCluster;
 import java.io.ByteArrayInputStream;
@@ -28,6 +31,7 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -96,9 +100,22 @@ public final class ClassArchiveTraining {
         folder.resolve("etcd").toString());
     store(store, folder);
     TrainingBucket.sendRequests();
+    mapJson();
     help();
     cluster(folder.resolve("cluster"));
     ProcessEventLoop.stop();
+  }
+
+  private record Document(long number, List<String> names, Optional<Instant> at) {}
+
+  /** Keysets, recoveries and migrations need Jackson's mappers, which the commands here do not. */
+  private static void mapJson() throws IOException {
+    JsonMapper mapper = JsonMappers.withOptionalsAndTimes().build();
+    Document document = new Document(1, List.of("a"), Optional.of(Instant.EPOCH));
+    JsonNode tree = mapper.readTree(mapper.writeValueAsBytes(document));
+    if (!mapper.treeToValue(tree, Document.class).equals(document)) {
+      throw new IllegalStateException(tree + " is not " + document);
+    }
   }
 
   /** Prints the help of every command. */

@@ -1,5 +1,6 @@
 package io.lodestone.cli.backup;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
@@ -218,7 +219,7 @@ public final class BackupDiffCommand implements Callable<Integer> {
   }
 
   private static ObjectNode json(KeyChange change) {
-    ObjectNode line = KeyValueFormatOptions.JSON.createObjectNode();
+    ObjectNode line = JsonNodeFactory.instance.objectNode();
     KeyValueFormatOptions.putBytes(line, "key", change.key());
     line.put("change", change.kind().name().toLowerCase(Locale.ROOT));
     change.before().ifPresent(version -> line.set("before", KeyValueFormatOptions.json(version)));

@@ -1,9 +1,6 @@
 package io.lodestone.cli.output;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyText;
@@ -18,8 +15,6 @@ import picocli.CommandLine.Option;
 
 /** The options for how keys and values are shown, as stored or as hex bytes. Also formats them. */
 public final class KeyValueFormatOptions {
-  public static final ObjectMapper JSON = TerminalSafeJson.mapper();
-
   @Option(
       names = "--raw",
       description = "show values as stored, without decoding Kubernetes objects")
@@ -48,7 +43,7 @@ public final class KeyValueFormatOptions {
   String shownValue(ByteString value, Optional<DecodedValue> object) {
     if (object.isPresent()
         && (StorageCodec.hasMagic(value) || secrets.masks(object.get().object()))) {
-      return line(secrets.shown(object.get()));
+      return TerminalSafeJson.line(secrets.shown(object.get()));
     }
     return hex ? KeyText.hex(value) : KeyText.ofValue(value);
   }
@@ -67,7 +62,7 @@ public final class KeyValueFormatOptions {
 
   /** A live key with all its numbers, without its value. */
   public ObjectNode jsonOfKey(KeyValue row) {
-    ObjectNode line = JSON.createObjectNode();
+    ObjectNode line = JsonNodeFactory.instance.objectNode();
     putBytes(line, "key", row.getKey());
     line.put("createRevision", row.getCreateRevision());
     line.put("modRevision", row.getModRevision());
@@ -90,7 +85,7 @@ public final class KeyValueFormatOptions {
 
   /** A version of a key, without its value. */
   public static ObjectNode json(KeyVersion version) {
-    ObjectNode line = JSON.createObjectNode();
+    ObjectNode line = JsonNodeFactory.instance.objectNode();
     line.put("revision", version.revision());
     version.at().ifPresent(at -> line.put("time", at.toString()));
     line.put("deleted", version.deleted());
@@ -99,22 +94,5 @@ public final class KeyValueFormatOptions {
     line.put("lease", Long.toHexString(version.lease()));
     line.put("size", version.valueBytes());
     return line;
-  }
-
-  /** A document on one line. */
-  static String line(JsonNode document) {
-    return write(JSON.writer(), document);
-  }
-
-  static String indented(JsonNode document) {
-    return write(JSON.writerWithDefaultPrettyPrinter(), document);
-  }
-
-  private static String write(ObjectWriter writer, JsonNode document) {
-    try {
-      return writer.writeValueAsString(document);
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException("strings and numbers have become no JSON", e);
-    }
   }
 }

@@ -62,7 +62,7 @@ public final class OutputOption {
     if (isYaml()) {
       printYaml(document);
     } else {
-      println(KeyValueFormatOptions.indented(document));
+      println(TerminalSafeJson.indented(document));
     }
     out().flush();
   }
@@ -83,7 +83,7 @@ public final class OutputOption {
     if (isYaml()) {
       printYaml(item);
     } else {
-      println(KeyValueFormatOptions.line(item));
+      println(TerminalSafeJson.line(item));
     }
   }
 

@@ -1,14 +1,12 @@
 package io.lodestone.cli.output;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.Quantities;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,9 +20,6 @@ import java.util.Map;
  * is not text, JSON has it in Base64, and {@code Base64} is added to the field's name.
  */
 public final class Report {
-  private static final ObjectMapper JSON =
-      TerminalSafeJson.mapper().enable(SerializationFeature.INDENT_OUTPUT);
-
   private final Map<String, Object> facts = new LinkedHashMap<>();
   private final Map<String, List<Map<String, Object>>> lists = new LinkedHashMap<>();
 
@@ -66,44 +61,30 @@ public final class Report {
   }
 
   public JsonNode tree() {
-    return JSON.valueToTree(fields());
-  }
-
-  private Map<String, Object> fields() {
-    Map<String, Object> all = plain(facts);
-    lists.forEach((name, rows) -> all.put(name, rows.stream().map(Report::plain).toList()));
+    ObjectNode all = object(facts);
+    lists.forEach(
+        (name, rows) -> all.putArray(name).addAll(rows.stream().map(Report::object).toList()));
     return all;
   }
 
   String json() {
-    try {
-      return JSON.writeValueAsString(fields()) + "\n";
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException("a report has only plain values", e);
-    }
+    return TerminalSafeJson.indented(tree()) + "\n";
   }
 
-  private static Map<String, Object> plain(Map<String, Object> row) {
-    Map<String, Object> plain = new LinkedHashMap<>();
-    row.forEach(
-        (name, value) -> {
-          if (value instanceof ByteString bytes && !bytes.isValidUtf8()) {
-            plain.put(name + "Base64", Base64.getEncoder().encodeToString(bytes.toByteArray()));
-          } else {
-            plain.put(name, plain(value));
-          }
-        });
-    return plain;
+  private static ObjectNode object(Map<String, Object> row) {
+    ObjectNode object = JsonNodeFactory.instance.objectNode();
+    row.forEach((name, value) -> put(object, name, value));
+    return object;
   }
 
-  private static Object plain(Object value) {
-    if (value instanceof Size size) {
-      return size.bytes();
-    }
+  private static void put(ObjectNode object, String name, Object value) {
     if (value instanceof ByteString bytes) {
-      return bytes.toStringUtf8();
+      KeyValueFormatOptions.putBytes(object, name, bytes);
+    } else if (value instanceof Size size) {
+      object.put(name, size.bytes());
+    } else {
+      object.set(name, TerminalSafeJson.scalar(value));
     }
-    return value instanceof Number || value instanceof Boolean ? value : value.toString();
   }
 
   /** Returns the text for people, with ages as of {@code now} and tables of {@code width}. */

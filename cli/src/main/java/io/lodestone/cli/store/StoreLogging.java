@@ -10,8 +10,7 @@ import ch.qos.logback.core.FileAppender;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.encoder.EncoderBase;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lodestone.cli.output.TerminalSafeJson;
 import io.lodestone.cli.process.LogLines;
@@ -127,33 +126,22 @@ final class StoreLogging {
         DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSS'Z'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
 
-    private final ObjectMapper json = TerminalSafeJson.mapper();
-
     @Override
     public byte[] encode(ILoggingEvent event) {
-      ObjectNode line = json.createObjectNode();
+      ObjectNode line = JsonNodeFactory.instance.objectNode();
       line.put("level", event.getLevel().toString().toLowerCase(Locale.ROOT));
       line.put("ts", TIME.format(event.getInstant()));
       line.put("caller", event.getLoggerName().replaceFirst(".*\\.", ""));
       line.put("msg", event.getFormattedMessage());
       List<KeyValuePair> pairs = event.getKeyValuePairs();
       if (pairs != null) {
-        pairs.forEach(pair -> line.putPOJO(pair.key, toJson(pair.value)));
+        pairs.forEach(pair -> line.set(pair.key, TerminalSafeJson.scalar(pair.value)));
       }
       if (event.getThrowableProxy() != null) {
         line.put("error", event.getThrowableProxy().getMessage());
         line.put("stacktrace", ThrowableProxyUtil.asString(event.getThrowableProxy()));
       }
-      try {
-        return (json.writeValueAsString(line) + "\n").getBytes(StandardCharsets.UTF_8);
-      } catch (JsonProcessingException e) {
-        throw new IllegalStateException("strings, numbers and booleans have become no JSON", e);
-      }
-    }
-
-    /** Keeps numbers and booleans as they are, and turns everything else into text. */
-    private static Object toJson(Object value) {
-      return value instanceof Number || value instanceof Boolean ? value : String.valueOf(value);
+      return (TerminalSafeJson.line(line) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
     @Override

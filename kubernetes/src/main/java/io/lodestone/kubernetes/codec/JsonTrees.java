@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.lodestone.json.JsonMappers;
@@ -19,18 +20,21 @@ public final class JsonTrees {
   /** Trees are walked by recursion. This depth fits the smallest stack that the program has. */
   private static final int DEEPEST = 200;
 
-  private static final ObjectMapper JSON =
-      JsonMappers.withNestingLimit(DEEPEST)
-          .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-          .build();
+  /** Holds the mapper, which is slow to start, and which objects in protobuf do not need. */
+  private static final class Parsing {
+    static final ObjectMapper JSON =
+        JsonMappers.withNestingLimit(DEEPEST)
+            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .build();
+  }
 
   private JsonTrees() {}
 
   /** Parses JSON. The failure tells the offset, and never quotes the text, which may be secret. */
   public static JsonNode parse(ByteString json) throws IOException {
     try {
-      return JSON.readTree(json.newInput());
+      return Parsing.JSON.readTree(json.newInput());
     } catch (StreamConstraintsException e) {
       throw new IOException(
           "JSON with more than " + DEEPEST + " levels, or an overlong name or number");
@@ -43,11 +47,11 @@ public final class JsonTrees {
 
   /** Reads a file in YAML or JSON, such as a kubeconfig. All scalars become strings. */
   public static JsonNode read(Path file) {
-    return JSON.valueToTree(new YamlFile(file).values());
+    return Parsing.JSON.valueToTree(new YamlFile(file).values());
   }
 
   public static ObjectNode object() {
-    return JSON.createObjectNode();
+    return JsonNodeFactory.instance.objectNode();
   }
 
   /**

@@ -3,6 +3,7 @@ package io.lodestone.kubernetes.codec;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Splitter;
+import com.google.common.base.Suppliers;
 import com.google.common.io.Resources;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,6 +15,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -33,12 +35,14 @@ import java.util.stream.Collectors;
 public final class Schema {
   private static final Splitter WORDS = Splitter.on(' ');
 
-  private final String text;
+  /** Read when an object needs it. */
+  private final Supplier<String> text = Suppliers.memoize(Schema::read);
+
   private final Map<String, MessageType> parsed = new ConcurrentHashMap<>();
 
-  public Schema() {
+  private static String read() {
     try {
-      text = Resources.toString(Resources.getResource(Schema.class, "schema.txt"), UTF_8) + "\n";
+      return Resources.toString(Resources.getResource(Schema.class, "schema.txt"), UTF_8) + "\n";
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read the program's own schema.txt", e);
     }
@@ -95,7 +99,7 @@ public final class Schema {
   public Map<String, Integer> versions(String group, String kind) {
     String prefix = Pattern.quote(group.isEmpty() ? "" : group + "/");
     return Pattern.compile("\n\n" + prefix + "(\\w+)\\." + Pattern.quote(kind) + " (\\d+)")
-        .matcher(text)
+        .matcher(text.get())
         .results()
         .collect(Collectors.toMap(line -> line.group(1), line -> Integer.valueOf(line.group(2))));
   }
@@ -106,12 +110,13 @@ public final class Schema {
   }
 
   private Optional<MessageType> parse(String name) {
-    int start = text.indexOf("\n\n" + name + " ");
+    String all = text.get();
+    int start = all.indexOf("\n\n" + name + " ");
     if (start < 0) {
       return Optional.empty();
     }
     Map<Integer, MessageField> fields = new LinkedHashMap<>();
-    text.substring(start + 2, text.indexOf("\n\n", start + 2))
+    all.substring(start + 2, all.indexOf("\n\n", start + 2))
         .lines()
         .skip(1)
         .map(line -> field(WORDS.splitToList(line)))

@@ -28,12 +28,20 @@ public final class KubectlJson {
     } else if (value.isFloatingPointNumber()) {
       out.append(GoNumbers.json(value.decimalValue()));
     } else if (value.isEmpty()) {
-      out.append(value.isContainerNode() ? value.toString() : value.asText());
+      out.append(withoutChildren(value));
     } else if (value.isArray()) {
       array(value, newLine);
     } else {
       object(value, newLine);
     }
+  }
+
+  /** A scalar as it is, or an empty array or object. Their {@code toString} starts a mapper. */
+  static String withoutChildren(JsonNode value) {
+    if (value.isContainerNode()) {
+      return value.isArray() ? "[]" : "{}";
+    }
+    return value.asText();
   }
 
   private void array(JsonNode items, String newLine) {

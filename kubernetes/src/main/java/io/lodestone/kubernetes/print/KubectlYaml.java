@@ -37,7 +37,7 @@ public final class KubectlYaml {
     } else if (value.isBigDecimal()) {
       out.append(GoNumbers.yaml(value.decimalValue()));
     } else if (value.isEmpty()) {
-      out.append(value.isContainerNode() ? value.toString() : value.asText());
+      out.append(KubectlJson.withoutChildren(value));
     } else if (value.isArray()) {
       sequence(value, indent);
     } else {
