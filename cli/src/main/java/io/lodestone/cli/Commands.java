@@ -79,8 +79,8 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * Builds the program's commands for picocli. Only the commands that are named in the arguments get
- * their options. The others get just a name and a description, since building the options of all
- * commands takes longer than many commands run.
+ * their options, since building the options of all commands takes longer than many commands run.
+ * The others get just a name and a description, and only if help or an error may list them.
  */
 final class Commands {
   /** The subcommands of each command, in the order in which they are listed. */
@@ -185,26 +185,45 @@ final class Commands {
   /** Builds {@code program} with its subcommands, to run it with {@code arguments}. */
   static CommandLine of(Lodestone program, String... arguments) {
     return new Commands(Set.copyOf(List.of(arguments))::contains)
-        .completeCommand(program, Lodestone.class);
+        .completeCommand(program, Lodestone.class, List.of(arguments));
   }
 
   /** Builds {@code program} with all commands and all their options. */
   static CommandLine all(Lodestone program) {
-    return new Commands(any -> true).completeCommand(program, Lodestone.class);
+    return new Commands(any -> true).completeCommand(program, Lodestone.class, List.of());
   }
 
-  private CommandLine completeCommand(Object command, Class<?> type) {
+  /**
+   * @param following the arguments after the command's name
+   */
+  private CommandLine completeCommand(Object command, Class<?> type, List<String> following) {
     CommandLine line = new CommandLine(command);
     if (!WITH_ETCD_FLAGS.contains(type)) {
       SettingsDefaults.addOptions(line.getCommandSpec());
     }
     line.getCommandSpec().usageMessage().sortOptions(false); // what belongs together stays so
-    for (Class<?> below : BELOW.getOrDefault(type, List.of())) {
+    List<Class<?>> subcommands = BELOW.getOrDefault(type, List.of());
+    for (Class<?> below : subcommands) {
+      if (isChosen(below, following)) {
+        return line.addSubcommand(
+            completeCommand(below, below, following.subList(1, following.size())));
+      }
+    }
+    for (Class<?> below : subcommands) {
       Command annotation = below.getAnnotation(Command.class);
       line.addSubcommand(
-          named.test(annotation.name()) ? completeCommand(below, below) : entry(annotation));
+          named.test(annotation.name())
+              ? completeCommand(below, below, List.of())
+              : entry(annotation));
     }
     return line;
+  }
+
+  /** Whether the arguments go on with this command. Then nothing will list the ones beside it. */
+  private static boolean isChosen(Class<?> command, List<String> arguments) {
+    return !arguments.isEmpty()
+        && command != HelpCommand.class
+        && command.getAnnotation(Command.class).name().equals(arguments.get(0));
   }
 
   private static CommandLine entry(Command command) {

@@ -63,6 +63,19 @@ final class CommandsTest {
   }
 
   @Test
+  void theCommandsBesideAChosenOneAreNotBuiltUnlessItIsHelp() {
+    CommandLine program = Commands.of(new Lodestone(new Shutdown()), "backup", "get", "list");
+
+    assertThat(program.getSubcommands()).containsOnlyKeys("backup");
+    assertThat(program.getSubcommands().get("backup").getSubcommands()).containsOnlyKeys("get");
+    assertThat(Cli.run("help", "backup").out())
+        .isEqualTo(Cli.run("backup", "--help").out())
+        .contains("synthesize");
+    assertThat(Cli.run("migrate", "help", "plan").out())
+        .startsWith("Usage: lodestone migrate plan");
+  }
+
+  @Test
   void aUsageNamesWhatACommandNeeds() {
     assertThat(Cli.run("backup", "verify", "--help").out())
         .startsWith("Usage: lodestone backup verify --repository=URI [OPTIONS]\n");
@@ -110,8 +123,8 @@ final class CommandsTest {
 
   /** The program itself where {@code name} is empty. */
   private static CommandLine group(String name, Collection<String> named) {
-    List<String> arguments = new ArrayList<>(named);
-    arguments.add(name);
+    List<String> arguments = new ArrayList<>(List.of(name, "--help"));
+    arguments.addAll(named);
     CommandLine program =
         Commands.of(new Lodestone(new Shutdown()), arguments.toArray(String[]::new));
     return name.isEmpty() ? program : program.getSubcommands().get(name);

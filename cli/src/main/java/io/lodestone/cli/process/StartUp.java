@@ -14,7 +14,16 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class StartUp {
-  private static final Thread THREAD = Threads.daemon("start-up", DnsCacheSettings::keepShortly);
+  // No lambda: the thread could not start until the JVM has linked its first one, which takes long.
+  private static final Thread THREAD =
+      Threads.daemon(
+          "start-up",
+          new Runnable() {
+            @Override
+            public void run() {
+              DnsCacheSettings.keepShortly();
+            }
+          });
 
   private StartUp() {}
 
