@@ -5,6 +5,7 @@ import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.ObjectBuffer;
 import io.lodestone.repository.format.OpenedObject;
 import io.lodestone.repository.format.PartHeader;
+import io.lodestone.repository.format.PartMemory;
 import io.lodestone.repository.format.PartReference;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -35,12 +36,13 @@ public final class ObjectPrefetcher implements AutoCloseable {
   private record PartReading(ObjectBuffer buffer, Future<OpenedObject<PartHeader>> object) {}
 
   /**
-   * @param count objects in progress at a time, above 0; each is held in memory
+   * @param count objects in progress at a time, above 0; each is held in memory, so a small heap
+   *     lowers it
    */
   public ObjectPrefetcher(EntryLog log, int count) {
     this.log = log;
-    this.count = count;
-    this.executor = Executors.newFixedThreadPool(count, Threads.daemons("repository-ahead"));
+    this.count = PartMemory.fitting(count);
+    this.executor = Executors.newFixedThreadPool(this.count, Threads.daemons("repository-ahead"));
   }
 
   /**

@@ -3,6 +3,7 @@ package io.lodestone.repository.write;
 import com.google.common.base.Suppliers;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.chain.IdempotentCreate;
+import io.lodestone.repository.format.PartMemory;
 import io.lodestone.repository.format.SealedObject;
 import io.lodestone.repository.format.Sha256;
 import io.lodestone.repository.objects.ObjectStore;
@@ -22,16 +23,17 @@ import java.util.function.Supplier;
  */
 public final class PartUploader implements AutoCloseable {
   private final ObjectStore store;
-  private final int uploads;
+  private final Supplier<Integer> uploads;
   private final ExecutorService executor;
   private final Deque<Future<Stored>> underWay = new ArrayDeque<>();
 
   /**
-   * @param uploads the most uploads that are in progress at a time
+   * @param uploads the most uploads that are in progress at a time; a small heap lowers it
    */
   public PartUploader(ObjectStore store, int uploads) {
     this.store = store;
-    this.uploads = uploads;
+    // Asked only for a second part, since most writers have none, and would warn for nothing.
+    this.uploads = Suppliers.memoize(() -> PartMemory.fitting(uploads));
     this.executor = Executors.newFixedThreadPool(uploads, Threads.daemons("repository-parts"));
   }
 
@@ -46,15 +48,19 @@ public final class PartUploader implements AutoCloseable {
   public Future<Stored> upload(String name, Supplier<SealedObject> sealing)
       throws IOException, InterruptedException {
     Supplier<SealedObject> part = Suppliers.memoize(sealing::get);
-    if (underWay.size() >= uploads && !underWay.element().isDone()) {
+    if (isFull() && !underWay.element().isDone()) {
       SealedObject unused = part.get();
     }
-    while (underWay.size() >= uploads) {
+    while (isFull()) {
       awaitOldest();
     }
     Future<Stored> upload = executor.submit(() -> create(name, part.get()));
     underWay.add(upload);
     return upload;
+  }
+
+  private boolean isFull() {
+    return !underWay.isEmpty() && underWay.size() >= uploads.get();
   }
 
   private Stored create(String name, SealedObject part) throws IOException {
