@@ -36,7 +36,7 @@ public final class Schema {
   private static final Splitter WORDS = Splitter.on(' ');
 
   /** Read when an object needs it. */
-  private final Supplier<String> text = Suppliers.memoize(Schema::read);
+  private static final Supplier<String> TEXT = Suppliers.memoize(Schema::read);
 
   private final Map<String, MessageType> parsed = new ConcurrentHashMap<>();
 
@@ -99,7 +99,7 @@ public final class Schema {
   public Map<String, Integer> versions(String group, String kind) {
     String prefix = Pattern.quote(group.isEmpty() ? "" : group + "/");
     return Pattern.compile("\n\n" + prefix + "(\\w+)\\." + Pattern.quote(kind) + " (\\d+)")
-        .matcher(text.get())
+        .matcher(TEXT.get())
         .results()
         .collect(Collectors.toMap(line -> line.group(1), line -> Integer.valueOf(line.group(2))));
   }
@@ -110,7 +110,7 @@ public final class Schema {
   }
 
   private Optional<MessageType> parse(String name) {
-    String all = text.get();
+    String all = TEXT.get();
     int start = all.indexOf("\n\n" + name + " ");
     if (start < 0) {
       return Optional.empty();

@@ -18,9 +18,7 @@ public final class HeaderJson {
 
   private HeaderJson() {}
 
-  /**
-   * @param document a record of the types that {@link RecordCodec} lists
-   */
+  /** Writes a record whose components have the types that {@link RecordCodec} lists. */
   public static ByteString write(Object document) {
     return ByteString.copyFrom(CODEC.write(document));
   }
