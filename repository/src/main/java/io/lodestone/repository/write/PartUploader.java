@@ -25,6 +25,7 @@ public final class PartUploader implements AutoCloseable {
   private final ObjectStore store;
   private final Supplier<Integer> uploads;
   private final ExecutorService executor;
+  private final Object sealingLock = new Object();
   private final Deque<Future<Stored>> underWay = new ArrayDeque<>();
 
   /**
@@ -47,7 +48,7 @@ public final class PartUploader implements AutoCloseable {
    */
   public Future<Stored> upload(String name, Supplier<SealedObject> sealing)
       throws IOException, InterruptedException {
-    Supplier<SealedObject> part = Suppliers.memoize(sealing::get);
+    Supplier<SealedObject> part = Suppliers.memoize(() -> sealAlone(sealing));
     if (isFull() && !underWay.element().isDone()) {
       SealedObject unused = part.get();
     }
@@ -57,6 +58,13 @@ public final class PartUploader implements AutoCloseable {
     Future<Stored> upload = executor.submit(() -> create(name, part.get()));
     underWay.add(upload);
     return upload;
+  }
+
+  /** Encryption copies a part twice, and an agent's heap has room for only one such at a time. */
+  private SealedObject sealAlone(Supplier<SealedObject> sealing) {
+    synchronized (sealingLock) {
+      return sealing.get();
+    }
   }
 
   private boolean isFull() {

@@ -13,10 +13,12 @@ import io.lodestone.repository.objects.ForwardingStore;
 import io.lodestone.repository.objects.ObjectStore;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,6 +50,24 @@ final class PartUploaderTest {
           .containsOnly(new PartUploader.Stored(OBJECT.bytes().size(), OBJECT.hash()));
       assertThat(folder.resolve("parts/2")).hasBinaryContent(OBJECT.bytes().toByteArray());
     }
+  }
+
+  @Test
+  void noTwoPartsAreSealedAtOnce() throws Exception {
+    List<Boolean> metTheOther = new CopyOnWriteArrayList<>();
+    Supplier<SealedObject> waiting =
+        () -> {
+          SealedObject sealed = seal();
+          metTheOther.add(Uninterruptibles.awaitUninterruptibly(twoSealed, Duration.ofMillis(300)));
+          return sealed;
+        };
+    try (PartUploader uploader = new PartUploader(new FileObjectStore(folder), 1)) {
+      var unused =
+          List.of(uploader.upload("parts/1", waiting), uploader.upload("parts/2", waiting));
+      uploader.await();
+    }
+
+    assertThat(metTheOther).containsExactly(false, true);
   }
 
   @Test
