@@ -5,7 +5,6 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.concurrent.Backoff;
 import io.lodestone.repository.objects.BucketProtection.State;
 import io.lodestone.tls.ReloadingSecret;
-import io.lodestone.tls.ReloadingTrustManager;
 import io.minio.BucketArgs;
 import io.minio.BucketExistsArgs;
 import io.minio.GetBucketVersioningArgs;
@@ -13,7 +12,6 @@ import io.minio.GetObjectArgs;
 import io.minio.GetObjectLockConfigurationArgs;
 import io.minio.Http;
 import io.minio.ListObjectsArgs;
-import io.minio.MinioClient;
 import io.minio.ObjectArgs;
 import io.minio.PutObjectArgs;
 import io.minio.RemoveObjectArgs;
@@ -34,8 +32,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.ProviderException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -47,9 +43,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
-import okhttp3.OkHttpClient;
 
 /**
  * Stores objects in a bucket of a MinIO server, through MinIO's own client. Server errors and
@@ -59,14 +52,12 @@ public final class MinioObjectStore implements ObjectStore {
   private static final int ATTEMPTS = 5;
   private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
   private static final Duration LONGEST_PAUSE = Duration.ofMillis(800);
-  private static final long CONNECT_TIMEOUT_MILLIS = 5_000;
-  private static final long TRANSFER_TIMEOUT_MILLIS = 60_000;
   private static final String USUAL_REGION = "us-east-1";
 
   private final BucketAddress address;
   private final Provider provider;
-  private final List<MinioClient> clients = new CopyOnWriteArrayList<>();
-  private volatile MinioClient client;
+  private final List<MinioConnection> connections = new CopyOnWriteArrayList<>();
+  private volatile MinioConnection connection;
   private volatile Optional<String> clientRegion = Optional.of(USUAL_REGION);
   private final int pageKeys;
 
@@ -79,26 +70,12 @@ public final class MinioObjectStore implements ObjectStore {
     this.address = address;
     this.pageKeys = pageKeys;
     this.provider = provider(credentials);
-    this.client = client(address.region().or(() -> Optional.of(USUAL_REGION)));
+    this.connection = connect(address.region().or(() -> Optional.of(USUAL_REGION)));
   }
 
-  /**
-   * Without a region, the client requests the bucket's region from the server, which not every user
-   * may do.
-   */
-  private MinioClient client(Optional<String> region) {
-    MinioClient.Builder builder =
-        MinioClient.builder()
-            .endpoint(address.endpoint().orElseThrow().toString())
-            .credentialsProvider(provider)
-            .httpClient(http(address.caFile()), true);
-    region.ifPresent(builder::region);
-    MinioClient made = builder.build();
-    clients.add(made);
-    if (!address.pathStyle()) {
-      made.enableVirtualStyleEndpoint();
-    }
-    made.setTimeout(CONNECT_TIMEOUT_MILLIS, TRANSFER_TIMEOUT_MILLIS, TRANSFER_TIMEOUT_MILLIS);
+  private MinioConnection connect(Optional<String> region) {
+    MinioConnection made = new MinioConnection(address, provider, region);
+    connections.add(made);
     return made;
   }
 
@@ -108,21 +85,6 @@ public final class MinioObjectStore implements ObjectStore {
       var unused = BucketExistsArgs.builder().bucket(name).build();
     } catch (IllegalArgumentException e) {
       throw new LodestoneException(e.getMessage(), "correct the bucket in the address", e);
-    }
-  }
-
-  private static OkHttpClient http(Optional<Path> caFile) {
-    OkHttpClient usual = Http.newDefaultClient();
-    if (caFile.isEmpty()) {
-      return usual;
-    }
-    ReloadingTrustManager trust = new ReloadingTrustManager(caFile.get());
-    try {
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, new TrustManager[] {trust}, null);
-      return usual.newBuilder().sslSocketFactory(context.getSocketFactory(), trust).build();
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java platform has TLS", e);
     }
   }
 
@@ -180,8 +142,7 @@ public final class MinioObjectStore implements ObjectStore {
     Map<String, String> all = new HashMap<>(headers);
     address.encryption().ifPresent(encryption -> all.putAll(encryption.headers()));
     request.extraHeaders(new Http.Headers(all));
-    request.data(bytes.toByteArray(), bytes.size());
-    client.putObject(request.build());
+    connection.put(request, bytes);
   }
 
   @Override
@@ -195,7 +156,7 @@ public final class MinioObjectStore implements ObjectStore {
           try {
             GetObjectArgs.Builder request = GetObjectArgs.builder();
             place(request, name);
-            return client.getObject(request.offset(offset).length(length).build());
+            return connection.client().getObject(request.offset(offset).length(length).build());
           } catch (ErrorResponseException e) {
             if (status(e) == 416) {
               return new ByteArrayInputStream(new byte[0]);
@@ -216,7 +177,7 @@ public final class MinioObjectStore implements ObjectStore {
           try {
             StatObjectArgs.Builder request = StatObjectArgs.builder();
             place(request, name);
-            return OptionalLong.of(client.statObject(request.build()).size());
+            return OptionalLong.of(connection.client().statObject(request.build()).size());
           } catch (ErrorResponseException e) {
             if (isMissing(e)) {
               return OptionalLong.empty();
@@ -253,7 +214,7 @@ public final class MinioObjectStore implements ObjectStore {
       if (!last.isEmpty()) {
         request.startAfter(address.prefix() + last);
       }
-      return client.listObjects(request.build()).iterator();
+      return connection.client().listObjects(request.build()).iterator();
     }
 
     @Override
@@ -302,7 +263,7 @@ public final class MinioObjectStore implements ObjectStore {
         () -> {
           RemoveObjectArgs.Builder request = RemoveObjectArgs.builder();
           place(request, name);
-          client.removeObject(request.build());
+          connection.client().removeObject(request.build());
           return true;
         });
   }
@@ -322,7 +283,9 @@ public final class MinioObjectStore implements ObjectStore {
         GetBucketVersioningArgs.builder().bucket(address.bucket()).build();
     try {
       return State.ofVersioning(
-          attempt("read the versioning status", () -> client.getBucketVersioning(request))
+          attempt(
+                  "read the versioning status",
+                  () -> connection.client().getBucketVersioning(request))
               .status()
               .name());
     } catch (RefusedStoreException e) {
@@ -333,8 +296,10 @@ public final class MinioObjectStore implements ObjectStore {
   private BucketProtection withLock(State versions) throws MinioException {
     try {
       ObjectLockConfiguration lock =
-          client.getObjectLockConfiguration(
-              GetObjectLockConfigurationArgs.builder().bucket(address.bucket()).build());
+          connection
+              .client()
+              .getObjectLockConfiguration(
+                  GetObjectLockConfigurationArgs.builder().bucket(address.bucket()).build());
       return new BucketProtection(
           versions,
           State.ON,
@@ -368,7 +333,7 @@ public final class MinioObjectStore implements ObjectStore {
 
   @Override
   public void close() {
-    for (MinioClient made : clients) {
+    for (MinioConnection made : connections) {
       try {
         made.close();
       } catch (Exception e) {
@@ -391,7 +356,7 @@ public final class MinioObjectStore implements ObjectStore {
    * Sends a request, and sends it once more if it was signed for another region than the server's.
    */
   private <T> T inItsRegion(Request<T> request) throws MinioException {
-    MinioClient used = client;
+    MinioConnection used = connection;
     Optional<String> usedRegion = clientRegion;
     try {
       return send(request);
@@ -410,9 +375,9 @@ public final class MinioObjectStore implements ObjectStore {
     }
   }
 
-  private synchronized void goTo(Optional<String> region, MinioClient refused) {
-    if (client == refused) {
-      client = client(region);
+  private synchronized void goTo(Optional<String> region, MinioConnection refused) {
+    if (connection == refused) {
+      connection = connect(region);
       clientRegion = region;
     }
   }

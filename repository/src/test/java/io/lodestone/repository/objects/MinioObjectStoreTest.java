@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import com.sun.management.ThreadMXBean;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.objects.SharedS3Server.Running;
 import io.lodestone.sandbox.FreePorts;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +24,21 @@ final class MinioObjectStoreTest extends ObjectStoreContract {
   @Override
   ObjectStore openStore() {
     return running.freshMinio();
+  }
+
+  @Test
+  void anUploadDoesNotCopyItsObject() throws IOException {
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    ByteString part = ByteString.copyFrom(new byte[8 << 20]);
+    try (ObjectStore store = openStore()) {
+      store.overwrite("first", ByteString.copyFromUtf8("loads the classes"));
+      long before = threads.getCurrentThreadAllocatedBytes();
+
+      store.overwrite("part", part);
+
+      assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(part.size() / 2);
+      assertThat(store.size("part")).hasValue(part.size());
+    }
   }
 
   @Test

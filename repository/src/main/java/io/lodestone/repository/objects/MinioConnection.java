@@ -1,0 +1,137 @@
+package io.lodestone.repository.objects;
+
+import com.google.protobuf.ByteString;
+import io.lodestone.tls.ReloadingTrustManager;
+import io.minio.ByteBuffer;
+import io.minio.Checksum;
+import io.minio.Http;
+import io.minio.MinioAsyncClient;
+import io.minio.MinioClient;
+import io.minio.PutObjectAPIArgs;
+import io.minio.PutObjectArgs;
+import io.minio.credentials.Provider;
+import io.minio.errors.MinioException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import okhttp3.OkHttpClient;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * MinIO's clients for one server and region. Its usual client holds two more copies of an object
+ * while it uploads it, so uploads use the lower level, which only the asynchronous client offers.
+ * Thread-safe.
+ */
+@NullMarked
+final class MinioConnection {
+  private static final long CONNECT_TIMEOUT_MILLIS = 5_000;
+  private static final long TRANSFER_TIMEOUT_MILLIS = 60_000;
+
+  private final MinioClient client;
+  private final MinioAsyncClient uploads;
+
+  /**
+   * @param region without one, the clients request the bucket's from the server, which not every
+   *     user may do
+   */
+  MinioConnection(BucketAddress address, Provider provider, Optional<String> region) {
+    String endpoint = address.endpoint().orElseThrow().toString();
+    OkHttpClient http = http(address.caFile());
+    MinioClient.Builder usual =
+        MinioClient.builder()
+            .endpoint(endpoint)
+            .credentialsProvider(provider)
+            .httpClient(http, true);
+    MinioAsyncClient.Builder asynchronous =
+        MinioAsyncClient.builder()
+            .endpoint(endpoint)
+            .credentialsProvider(provider)
+            .httpClient(http, false);
+    region.ifPresent(usual::region);
+    region.ifPresent(asynchronous::region);
+    client = usual.build();
+    uploads = asynchronous.build();
+    if (!address.pathStyle()) {
+      client.enableVirtualStyleEndpoint();
+      uploads.enableVirtualStyleEndpoint();
+    }
+    client.setTimeout(CONNECT_TIMEOUT_MILLIS, TRANSFER_TIMEOUT_MILLIS, TRANSFER_TIMEOUT_MILLIS);
+    uploads.setTimeout(CONNECT_TIMEOUT_MILLIS, TRANSFER_TIMEOUT_MILLIS, TRANSFER_TIMEOUT_MILLIS);
+  }
+
+  private static OkHttpClient http(Optional<Path> caFile) {
+    OkHttpClient usual = Http.newDefaultClient();
+    if (caFile.isEmpty()) {
+      return usual;
+    }
+    ReloadingTrustManager trust = new ReloadingTrustManager(caFile.get());
+    try {
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, new TrustManager[] {trust}, null);
+      return usual.newBuilder().sslSocketFactory(context.getSocketFactory(), trust).build();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every Java platform has TLS", e);
+    }
+  }
+
+  /** For all requests but uploads. */
+  MinioClient client() {
+    return client;
+  }
+
+  /**
+   * Uploads an object by one request, with its CRC-32C.
+   *
+   * @param request has the object's place and headers, and no content
+   */
+  void put(PutObjectArgs.Builder request, ByteString bytes) throws MinioException {
+    ByteBuffer content = new Content(bytes);
+    Map<Checksum.Algorithm, Checksum.Hasher> crc =
+        Checksum.newHasherMap(new Checksum.Algorithm[] {Checksum.Algorithm.CRC32C});
+    Checksum.update(crc, content);
+    PutObjectArgs empty = request.data(new byte[0], 0).build();
+    try {
+      var unused =
+          uploads
+              .putObject(
+                  new PutObjectAPIArgs(
+                      empty,
+                      content,
+                      Http.DEFAULT_MEDIA_TYPE,
+                      Checksum.makeHeaders(crc, false, false)))
+              .join();
+    } catch (CompletionException e) {
+      uploads.throwMinioException(e);
+    }
+  }
+
+  /** Also ends the threads and connections of the uploads, which share them. */
+  void close() throws Exception {
+    client.close();
+  }
+
+  /** Bytes that exist already, as the buffer that MinIO's client sends piece by piece. */
+  private static final class Content extends ByteBuffer {
+    private final ByteString bytes;
+
+    Content(ByteString bytes) {
+      super(bytes.size());
+      this.bytes = bytes;
+    }
+
+    @Override
+    public long length() {
+      return bytes.size();
+    }
+
+    @Override
+    public InputStream inputStream() {
+      return bytes.newInput();
+    }
+  }
+}
