@@ -1,9 +1,11 @@
 package io.lodestone.bench;
 
+import io.lodestone.bench.floor.BaseFloor;
 import io.lodestone.json.JsonMappers;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.sandbox.JavaProgram;
 import io.lodestone.sandbox.ProgramRunner;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -79,7 +81,7 @@ public final class Bench {
       backUp(endpoint, repository);
       out.println(keys + " keys of 1 KiB, " + size(snapshot));
       if (wanted.contains("capture")) {
-        comparisons.add(capture(endpoint));
+        comparisons.addAll(capture(endpoint, Files.size(snapshot)));
       }
       if (wanted.contains("restore")) {
         comparisons.add(restore(snapshot, "--repository", repository, 2));
@@ -124,17 +126,30 @@ public final class Bench {
         folder, Stream.concat(program, Stream.of(arguments)).toArray(String[]::new));
   }
 
-  private PeerComparison capture(String endpoint) throws IOException, InterruptedException {
+  private List<PeerComparison> capture(String endpoint, long snapshotBytes)
+      throws IOException, InterruptedException {
     Path target = folder.resolve("captured");
+    List<String> floorCommand =
+        JavaProgram.command(
+            BaseFloor.class,
+            List.of("-XX:TieredStopAtLevel=4"),
+            "http://" + endpoint,
+            target.toString(),
+            Long.toString(snapshotBytes));
     List<MeasuredProcess> ours = new ArrayList<>();
+    List<MeasuredProcess> floors = new ArrayList<>();
     List<MeasuredProcess> theirs = new ArrayList<>();
     for (int round = 0; round < ROUNDS; round++) {
       ours.add(backUp(endpoint, "file:" + target));
       delete(target);
       theirs.add(etcdctl(endpoint, "snapshot", "save", target.toString()));
       delete(target);
+      floors.add(MeasuredProcess.of(folder, floorCommand.toArray(String[]::new)));
+      delete(target);
     }
-    return new PeerComparison("backup snapshot", "snapshot save", ours, theirs, 0.9);
+    return List.of(
+        new PeerComparison("backup snapshot", "snapshot save", ours, theirs, 0.9),
+        new PeerComparison("the floor of a base", "snapshot save", floors, theirs, 0));
   }
 
   private PeerComparison restore(Path snapshot, String option, String source, double goal)
