@@ -2,94 +2,34 @@ package io.lodestone.ctl;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyText;
-import io.lodestone.ctl.admin.CheckCommands;
-import io.lodestone.ctl.admin.EndpointCommands;
-import io.lodestone.ctl.admin.MaintenanceCommands;
-import io.lodestone.ctl.admin.MemberCommands;
-import io.lodestone.ctl.admin.SnapshotCommands;
-import io.lodestone.ctl.auth.AuthCommands;
-import io.lodestone.ctl.auth.RoleCommands;
-import io.lodestone.ctl.auth.UserCommands;
 import io.lodestone.ctl.command.CommandNode;
+import io.lodestone.ctl.command.CommandPath;
 import io.lodestone.ctl.command.CommandRunner;
 import io.lodestone.ctl.command.CommandStyle;
 import io.lodestone.ctl.command.CtlHost;
 import io.lodestone.ctl.command.CtlSession;
 import io.lodestone.ctl.command.FailureReport;
 import io.lodestone.ctl.command.GlobalFlags;
-import io.lodestone.ctl.command.HelpText;
-import io.lodestone.ctl.command.Invocation;
 import io.lodestone.ctl.exit.CtlFailure;
 import io.lodestone.ctl.keys.CtlDelete;
 import io.lodestone.ctl.keys.CtlGet;
 import io.lodestone.ctl.keys.CtlPut;
-import io.lodestone.ctl.keys.CtlTxn;
-import io.lodestone.ctl.keys.MirrorCommand;
-import io.lodestone.ctl.keys.WatchCommand;
-import io.lodestone.ctl.lease.CoordinationCommands;
-import io.lodestone.ctl.lease.LeaseCommands;
-import io.lodestone.ctl.shell.CtlShell;
 import io.lodestone.ctl.syntax.Argument;
 import io.lodestone.ctl.view.BackupOpener;
-import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
-import org.jline.terminal.Terminal;
 
 /** Runs one command line of etcdctl, or opens the shell if it names no command. */
 public final class Ctl {
-  private static final CommandNode VERSION =
-      CommandNode.command(
-              "version",
-              "Prints the release of etcdctl that this program stands in for.",
-              call -> call.println("etcdctl version: 3.5.30\nAPI version: 3.5"))
-          .reaching(CommandNode.Reach.NOTHING);
-
-  /** The commands of etcdctl. */
-  private static final CommandNode COMMANDS =
-      CommandNode.group(
-              "ctl",
-              "Has the commands, flags, ETCDCTL_ variables, output and exit codes of etcdctl 3.5. Alone, opens a shell for them.",
-              CtlGet.COMMAND,
-              CtlPut.COMMAND,
-              CtlDelete.COMMAND,
-              CtlTxn.COMMAND,
-              WatchCommand.COMMAND,
-              LeaseCommands.GROUP,
-              CoordinationCommands.LOCK,
-              CoordinationCommands.ELECT,
-              MemberCommands.GROUP,
-              MemberCommands.MOVE_LEADER,
-              EndpointCommands.GROUP,
-              MaintenanceCommands.ALARM,
-              MaintenanceCommands.COMPACTION,
-              MaintenanceCommands.DEFRAG,
-              SnapshotCommands.GROUP,
-              MirrorCommand.COMMAND,
-              CheckCommands.group(Duration.ofMinutes(1)),
-              AuthCommands.GROUP,
-              UserCommands.GROUP,
-              RoleCommands.GROUP,
-              VERSION,
-              HelpText.COMMAND)
+  /** The commands that scripts run most. They need not wait until all others are built. */
+  private static final CommandNode FREQUENT =
+      CommandNode.group("ctl", "", CtlGet.COMMAND, CtlPut.COMMAND, CtlDelete.COMMAND)
           .withFlags(GlobalFlags.all());
 
   private Ctl() {}
 
   /** The commands of the process: those of etcdctl, and the shell. */
   public static CommandNode commands() {
-    CommandNode shell =
-        CommandNode.command(
-                "shell",
-                "Opens the shell; without a terminal, reads its commands from standard input.",
-                call -> CtlShell.run(COMMANDS, call, call.host().openTerminal()))
-            .reaching(CommandNode.Reach.CLUSTER_OR_BACKUP);
-    return COMMANDS
-        .withChildren(Stream.concat(COMMANDS.children().stream(), Stream.of(shell)).toList())
-        .withAction(Ctl::runAlone)
-        .reaching(CommandNode.Reach.CLUSTER_OR_BACKUP);
+    return AllCommands.ofProcess();
   }
 
   /** Returns the exit code. An interrupt of the calling thread stops the command. */
@@ -103,26 +43,24 @@ public final class Ctl {
                     + KeyText.visible(api)
                     + "; ETCDCTL_API must be 3 or unset");
           }
+          List<Argument> words = arguments.stream().map(Argument::of).toList();
           try (CtlSession session = CtlSession.open(backups)) {
             CommandRunner.run(
-                new CommandRunner(commands(), host, session, CommandStyle.ETCDCTL)
-                    .parse(arguments.stream().map(Argument::of).toList()));
+                new CommandRunner(commandsFor(words), host, session, CommandStyle.ETCDCTL)
+                    .parse(words));
           }
         },
         host);
   }
 
-  /**
-   * A script that runs etcdctl alone only looks whether it is installed, and must not wait for
-   * input.
-   */
-  private static void runAlone(Invocation call) throws IOException, InterruptedException {
-    Optional<Terminal> terminal =
-        call.operands().isEmpty() ? call.host().openTerminal() : Optional.empty();
-    if (terminal.isPresent()) {
-      CtlShell.run(COMMANDS, call, terminal);
-    } else {
-      HelpText.print(call.path(), call);
+  /** An abbreviation needs all commands, since it must be unique among them. */
+  private static CommandNode commandsFor(List<Argument> words) {
+    String typed = new CommandPath(List.of(FREQUENT), words).unknownCommand().orElse("");
+    for (CommandNode command : FREQUENT.children()) {
+      if (command.name().equals(typed)) {
+        return FREQUENT;
+      }
     }
+    return commands();
   }
 }

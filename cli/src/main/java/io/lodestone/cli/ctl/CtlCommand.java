@@ -56,11 +56,9 @@ public final class CtlCommand implements Callable<Integer> {
         && System.getenv(ProgramLogging.LEVEL) == null) {
       System.setProperty(ProgramLogging.LEVEL, "ERROR");
     }
-    var unused = Ctl.commands(); // loads their classes beside the process's set-up
     ProcessHost host = new ProcessHost(Hints::of);
     SettingsDefaults settings = new SettingsDefaults(SettingsLocation.here());
     List<ByteString> bytes = new ArrayList<>();
-    StartUp.await();
     int refused =
         FailureReport.exitCodeOf(
             () -> {
@@ -70,6 +68,7 @@ public final class CtlCommand implements Callable<Integer> {
               bytes.addAll(ProcessHost.bytesOf(arguments));
             },
             host);
+    StartUp.await();
     return refused != 0 ? refused : Ctl.run(bytes, host, new CtlBackups(settings::credentialsFor));
   }
 }
