@@ -87,6 +87,8 @@ public final class Lodestone implements Program {
     // picocli would search every jar for Groovy, and for Jansi, which only Windows needs.
     System.setProperty("picocli.disable.closures", "true");
     System.setProperty("org.fusesource.jansi.Ansi.disable", "true");
+    // It would also load the classes of these types, which no option has.
+    System.setProperty("picocli.converters.excludes", "java.sql.*,java.time.*");
     if (!onlyAsksForHelp(arguments)) {
       StartUp.begin();
     }

@@ -35,7 +35,7 @@ public final class Quantities {
     for (; scaled >= 1023.95; unit++) {
       scaled /= 1024;
     }
-    return String.format(Locale.ROOT, "%.1f %s", scaled, BYTE_UNITS.get(unit));
+    return withOneDecimal(scaled) + " " + BYTE_UNITS.get(unit);
   }
 
   /** Returns a duration such as {@code 104 ms}, {@code 2.3 s}, {@code 13 min} or {@code 7 d}. */
@@ -46,7 +46,7 @@ public final class Quantities {
     }
     double seconds = millis / 1000.0;
     if (seconds < 9.95 && millis % 1000 != 0) {
-      return String.format(Locale.ROOT, "%.1f s", seconds);
+      return withOneDecimal(seconds) + " s";
     }
     if (seconds < 120) {
       return Math.round(seconds) + " s";
@@ -57,6 +57,12 @@ public final class Quantities {
     return seconds < 48 * 3600
         ? Math.round(seconds / 3600) + " h"
         : Math.round(seconds / 86_400) + " d";
+  }
+
+  /** A {@code Formatter} would load the JDK's locale data, which a short command notices. */
+  private static String withOneDecimal(double positive) {
+    long tenths = Math.round(positive * 10);
+    return tenths / 10 + "." + tenths % 10;
   }
 
   /** Returns a time in UTC, to the second, in the form that options accept. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,6 +27,18 @@ final class QuantitiesTest {
   @CsvSource({"104, 104 ms", "2288, 2.3 s", "5000, 5 s", "795543, 13 min", "604800000, 7 d"})
   void aDurationIsRounded(long millis, String shown) {
     assertThat(Quantities.duration(Duration.ofMillis(millis))).isEqualTo(shown);
+  }
+
+  @Test
+  void decimalsAreRoundedAsByAFormatter() {
+    for (int count = 1025; count < 9950; count++) {
+      assertThat(Quantities.bytes(count))
+          .isEqualTo(String.format(Locale.ROOT, "%.1f KiB", count / 1024.0));
+      if (count % 1000 != 0) {
+        assertThat(Quantities.duration(Duration.ofMillis(count)))
+            .isEqualTo(String.format(Locale.ROOT, "%.1f s", count / 1000.0));
+      }
+    }
   }
 
   @ParameterizedTest
