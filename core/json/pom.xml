@@ -13,7 +13,7 @@
 
   <artifactId>lodestone-json</artifactId>
   <name>Lodestone core/json</name>
-  <description>Makes the JSON mappers of all modules.</description>
+  <description>Makes the JSON mappers of all modules, and binds stored records without one.</description>
 
   <properties>
     <module.name>io.lodestone.json</module.name>

@@ -72,7 +72,9 @@ public final class BackupCopyCommand implements Callable<Integer> {
       names = "--parallel",
       paramLabel = "N",
       defaultValue = "4",
-      description = "objects to copy in parallel, up to 32; each uses 8 MiB of memory; default: 4")
+      description =
+          "objects to copy in parallel, up to 32; more than 6 need a larger heap, by"
+              + " LODESTONE_JAVA_OPTS=-Xmx512m; default: 4")
   private int parallel;
 
   @Option(

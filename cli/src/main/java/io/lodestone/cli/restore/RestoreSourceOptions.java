@@ -107,8 +107,8 @@ public final class RestoreSourceOptions {
       paramLabel = "N",
       defaultValue = "4",
       description =
-          "repository objects to read in parallel, up to 32; each uses 8 MiB of memory;"
-              + " default: 4")
+          "repository objects to read in parallel, up to 32; more than 6 need a larger heap, by"
+              + " LODESTONE_JAVA_OPTS=-Xmx512m; default: 4")
   private int parallel;
 
   /** What is wrong with the options, if anything. */

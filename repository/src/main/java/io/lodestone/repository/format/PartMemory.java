@@ -1,6 +1,5 @@
 package io.lodestone.repository.format;
 
-import io.lodestone.api.Quantities;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,12 +25,12 @@ public final class PartMemory {
     long room = (Runtime.getRuntime().maxMemory() - OTHER_BYTES) / PART_BYTES;
     int fitting = (int) Math.max(1, Math.min(wanted, room));
     if (fitting < wanted) {
+      long neededMib = (OTHER_BYTES + (wanted + 2) * PART_BYTES) >> 20;
       LOG.atWarn()
           .addKeyValue("wanted", wanted)
           .addKeyValue("used", fitting)
           .addKeyValue(
-              "hint",
-              "give Java a heap of " + Quantities.bytes(OTHER_BYTES + (wanted + 2) * PART_BYTES))
+              "hint", "give Java more heap, as by LODESTONE_JAVA_OPTS=-Xmx" + neededMib + "m")
           .log("the heap has room for fewer parallel transfers");
     }
     return fitting;
