@@ -37,8 +37,9 @@ final class Chromium implements AutoCloseable {
     return program().isPresent();
   }
 
+  /** The headless shell comes first: it does not draw a window around each page. */
   private static Optional<Path> program() {
-    return Stream.of("chromium", "chromium-browser")
+    return Stream.of("chromium-headless-shell", "chromium", "chromium-browser")
         .flatMap(name -> ProgramFolders.find("chromium", "usr/bin", name).stream())
         .findFirst();
   }
