@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * What the programs write under the usual umask of 022, looked at as another user of the machine
  * would: files count as read where each directory above lets others through.
  */
+@Tag("slow")
 @Tag("once")
 final class PrivateDataTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The chunks of RangeStream, merged, equal the response of Range: at a store, a replica and a
  * proxy.
  */
+@Tag("slow")
 @Tag("once")
 final class RangeStreamTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * What earlier builds have stored opens whole, and goes on. The files lie in {@code stored}, beside
  * the script that made them; each has the HashKV of what it must hold.
  */
+@Tag("slow")
 @Tag("once")
 @Timeout(180)
 final class StoredFormatsTest {

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A base that no etcd was asked for, restored into one. */
+@Tag("slow")
 @Tag("once")
 final class SynthesizeCommandTest {
   @TempDir Path folder;

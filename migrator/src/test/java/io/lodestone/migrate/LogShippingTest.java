@@ -31,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Moves to members of stock etcd that follow the migration as their Raft leader. */
+@Tag("slow")
 @Tag("once")
 final class LogShippingTest {
   @TempDir Path folder;
@@ -90,7 +91,6 @@ final class LogShippingTest {
     }
   }
 
-  @Tag("slow")
   @ParameterizedTest
   @MethodSource("io.lodestone.sandbox.EtcdRelease#testedMinors")
   void whileNoRunLeadsNothingIsWrittenNoLeaseExpiresAndNewUsersArrive(String release)
@@ -133,7 +133,6 @@ final class LogShippingTest {
     }
   }
 
-  @Tag("slow")
   @Test
   void aMemberThatLostDataAndASourceThatCompactedAreMendedBySnapshots() throws Exception {
     try (Move move = move("3.5", 2)) {
@@ -172,7 +171,6 @@ final class LogShippingTest {
     }
   }
 
-  @Tag("slow")
   @Test
   void aFullDestinationStopsTheRunAndLosesNothing() throws Exception {
     try (Move move = move("3.5", 1, "--quota-backend-bytes=2000000")) {
@@ -193,7 +191,6 @@ final class LogShippingTest {
     }
   }
 
-  @Tag("slow")
   @Test
   void peerPortsWithTlsNeedACertificateAndSaySo() throws Exception {
     CertificateAuthority authority = CertificateAuthority.named("peers", folder);

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The log of a store in a process of its own: what it says, how, and where. */
+@Tag("slow")
 @Tag("once")
 final class StoreLoggingTest {
   private static final String PUBLISHED = "published local member to cluster through raft";
