@@ -7,21 +7,29 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
-import java.util.regex.Pattern;
 
 /** The hash of an object; {@code hex} is 64 lower-case digits. Immutable. */
 public record Sha256(String hex) {
-  private static final Pattern FORM = Pattern.compile("[0-9a-f]{64}");
-
   /** Stands for "no object before this one". */
   public static final Sha256 NONE = new Sha256("0".repeat(64));
 
   static final int LENGTH = 32;
 
   public Sha256 {
-    if (!FORM.matcher(hex).matches()) {
+    if (!isWellFormed(hex)) {
       throw new IllegalArgumentException("not a SHA-256: " + hex);
     }
+  }
+
+  /** A regular expression would take nearly a third of the time to read an entry's header. */
+  private static boolean isWellFormed(String hex) {
+    for (int i = 0; i < hex.length(); i++) {
+      char digit = hex.charAt(i);
+      if ((digit < '0' || digit > '9') && (digit < 'a' || digit > 'f')) {
+        return false;
+      }
+    }
+    return hex.length() == 2 * LENGTH;
   }
 
   public static Sha256 of(ByteString bytes) {
