@@ -87,7 +87,7 @@ public final class Lodestone implements Program {
     // picocli would search every jar for Groovy, and for Jansi, which only Windows needs.
     System.setProperty("picocli.disable.closures", "true");
     System.setProperty("org.fusesource.jansi.Ansi.disable", "true");
-    // It would also load the classes of these types, which no option has.
+    // It would also load these types for its converters. Times and durations have ours.
     System.setProperty("picocli.converters.excludes", "java.sql.*,java.time.*");
     if (!onlyAsksForHelp(arguments)) {
       StartUp.begin();
