@@ -6,14 +6,14 @@ import java.util.Locale;
 /**
  * One thing measured on both sides, several rounds of each in turns.
  *
- * @param floor the least ratio peer/ours that meets the goal; 0 if there is none
+ * @param goal the least ratio peer/ours that meets the goal; 0 if there is none
  */
 record PeerComparison(
     String what,
     String peer,
     List<MeasuredProcess> ours,
     List<MeasuredProcess> theirs,
-    double floor) {
+    double goal) {
 
   /** Median time of the peer by median time of ours: above 1, ours is faster. */
   double ratio() {
@@ -21,7 +21,7 @@ record PeerComparison(
   }
 
   boolean holds() {
-    return ratio() >= floor;
+    return ratio() >= goal;
   }
 
   private static double median(List<MeasuredProcess> runs) {
@@ -55,7 +55,7 @@ record PeerComparison(
   }
 
   private String verdict() {
-    if (floor == 0) {
+    if (goal == 0) {
       return "";
     }
     return holds() ? "yes" : "**no**";
