@@ -8,7 +8,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
@@ -26,12 +28,16 @@ public record EtcdRelease(String version, Path bin) {
   private static final String USUAL = "3.5";
   private static final String EXPERIMENTAL = "--experimental-";
 
+  /** By the folder of a release. Asking for a version starts a process. */
+  private static final Map<Path, String> VERSIONS = new ConcurrentHashMap<>();
+
   /** Every release found, oldest first, one for each version. */
   public static List<EtcdRelease> installed() {
     List<EtcdRelease> releases = new ArrayList<>();
     for (Path bin : ProgramFolders.of("etcd-", "usr/bin")) {
       if (Files.isExecutable(bin.resolve("etcd")) && Files.isExecutable(bin.resolve("etcdctl"))) {
-        EtcdRelease release = new EtcdRelease(versionOf(bin), bin);
+        EtcdRelease release =
+            new EtcdRelease(VERSIONS.computeIfAbsent(bin, EtcdRelease::versionOf), bin);
         if (releases.stream().noneMatch(known -> known.version.equals(release.version))) {
           releases.add(release);
         }
