@@ -269,7 +269,9 @@ final class AuthHistoryTest {
               try {
                 return root.kv(index).put(put).getHeader().getRevision() > 0;
               } catch (StatusRuntimeException e) {
-                if (Refusal.of(e.getStatus()) != Refusal.OPEN) {
+                if (Refusal.of(e.getStatus()) == Refusal.OPEN) {
+                  Refusal.pause();
+                } else {
                   loginIfPossible(root, index);
                 }
                 return false;

@@ -67,7 +67,9 @@ final class Client extends Thread {
       try {
         step(anyMember());
       } catch (StatusRuntimeException e) {
-        if (Refusal.of(e.getStatus()) != Refusal.OPEN) {
+        if (Refusal.of(e.getStatus()) == Refusal.OPEN) {
+          Refusal.pause();
+        } else {
           surprises.add(e);
         }
       } catch (RuntimeException e) {

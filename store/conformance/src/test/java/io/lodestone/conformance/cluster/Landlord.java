@@ -179,6 +179,7 @@ final class Landlord extends Thread {
           root.forget();
         } else {
           open.run();
+          Refusal.pause();
         }
       }
     }

@@ -68,7 +68,7 @@ final class Lodger extends Thread {
       switch (Refusal.of(e.getStatus())) {
         case DENIED -> record(new Round.Call(round, what, member, began, System.nanoTime(), false));
         case STALE -> session.forget();
-        case OPEN -> {}
+        case OPEN -> Refusal.pause();
         case SURPRISE -> surprises.add(e);
       }
     }

@@ -2,7 +2,9 @@ package io.lodestone.conformance.cluster;
 
 import io.grpc.Status;
 import io.lodestone.api.ErrorCode;
+import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 
 /** What a refused call says about who asked. */
 enum Refusal {
@@ -30,6 +32,16 @@ enum Refusal {
    */
   private static final Set<String> OPEN_TEXTS =
       Set.of("raft proposal dropped", "raft: stopped", "channel closed");
+
+  private static final Duration PAUSE = Duration.ofMillis(20);
+
+  /**
+   * Waits a moment after a call that is left open. A member that is down refuses at once, so its
+   * callers would take the processor from its restart.
+   */
+  static void pause() {
+    LockSupport.parkNanos(PAUSE.toNanos());
+  }
 
   static Refusal of(Status status) {
     if (ErrorCode.PERMISSION_DENIED.text().equals(status.getDescription())) {
