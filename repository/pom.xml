@@ -234,9 +234,6 @@
             <excludedEnvironmentVariable>AWS_SECRET_KEY</excludedEnvironmentVariable>
             <excludedEnvironmentVariable>MINIO_ACCESS_KEY</excludedEnvironmentVariable>
             <excludedEnvironmentVariable>MINIO_SECRET_KEY</excludedEnvironmentVariable>
-            <!-- MinIO's client would read every certificate they name for each test. -->
-            <excludedEnvironmentVariable>SSL_CERT_DIR</excludedEnvironmentVariable>
-            <excludedEnvironmentVariable>SSL_CERT_FILE</excludedEnvironmentVariable>
           </excludedEnvironmentVariables>
         </configuration>
       </plugin>

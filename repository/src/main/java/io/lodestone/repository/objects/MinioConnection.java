@@ -1,6 +1,7 @@
 package io.lodestone.repository.objects;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.tls.CertificateVariables;
 import io.lodestone.tls.ReloadingTrustManager;
 import io.minio.ByteBuffer;
 import io.minio.Checksum;
@@ -12,14 +13,16 @@ import io.minio.PutObjectArgs;
 import io.minio.credentials.Provider;
 import io.minio.errors.MinioException;
 import java.io.InputStream;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import okhttp3.OkHttpClient;
+import okhttp3.Protocol;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -41,7 +44,7 @@ final class MinioConnection {
    */
   MinioConnection(BucketAddress address, Provider provider, Optional<String> region) {
     String endpoint = address.endpoint().orElseThrow().toString();
-    OkHttpClient http = http(address.caFile());
+    OkHttpClient http = http(address);
     MinioClient.Builder usual =
         MinioClient.builder()
             .endpoint(endpoint)
@@ -64,16 +67,33 @@ final class MinioConnection {
     uploads.setTimeout(CONNECT_TIMEOUT_MILLIS, TRANSFER_TIMEOUT_MILLIS, TRANSFER_TIMEOUT_MILLIS);
   }
 
-  private static OkHttpClient http(Optional<Path> caFile) {
-    OkHttpClient usual = Http.newDefaultClient();
-    if (caFile.isEmpty()) {
-      return usual;
+  /**
+   * Like MinIO's default client, which reads the certificates of {@code SSL_CERT_FILE} and {@code
+   * SSL_CERT_DIR} byte by byte. That takes seconds, even if none is needed.
+   */
+  private static OkHttpClient http(BucketAddress address) {
+    OkHttpClient.Builder http =
+        new OkHttpClient.Builder()
+            .protocols(List.of(Protocol.HTTP_1_1))
+            .addInterceptor(new Http.StatusRetryInterceptor());
+    trust(address).ifPresent(trust -> http.sslSocketFactory(sockets(trust), trust));
+    return http.build();
+  }
+
+  /** Empty if the platform's authorities will do. */
+  private static Optional<ReloadingTrustManager> trust(BucketAddress address) {
+    if (address.caFile().isPresent()) {
+      return address.caFile().map(ReloadingTrustManager::new);
     }
-    ReloadingTrustManager trust = new ReloadingTrustManager(caFile.get());
+    boolean secured = "https".equals(address.endpoint().orElseThrow().getScheme());
+    return secured ? CertificateVariables.trust(System.getenv()) : Optional.empty();
+  }
+
+  private static SSLSocketFactory sockets(TrustManager trust) {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(null, new TrustManager[] {trust}, null);
-      return usual.newBuilder().sslSocketFactory(context.getSocketFactory(), trust).build();
+      return context.getSocketFactory();
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("every Java platform has TLS", e);
     }

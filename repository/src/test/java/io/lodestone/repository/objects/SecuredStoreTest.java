@@ -5,18 +5,26 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.repository.objects.SharedS3Server.Running;
+import io.lodestone.sandbox.ChildProcess;
+import io.lodestone.sandbox.JavaProgram;
 import io.lodestone.sandbox.S3Server;
 import io.lodestone.testkit.CertificateAuthority;
 import io.lodestone.testkit.CertificateAuthority.Identity;
 import io.lodestone.testkit.FlakyTcpProxy;
 import io.lodestone.tls.ReloadingKeyManager;
+import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,14 +60,16 @@ final class SecuredStoreTest {
     secured.close();
   }
 
-  private ObjectStore open(String kind, String more) {
+  private String address(String kind) {
     String place = server.bucket() + "/test-" + UUID.randomUUID();
-    String address =
-        kind.equals("s3")
-            ? "s3://" + place + "?endpoint=https://" + secured.endpoint() + more
-            : "minio://" + secured.endpoint() + "/" + place + "?tls=true" + more;
+    return kind.equals("s3")
+        ? "s3://" + place + "?endpoint=https://" + secured.endpoint()
+        : "minio://" + secured.endpoint() + "/" + place + "?tls=true";
+  }
+
+  private ObjectStore open(String kind, String more) {
     return ObjectStores.open(
-        address, new ObjectStoreCredentials(server.accessKey(), server.secretKey()));
+        address(kind) + more, new ObjectStoreCredentials(server.accessKey(), server.secretKey()));
   }
 
   @ParameterizedTest
@@ -71,6 +81,37 @@ final class SecuredStoreTest {
       assertThat(store.create("name", bytes)).isFalse();
       assertThat(store.size("name")).hasValue(bytes.size());
     }
+  }
+
+  @Test
+  @Tag("slow")
+  @Tag("once")
+  void minioTrustsSslCertDirEvenIfSslCertFileIsMissing() throws Exception {
+    List<String> command =
+        JavaProgram.command(
+            Creating.class, List.of(), address("minio"), server.accessKey(), server.secretKey());
+    Path authorities = Files.createDirectory(folder.resolve("authorities"));
+    Files.copy(house.caFile(), authorities.resolve("house.pem"));
+    Map<String, String> variables =
+        Map.of(
+            "SSL_CERT_DIR", authorities.toString(),
+            "SSL_CERT_FILE", folder.resolve("missing.pem").toString());
+    try (ChildProcess program = ChildProcess.start(command, variables, folder.resolve("log"))) {
+      assertThat(program.waitFor(60)).as(program.output()).isZero();
+      assertThat(program.output()).contains("missing.pem", "created: true");
+    }
+  }
+
+  /** Creates an object. Takes an address, an access key and a secret key. */
+  static final class Creating {
+    public static void main(String[] arguments) throws IOException {
+      ObjectStoreCredentials keys = new ObjectStoreCredentials(arguments[1], arguments[2]);
+      try (ObjectStore store = ObjectStores.open(arguments[0], keys)) {
+        System.out.println("created: " + store.create("name", ByteString.copyFromUtf8("bytes")));
+      }
+    }
+
+    private Creating() {}
   }
 
   @ParameterizedTest
