@@ -22,21 +22,22 @@ import java.util.List;
  * last row is left out if the caller has added it as a deletion. Keys are told apart by 128 bits of
  * a keyed hash. Confined to one thread.
  *
- * <p>Memory holds one bit for each row, and 6 MiB of hashes. More hashes go to a temporary file,
- * with 24 bytes for each row. At the end, the file is read in shares. Each share has all rows of
- * some of the keys.
+ * <p>Memory holds one bit for each row, and up to 6 MiB of hashes. More hashes go to a temporary
+ * file, with 24 bytes for each row. At the end, the file is read in shares. Each share has all rows
+ * of some of the keys.
  */
 final class LastRowOfEachKey implements AutoCloseable {
   private static final int SHARES = 256;
   private static final int SHARE_SHIFT = 56;
   private static final int WORDS = 3;
   private static final int RUN_ROWS = 1 << 18;
+  private static final int GROWTH = 16;
 
   private final HashFunction high;
   private final HashFunction low;
   private final Path directory;
   private final int runRows;
-  private final long[] rows;
+  private long[] rows = new long[0];
   private int inMemory;
   private int count;
 
@@ -56,7 +57,6 @@ final class LastRowOfEachKey implements AutoCloseable {
     this.low = Hashing.sipHash24(random.nextLong(), random.nextLong());
     this.directory = directory;
     this.runRows = runRows;
-    this.rows = new long[runRows * WORDS];
   }
 
   /** Takes the next row; {@code live} is false if the row deletes its key. */
@@ -70,6 +70,9 @@ final class LastRowOfEachKey implements AutoCloseable {
       spill();
     }
     int at = WORDS * inMemory++;
+    if (at == rows.length) {
+      rows = Arrays.copyOf(rows, WORDS * Math.min(runRows, GROWTH * inMemory));
+    }
     rows[at] = hash(high, key);
     rows[at + 1] = hash(low, key);
     rows[at + 2] = (long) count++ << 1 | (live ? 1 : 0);
