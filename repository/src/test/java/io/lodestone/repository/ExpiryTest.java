@@ -10,8 +10,11 @@ import io.lodestone.repository.RepositoryDescription.BaseDescription;
 import io.lodestone.repository.RetentionPolicy.Every;
 import io.lodestone.repository.RetentionPolicy.Rule;
 import io.lodestone.repository.VerifyReport.Progress;
+import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Reason;
@@ -28,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -355,14 +359,17 @@ final class ExpiryTest {
       time = time.plusSeconds(3 * 3600 + 1);
     }
     promised.add(end);
+    RecoveryPointIndex all =
+        RecoveryPointIndex.read(
+            new EntryLog(whole, ContentCipher.NONE, Histories.LINEAGE.toString()));
     for (Instant point : promised) {
-      Optional<Long> expected = answers(whole, point);
+      Optional<Long> expected = ifKnown(() -> all.revisionAt(point, Instant.MAX));
       if (expected.isPresent()) {
         assertThat(answers(kept, point)).as("point %s at %s", point, now).isEqualTo(expected);
       }
     }
     for (Instant point : sample(promised)) {
-      if (answers(whole, point).isPresent()) {
+      if (ifKnown(() -> all.revisionAt(point, Instant.MAX)).isPresent()) {
         assertThat(state(kept, point)).as("state at %s", point).isEqualTo(state(whole, point));
       }
     }
@@ -391,8 +398,12 @@ final class ExpiryTest {
 
   /** The revision at a time; empty where nothing is known of it. */
   private static Optional<Long> answers(ObjectStore store, Instant time) throws Exception {
+    return ifKnown(() -> Histories.source(store).at(time).until().orElseThrow());
+  }
+
+  private static Optional<Long> ifKnown(Callable<Long> revision) throws Exception {
     try {
-      return Optional.of(Histories.source(store).at(time).until().orElseThrow());
+      return Optional.of(revision.call());
     } catch (LodestoneException e) {
       assertThat(e).hasMessageContaining("is not in lineage");
       return Optional.empty();
