@@ -1,5 +1,6 @@
 package io.lodestone.sandbox;
 
+import com.google.common.base.Suppliers;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.zip.ZipFile;
 
@@ -51,6 +53,9 @@ public final class JavaProgram {
    */
   private static final String ARCHIVED_JARS = "lodestone.archivedJars";
 
+  private static final Supplier<List<String>> CLASS_OPTIONS =
+      Suppliers.memoize(JavaProgram::classOptions);
+
   private JavaProgram() {}
 
   /**
@@ -69,7 +74,7 @@ public final class JavaProgram {
     if (kept != null) {
       command.add("-D" + NATIVE + "=" + kept);
     }
-    command.addAll(classOptions());
+    command.addAll(CLASS_OPTIONS.get());
     command.addAll(options);
     command.add(main.getName());
     command.addAll(List.of(arguments));

@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 
 /**
  * Runs concurrent writers that do everything a client can do to the keyspace. They send puts,
@@ -38,6 +39,11 @@ import java.util.concurrent.atomic.AtomicReference;
 public final class Workload implements AutoCloseable {
   private static final ByteString ALL = KeyRange.all().start();
   private static final int KEYS = 300;
+  private static final List<ByteString> NAMES =
+      IntStream.range(0, KEYS)
+          .mapToObj(
+              number -> ByteString.copyFromUtf8(String.format(Locale.ROOT, "key/%03d", number)))
+          .toList();
 
   private final List<Thread> threads = new ArrayList<>();
   private final AtomicReference<RuntimeException> failure = new AtomicReference<>();
@@ -190,7 +196,7 @@ public final class Workload implements AutoCloseable {
     }
 
     private ByteString key() {
-      return ByteString.copyFromUtf8(String.format(Locale.ROOT, "key/%03d", random.nextInt(KEYS)));
+      return NAMES.get(random.nextInt(KEYS));
     }
 
     private PutRequest put(ByteString key) {
@@ -213,10 +219,7 @@ public final class Workload implements AutoCloseable {
       TxnRequest.Builder outer = TxnRequest.newBuilder();
       int offset = random.nextInt(KEYS);
       for (int i = 0; i < operations; i++) {
-        ByteString key =
-            ByteString.copyFromUtf8(
-                String.format(Locale.ROOT, "key/%03d", (offset + 7 * i) % KEYS));
-        RequestOp operation = operation(key);
+        RequestOp operation = operation(NAMES.get((offset + 7 * i) % KEYS));
         boolean nested = operations < 20 && random.nextInt(6) == 0;
         outer.addSuccess(nested ? nest(operation) : operation);
       }
