@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.lodestone.raft.Peer;
-import io.lodestone.raft.RaftConfig.Start;
 import io.lodestone.raft.ratis.FastLeaderFailover.Candidate;
 import io.lodestone.raft.ratis.TestCluster.Member;
 import java.net.InetAddress;
@@ -36,11 +35,7 @@ class FastLeaderFailoverTest {
 
   @Test
   void whereTheLeaderHasGoneTheOthersElectWithoutWaiting() throws Exception {
-    List<Peer> peers = TestCluster.voters(3);
-    try (TestCluster cluster = TestCluster.patient(ELECTION, directory)) {
-      for (Peer peer : peers) {
-        cluster.start(peer, Start.NEW, peers);
-      }
+    try (TestCluster cluster = TestCluster.patient(ELECTION, directory).withVoters(3)) {
       Member leader = cluster.leader();
       assertThat(leader.put("a", "1")).isEmpty();
       cluster.assertSame();

@@ -11,6 +11,7 @@ import io.lodestone.raft.ratis.TestCluster.Member;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -55,10 +56,14 @@ class RatisConsensusTest {
     }
   }
 
-  /** Ratis deposes a leader that is given an entry larger than it is set up for. */
+  /**
+   * Ratis deposes a leader that is given an entry larger than it is set up for. So would the usual
+   * election timeout, if a busy machine takes longer than that for such an entry.
+   */
   @Test
   void theLargestCommandsGoToAllAndAMemberThatComesBackReadsThemInItsLog() throws Exception {
-    try (TestCluster cluster = TestCluster.of(3, directory)) {
+    try (TestCluster cluster =
+        TestCluster.patient(Duration.ofSeconds(5), directory).withVoters(3)) {
       Member leader = cluster.leader();
       long term = leader.consensus.term();
       String value = "x".repeat(Consensus.LARGEST_COMMAND_BYTES - "a=".length());

@@ -152,16 +152,20 @@ final class TestCluster implements AutoCloseable {
   static TestCluster of(
       int size, Path directory, long snapshotCount, Function<Long, Optional<PeerTls>> tls)
       throws IOException {
-    TestCluster cluster =
-        new TestCluster(directory, snapshotCount, RaftConfig.DEFAULT_ELECTION, tls);
+    return new TestCluster(directory, snapshotCount, RaftConfig.DEFAULT_ELECTION, tls)
+        .withVoters(size);
+  }
+
+  /** Starts so many voters, numbered from 1, in a cluster without members. */
+  TestCluster withVoters(int size) throws IOException {
     try {
       List<Peer> peers = voters(size);
       for (Peer peer : peers) {
-        cluster.start(peer, Start.NEW, peers);
+        start(peer, Start.NEW, peers);
       }
-      return cluster;
+      return this;
     } catch (IOException | RuntimeException e) {
-      cluster.close();
+      close();
       throw e;
     }
   }
@@ -207,7 +211,7 @@ final class TestCluster implements AutoCloseable {
             home.resolve("raft"),
             RaftConfig.DEFAULT_HEARTBEAT,
             election,
-            Duration.ofSeconds(10),
+            election.multipliedBy(10),
             snapshotCount,
             small ? 1 : RaftConfig.DEFAULT_CATCH_UP_COMMANDS,
             tls.apply(self.id()));
