@@ -2,6 +2,7 @@ package io.lodestone.settings;
 
 import io.lodestone.api.FailureText;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
  */
 public final class TextFile {
   private static final char BYTE_ORDER_MARK = '\uFEFF';
+  private static final int MOST_CREDENTIAL_MIB = 16;
 
   private TextFile() {}
 
@@ -30,7 +32,7 @@ public final class TextFile {
    * encoding.
    */
   public static String readAscii(Path file) throws IOException {
-    byte[] bytes = Files.readAllBytes(file);
+    byte[] bytes = credentials(file);
     Charset charset = charset(bytes);
     return new String(
         bytes, charset.equals(StandardCharsets.UTF_8) ? StandardCharsets.ISO_8859_1 : charset);
@@ -43,7 +45,7 @@ public final class TextFile {
    */
   public static String secret(Path file, String shown) {
     try {
-      return decode(Files.readAllBytes(file), shown)
+      return decode(credentials(file), shown)
           .lines()
           .findFirst()
           .filter(line -> !line.isEmpty())
@@ -56,6 +58,21 @@ public final class TextFile {
           "cannot read " + shown + ": " + reason(e),
           "use the full path of a file that contains the secret, and check its permissions");
     }
+  }
+
+  /** Refuses a file that is too large for certificates or secrets, such as a mistaken snapshot. */
+  private static byte[] credentials(Path file) throws IOException {
+    int most = MOST_CREDENTIAL_MIB << 20;
+    if (Files.size(file) <= most) {
+      // Pipes and devices have no size.
+      try (InputStream in = Files.newInputStream(file)) {
+        byte[] bytes = in.readNBytes(most);
+        if (in.read() < 0) {
+          return bytes;
+        }
+      }
+    }
+    throw new IOException("it is larger than " + MOST_CREDENTIAL_MIB + " MiB");
   }
 
   /** Why a file cannot be read, in words for people. */

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.settings.TextFile;
 import io.lodestone.testkit.CertificateAuthority;
 import io.lodestone.testkit.CertificateAuthority.Identity;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -55,6 +57,26 @@ final class PemFilesTest {
     byte[] der = PemFiles.certificates(identity.certificate()).get(0).getEncoded();
     Path file = Files.write(folder.resolve("certificate.der"), der);
     assertThat(PemFiles.certificates(file)).hasSize(1);
+  }
+
+  @Test
+  void aHugeOrEndlessFileIsRefusedWithoutFillingTheHeap() throws Exception {
+    Path huge = folder.resolve("snapshot.db");
+    try (RandomAccessFile sparse = new RandomAccessFile(huge.toFile(), "rw")) {
+      sparse.setLength(1L << 30);
+    }
+    for (Path file : List.of(huge, Path.of("/dev/zero"))) {
+      List<Function<Path, Object>> readers =
+          List.of(
+              PemFiles::certificates,
+              PemFiles::privateKey,
+              PemFiles::revocations,
+              secret -> TextFile.secret(secret, secret.toString()));
+      for (Function<Path, Object> reader : readers) {
+        assertThatThrownBy(() -> reader.apply(file))
+            .hasMessageContainingAll(file.toString(), "larger than 16 MiB");
+      }
+    }
   }
 
   /** Bytes that changed on their way, and a file that somebody has cut. */

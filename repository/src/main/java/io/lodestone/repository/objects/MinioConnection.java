@@ -68,8 +68,8 @@ final class MinioConnection {
   }
 
   /**
-   * Like MinIO's default client, which reads the certificates of {@code SSL_CERT_FILE} and {@code
-   * SSL_CERT_DIR} byte by byte. That takes seconds, even if none is needed.
+   * Has the settings of MinIO's default client, and replaces it. That one takes seconds to read the
+   * certificates of {@code SSL_CERT_FILE} and {@code SSL_CERT_DIR}, even if none is needed.
    */
   private static OkHttpClient http(BucketAddress address) {
     OkHttpClient.Builder http =
