@@ -72,6 +72,8 @@ public final class Backup {
   private Optional<LeaseId> ignoredLease = Optional.empty();
   private AgentListener listener = AgentListener.SILENT;
   private Clock clock = Clock.systemUTC();
+  private Optional<String> name = Optional.empty();
+  private boolean sameCluster;
   private boolean retries = true;
   private boolean servesRequests;
   private boolean comparesSnapshots = true;
@@ -210,6 +212,23 @@ public final class Backup {
     return this;
   }
 
+  /** Records this name as that of the cluster to which the backup belongs. */
+  @CanIgnoreReturnValue
+  public Backup named(String cluster) {
+    name = Optional.of(cluster);
+    return this;
+  }
+
+  /**
+   * Confirms that the backup with this cluster's id is its own, although its history and its name
+   * or endpoints have changed. Such a cluster is otherwise refused.
+   */
+  @CanIgnoreReturnValue
+  public Backup sameCluster() {
+    sameCluster = true;
+    return this;
+  }
+
   /** Takes the repository from a writer that seems alive. That one stops at its next write. */
   @CanIgnoreReturnValue
   public Backup takeOver() {
@@ -276,6 +295,8 @@ public final class Backup {
    * @throws io.lodestone.repository.RepositoryHeldException if another process backs this cluster
    *     up into the repository
    * @throws io.lodestone.repository.FencedException if another process has taken over meanwhile
+   * @throws io.lodestone.repository.owner.ForeignBackupException if the repository has the backup
+   *     of another cluster with the same id
    * @throws BackupDamagedException if the backup is damaged, and new bases have not healed it
    * @throws InterruptedException if the thread is interrupted. The run drops what it has not
    *     flushed; the repository stays valid, and the next run continues it
@@ -382,6 +403,7 @@ public final class Backup {
             flush,
             writing,
             listener);
+    wired.identify(name, sameCluster);
     if (comparesSnapshots && prefix.isEmpty()) {
       wired.compareSnapshotsIn(follow.spoolDirectory());
     }

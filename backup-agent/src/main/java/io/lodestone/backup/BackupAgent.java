@@ -14,7 +14,10 @@ import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.format.WriterIdentity;
+import io.lodestone.repository.notes.Notes;
 import io.lodestone.repository.objects.UnreachableStoreException;
+import io.lodestone.repository.owner.ConfiguredCluster;
+import io.lodestone.repository.owner.Ownership;
 import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem.Reason;
@@ -73,6 +76,8 @@ public final class BackupAgent {
   private volatile Optional<BackupMonitor> monitor = Optional.empty();
   private volatile Optional<SnapshotComparisonScheduler> comparisons = Optional.empty();
   private volatile Optional<Path> comparisonDirectory = Optional.empty();
+  private volatile Optional<String> clusterName = Optional.empty();
+  private volatile boolean ownerConfirmed;
   private volatile boolean servesRequests;
   private volatile boolean doubted;
   private volatile boolean ended;
@@ -268,7 +273,23 @@ public final class BackupAgent {
     servesRequests = true;
   }
 
+  /**
+   * Sets the cluster's name, and whether a person has confirmed it as the owner. Call it before a
+   * run.
+   */
+  void identify(Optional<String> name, boolean confirmed) {
+    clusterName = name;
+    ownerConfirmed = confirmed;
+  }
+
+  private Ownership ownership() {
+    List<String> endpoints = connection.endpoints().stream().map(String::valueOf).toList();
+    return repository.ownership(
+        new ConfiguredCluster(clusterName, holder.host(), endpoints), connection::range);
+  }
+
   private void baseTaken(Lineage lineage) {
+    Notes.tryWrite("the owner", LOG::warn, () -> ownership().record(lineage));
     base.grant(true);
     monitor.ifPresent(running -> running.watch(lineage));
     comparisons.ifPresent(scheduler -> scheduler.compareSoon(lineage));
@@ -307,7 +328,10 @@ public final class BackupAgent {
     long target = stopCondition == StopCondition.CATCH_UP ? reasons.head() : Long.MAX_VALUE;
     WriterOpener opener =
         new WriterOpener(repository, connection.clusterId(), prefix, holder, writing);
-    try (RepositoryWriter writer = opener.open(timeout, stopCondition);
+    // The id of a kine server is computed from its data, and it does not answer the probe's reads.
+    WriterAdmission admission =
+        new WriterAdmission(opener, ownership(), ownerConfirmed || connection.isKine());
+    try (RepositoryWriter writer = admission.open(timeout, stopCondition);
         BackupMonitor audits = newMonitor(stopCondition);
         SnapshotComparisonScheduler comparing =
             new SnapshotComparisonScheduler(

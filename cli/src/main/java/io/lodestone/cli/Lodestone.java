@@ -13,6 +13,7 @@ import io.lodestone.cli.process.StartUp;
 import io.lodestone.cli.setup.SettingsDefaults;
 import io.lodestone.client.ProcessEventLoop;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
+import io.lodestone.repository.owner.ConfiguredCluster;
 import io.lodestone.settings.SmartPunctuation;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -167,6 +168,11 @@ public final class Lodestone implements Program {
   @Override
   public Optional<ObjectStoreCredentials> credentialsFor(String address) {
     return defaults.credentialsFor(address);
+  }
+
+  @Override
+  public Optional<ConfiguredCluster> clusterFor(String address) {
+    return defaults.clusterFor(address);
   }
 
   /**

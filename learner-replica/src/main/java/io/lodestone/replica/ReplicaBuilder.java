@@ -3,9 +3,11 @@ package io.lodestone.replica;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.ClientOptions;
+import io.lodestone.client.EtcdConnection;
 import io.lodestone.replica.remedy.ReplicaRemedy;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.owner.ConfiguredCluster;
 import io.lodestone.server.config.StoreConfig;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -172,17 +174,21 @@ public final class ReplicaBuilder {
     return flags.stream().anyMatch(flag -> flag.startsWith(name));
   }
 
-  private static RepositorySource historyOf(long clusterId, Repository repository)
-      throws IOException {
-    return repository
-        .newest(clusterId)
-        .map(repository::source)
-        .map(RepositorySource::withoutDetours)
-        .orElseThrow(
-            () ->
-                new LodestoneException(
-                        "the repository has no backup of cluster " + Long.toHexString(clusterId),
-                        "check the repository, or leave it out to copy the cluster itself")
-                    .remediedBy(ReplicaRemedy.REPOSITORY));
+  private RepositorySource historyOf(long clusterId, Repository repository) throws IOException {
+    try (EtcdConnection cluster = EtcdConnection.open(source)) {
+      return repository
+          .newestOwnedBy(
+              clusterId,
+              ConfiguredCluster.here(Optional.empty(), source.endpoints()),
+              cluster::range)
+          .map(repository::source)
+          .map(RepositorySource::withoutDetours)
+          .orElseThrow(
+              () ->
+                  new LodestoneException(
+                          "the repository has no backup of cluster " + Long.toHexString(clusterId),
+                          "check the repository, or leave it out to copy the cluster itself")
+                      .remediedBy(ReplicaRemedy.REPOSITORY));
+    }
   }
 }

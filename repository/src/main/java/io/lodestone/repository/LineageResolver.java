@@ -9,6 +9,9 @@ import io.lodestone.repository.lineage.LineageOutline;
 import io.lodestone.repository.moments.MomentFinder;
 import io.lodestone.repository.notes.LineageOrigin;
 import io.lodestone.repository.notes.Origins;
+import io.lodestone.repository.owner.ConfiguredCluster;
+import io.lodestone.repository.owner.LineageOwner;
+import io.lodestone.repository.owner.OwnedLineages;
 import io.lodestone.repository.remedy.RepositoryRemedy;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -26,6 +29,7 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>A lineage that is named is taken.
+ *   <li>For a configured cluster, only its own lineages count.
  *   <li>A cluster that was restored or migrated is the successor of its source, and is taken in its
  *       place. Between clusters that are not related, the person has to choose.
  *   <li>A time or a revision selects the lineage that has it. An incident is looked for in the
@@ -38,6 +42,9 @@ import java.util.stream.Stream;
  */
 public final class LineageResolver {
 
+  /** Precedes a cluster's name where it stands in place of a lineage's. */
+  public static final String CLUSTER_PREFIX = "cluster:";
+
   /** How many lineages a message describes. */
   private static final int MOST_DESCRIBED = 8;
 
@@ -47,6 +54,7 @@ public final class LineageResolver {
   private final Clock clock;
   private final Optional<String> named;
   private final OptionalLong clusterId;
+  private final Optional<ConfiguredCluster> cluster;
 
   LineageResolver(
       Repository repository,
@@ -54,19 +62,28 @@ public final class LineageResolver {
       Consumer<String> warnings,
       Clock clock,
       Optional<String> named,
-      OptionalLong clusterId) {
+      OptionalLong clusterId,
+      Optional<ConfiguredCluster> cluster) {
     this.repository = repository;
     this.origins = origins;
     this.warnings = warnings;
     this.clock = clock;
     this.named = named;
     this.clusterId = clusterId;
+    this.cluster = cluster;
   }
 
-  /** The same resolver for a person who may have named a lineage. */
+  /** The same resolver for a person who may have named a lineage, or {@code cluster:NAME}. */
   public LineageResolver naming(Optional<String> lineage) {
+    Optional<String> name = lineage.map(String::strip);
+    if (name.filter(text -> text.startsWith(CLUSTER_PREFIX)).isEmpty()) {
+      return new LineageResolver(repository, origins, warnings, clock, name, clusterId, cluster);
+    }
+    ConfiguredCluster byName =
+        ConfiguredCluster.here(
+            name.map(text -> text.substring(CLUSTER_PREFIX.length())), List.of());
     return new LineageResolver(
-        repository, origins, warnings, clock, lineage.map(String::strip), clusterId);
+        repository, origins, warnings, clock, Optional.empty(), clusterId, Optional.of(byName));
   }
 
   /**
@@ -75,12 +92,18 @@ public final class LineageResolver {
    * @param id as in {@link Lineage#clusterId}
    */
   public LineageResolver ofCluster(long id) {
-    return new LineageResolver(repository, origins, warnings, clock, named, OptionalLong.of(id));
+    return new LineageResolver(
+        repository, origins, warnings, clock, named, OptionalLong.of(id), cluster);
   }
 
   /** The lineage to which backups go now: the one to describe, check, compact and expire. */
   public Lineage current() throws IOException {
-    List<Lineage> all = repository.lineages();
+    Lineage current = current(candidates());
+    warnOfOtherOwner(current);
+    return current;
+  }
+
+  private Lineage current(List<Lineage> all) throws IOException {
     Optional<Lineage> plain = plainChoice(all);
     if (plain.isPresent()) {
       return plain.get();
@@ -92,7 +115,7 @@ public final class LineageResolver {
 
   /** The lineages of this resolver's cluster, or else all; those that began first come first. */
   public List<Lineage> lineages() throws IOException {
-    List<Lineage> all = repository.lineages();
+    List<Lineage> all = candidates();
     return clusterId.isEmpty()
             || all.stream().allMatch(one -> one.clusterId() == clusterId.getAsLong())
         ? all
@@ -166,9 +189,10 @@ public final class LineageResolver {
       return repository.source(moment.lineage()).at(moment.revision());
     }
     target.time().ifPresent(time -> RecoveryTarget.requirePast(time, clock.instant()));
-    List<Lineage> all = repository.lineages();
+    List<Lineage> all = candidates();
     Optional<Lineage> plain = plainChoice(all);
     Lineage lineage = plain.isPresent() ? plain.get() : choose(outlines(all), target, restoring);
+    warnOfOtherOwner(lineage);
     try {
       RepositorySource source = cut(repository.source(lineage), target);
       if (all.size() > 1) {
@@ -206,6 +230,38 @@ public final class LineageResolver {
       return target.revision().isPresent() ? history.at(target.revision().getAsLong()) : history;
     }
     return history.at(target.time().get(), clock.instant(), warnings);
+  }
+
+  /** The lineages to choose from. Fails if all belong to other clusters than the configured one. */
+  private List<Lineage> candidates() throws IOException {
+    List<Lineage> all = repository.lineages();
+    if (cluster.isEmpty() || named.isPresent() || all.isEmpty()) {
+      return all;
+    }
+    List<Lineage> own = OwnedLineages.select(origins, all, cluster.get());
+    if (own.isEmpty()) {
+      throw new LineageChoiceException(
+          "the repository has no backup of " + cluster.get().describe(),
+          "start its agent, or read in the agent's log why it was refused. The lineages of other clusters are "
+              + describe(outlines(all)));
+    }
+    return own;
+  }
+
+  private void warnOfOtherOwner(Lineage lineage) throws IOException {
+    if (cluster.isEmpty()) {
+      return;
+    }
+    LineageOwner owner = repository.owner(lineage);
+    if (!owner.aliases().isEmpty() && !owner.recognizes(cluster.get())) {
+      warnings.accept(
+          "lineage "
+              + lineage
+              + " is the backup of "
+              + owner.describe()
+              + "; make sure that it is the one you want for "
+              + cluster.get().describe());
+    }
   }
 
   /** The lineage if there is nothing to decide: it is named, or is the only one. */

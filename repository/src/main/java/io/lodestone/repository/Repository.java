@@ -2,6 +2,8 @@ package io.lodestone.repository;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.etcdserverpb.RangeRequest;
+import io.lodestone.api.etcdserverpb.RangeResponse;
 import io.lodestone.repository.VerifyReport.Progress;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
@@ -23,6 +25,7 @@ import io.lodestone.repository.notes.LineageOrigin;
 import io.lodestone.repository.notes.Marks;
 import io.lodestone.repository.notes.Notes;
 import io.lodestone.repository.notes.Origins;
+import io.lodestone.repository.notes.OwnerRecords;
 import io.lodestone.repository.notes.SecondRepositories;
 import io.lodestone.repository.notes.SnapshotComparisons;
 import io.lodestone.repository.notes.SourceHashes;
@@ -30,6 +33,9 @@ import io.lodestone.repository.objects.BallotStore;
 import io.lodestone.repository.objects.BucketProtection;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ReadCachingStore;
+import io.lodestone.repository.owner.ConfiguredCluster;
+import io.lodestone.repository.owner.LineageOwner;
+import io.lodestone.repository.owner.Ownership;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
 import io.lodestone.repository.recovery.RecoveryRecords;
@@ -57,6 +63,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,12 +82,15 @@ public final class Repository implements AutoCloseable {
   private final SecondRepositories copies;
   private final Consumer<String> warnings;
   private final DamageListener damage;
+  private final Optional<ConfiguredCluster> cluster;
 
   private Repository(
       ObjectStore store,
       ContentCipher cipher,
       SecondRepositories copies,
-      Consumer<String> warnings) {
+      Consumer<String> warnings,
+      Optional<ConfiguredCluster> cluster) {
+    this.cluster = cluster;
     this.store = store;
     this.cipher = cipher;
     this.root = new RepositoryRoot(store);
@@ -90,7 +100,12 @@ public final class Repository implements AutoCloseable {
   }
 
   private Repository(ObjectStore store, ContentCipher cipher) {
-    this(store, cipher, new SecondRepositories(store), warning -> LOG.atWarn().log(warning));
+    this(
+        store,
+        cipher,
+        new SecondRepositories(store),
+        warning -> LOG.atWarn().log(warning),
+        Optional.empty());
   }
 
   /**
@@ -147,7 +162,30 @@ public final class Repository implements AutoCloseable {
    * reader avoids, and about the choice of a lineage. Closing one of the two closes both.
    */
   public Repository warningTo(Consumer<String> warnings) {
-    return new Repository(store, cipher, copies, warnings);
+    return new Repository(store, cipher, copies, warnings, cluster);
+  }
+
+  /**
+   * A view whose {@link #resolver} chooses only among the lineages of this cluster, if one is
+   * given. Closing one of the two closes both.
+   */
+  public Repository forCluster(Optional<ConfiguredCluster> configured) {
+    return new Repository(store, cipher, copies, warnings, configured);
+  }
+
+  /** Whose backup a lineage is. */
+  public LineageOwner owner(Lineage lineage) throws IOException {
+    return new OwnerRecords(origins()).read(lineage);
+  }
+
+  /**
+   * Checks and records which lineages belong to a running cluster.
+   *
+   * @param reads sends a range request to that cluster
+   */
+  public Ownership ownership(
+      ConfiguredCluster running, Function<RangeRequest, RangeResponse> reads) {
+    return new Ownership(origins(), running, reads);
   }
 
   /**
@@ -168,12 +206,18 @@ public final class Repository implements AutoCloseable {
         new ReadCachingStore(store, LineageObjectNames::isKeyIndexPrefix),
         cipher,
         copies,
-        warnings);
+        warnings,
+        cluster);
   }
 
   /** Whether the bucket keeps versions and locks them; empty if the store is no S3 bucket. */
   public Optional<BucketProtection> protection() throws IOException {
     return store.protection();
+  }
+
+  /** The repository's address, without credentials. */
+  public String location() {
+    return store.location();
   }
 
   /** All lineages, by cluster and timeline. Costs one request for each. */
@@ -184,7 +228,7 @@ public final class Repository implements AutoCloseable {
   /** Decides which lineage and point a person means. */
   public LineageResolver resolver(Clock clock) {
     return new LineageResolver(
-        this, origins(), warnings, clock, Optional.empty(), OptionalLong.empty());
+        this, origins(), warnings, clock, Optional.empty(), OptionalLong.empty(), cluster);
   }
 
   /** The newest timeline of a cluster. */
@@ -192,6 +236,22 @@ public final class Repository implements AutoCloseable {
     return lineages().stream()
         .filter(lineage -> lineage.clusterId() == clusterId)
         .reduce((older, newer) -> newer);
+  }
+
+  /**
+   * The newest timeline of a running cluster. Fails if that belongs to another cluster with the
+   * same id.
+   *
+   * @param reads sends a range request to the cluster
+   */
+  public Optional<Lineage> newestOwnedBy(
+      long clusterId, ConfiguredCluster running, Function<RangeRequest, RangeResponse> reads)
+      throws IOException {
+    Optional<Lineage> newest = newest(clusterId);
+    if (newest.isPresent()) {
+      ownership(running, reads).requireOwn(newest.get());
+    }
+    return newest;
   }
 
   /**
@@ -558,7 +618,11 @@ public final class Repository implements AutoCloseable {
       copy.origins().record(lineage, origin.get());
     }
     fileSets().copyTo(copy.fileSets());
-    return RepositoryCopyRun.copy(log(lineage), copy.log(lineage), lineage, settings, damage);
+    RepositoryCopyReport report =
+        RepositoryCopyRun.copy(log(lineage), copy.log(lineage), lineage, settings, damage);
+    // Only now is it certain that the lineage of this name in the copy is the same cluster's.
+    new OwnerRecords(origins()).copyTo(new OwnerRecords(copy.origins()), lineage);
+    return report;
   }
 
   /** Keeps a revision, whatever the retention; fails if it cannot be restored. */

@@ -12,8 +12,8 @@ import java.util.Optional;
 /**
  * The backup settings of one cluster. Immutable; prints without secrets.
  *
- * @param name the cluster's name for people, logs and metrics; the repository identifies the
- *     cluster by its id
+ * @param name the cluster's name for people, logs and metrics, and in the repository's record of
+ *     whose backup a lineage is
  * @param prefix the prefix of the keys to back up; empty for all keys
  * @param uploadBytesPerSecond the limit for the average upload rate to the repository; empty for no
  *     limit

@@ -3,7 +3,9 @@ package io.lodestone.backup.config;
 import com.google.common.collect.Comparators;
 import io.lodestone.backup.FlushPolicy;
 import io.lodestone.client.ClientOptions;
+import io.lodestone.client.Endpoint;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
+import io.lodestone.repository.owner.ConfiguredCluster;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.settings.SettingsErrors;
 import io.lodestone.settings.SettingsGroup;
@@ -77,6 +79,19 @@ public final class NamedCluster {
 
   public List<String> endpoints() {
     return checked(group.group("source").list("endpoints", Function.identity()));
+  }
+
+  /** The name and endpoints by which a repository knows the cluster. Reads no secrets. */
+  public ConfiguredCluster identity() {
+    return ConfiguredCluster.here(
+        Optional.of(name), checked(group.group("source").list("endpoints", Endpoint::parse)));
+  }
+
+  /** The same for the destination of a migration, if the settings name one. */
+  public Optional<ConfiguredCluster> identityAfterMove() {
+    return Optional.of(checked(group.group("moves-to").list("endpoints", Endpoint::parse)))
+        .filter(endpoints -> !endpoints.isEmpty())
+        .map(endpoints -> ConfiguredCluster.here(Optional.of(name), endpoints));
   }
 
   /** Reads how to connect to the cluster. */

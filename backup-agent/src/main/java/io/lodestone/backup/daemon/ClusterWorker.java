@@ -225,7 +225,8 @@ final class ClusterWorker {
                 "agent-" + plan.name() + "-lease",
                 () -> current.ifPresent(Backup::requestWriterCheck))) {
       Repository repository = Repository.openOrCreate(store, plan.repository().cipher());
-      Optional<TakeoverTimeout> takeover = awaitTurn(lease);
+      Optional<TakeoverTimeout> takeover =
+          awaitTurn(lease, new StandbyCheck(plan, holder, connection, repository));
       if (takeover.isPresent()) {
         avoidNamesOfTheCopy(repository, Lineage.history(connection.clusterId(), plan.prefix()));
         write(connection, repository, lease, takeover.get());
@@ -262,7 +263,8 @@ final class ClusterWorker {
    * Waits until this agent may write, and returns how to take over the backup log; empty if the
    * worker was stopped before.
    */
-  private Optional<TakeoverTimeout> awaitTurn(AgentLease lease) throws InterruptedException {
+  private Optional<TakeoverTimeout> awaitTurn(AgentLease lease, StandbyCheck standby)
+      throws IOException, InterruptedException {
     TakeoverTimeout takeover = TakeoverTimeout.WHEN_SILENT;
     while (!isStopped()) {
       switch (lease.tryAcquire()) {
@@ -277,6 +279,7 @@ final class ClusterWorker {
         }
         case HELD -> {
           if (takeover.equals(TakeoverTimeout.WHEN_SILENT)) {
+            standby.register();
             LOG.atInfo()
                 .addKeyValue("cluster", plan.name())
                 .addKeyValue("lease", lease.id())
@@ -297,10 +300,12 @@ final class ClusterWorker {
       throws IOException, InterruptedException {
 
     String waitingFor = "";
+    StandbyCheck standby = new StandbyCheck(plan, holder, connection, repository);
     while (!isStopped()) {
       boolean waited = takeover.equals(TakeoverTimeout.FORCED) || !waitingFor.isEmpty();
       Backup backup =
           Backup.of(connection, repository)
+              .named(plan.name())
               .identity(holder)
               .flush(plan.flush())
               .writing(plan.writer())
@@ -320,6 +325,7 @@ final class ClusterWorker {
         follow(backup.listener(turn));
         return;
       } catch (RepositoryHeldException e) {
+        standby.check(e.holder());
         if (!waitingFor.equals(e.holder().toString())) {
           LOG.atInfo()
               .addKeyValue("cluster", plan.name())

@@ -294,6 +294,7 @@ public final class BackupSetup {
       Repository opened = Repository.open(store, settings.repository().cipher());
       BackupReport backup =
           Backup.of(connection, opened)
+              .named(name)
               .untilCaughtUp()
               .withoutRetries()
               .keepFiles(settings.files())

@@ -1,6 +1,7 @@
 package io.lodestone.backup.status;
 
 import io.lodestone.api.KeyText;
+import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Remedy;
 import io.lodestone.backup.config.NamedCluster;
 import io.lodestone.backup.config.RepositorySettings;
@@ -8,12 +9,13 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageChoiceException;
-import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.Mark;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryDescription.LineageDescription;
 import io.lodestone.repository.RepositoryDescription.Range;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.owner.ForeignBackupException;
+import io.lodestone.repository.owner.LineageOwner;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -56,24 +58,48 @@ public record BackupStatus(
   public static BackupStatus of(NamedCluster cluster, Clock clock) throws IOException {
     RepositorySettings settings = cluster.repository();
     try (ObjectStore store = settings.open()) {
-      Repository repository = Repository.open(store, settings.cipher());
+      Repository repository =
+          Repository.open(store, settings.cipher()).forCluster(Optional.of(cluster.identity()));
       return of(repository, lineageOf(cluster, repository, clock), cluster.longestDelay(), clock);
     }
   }
 
-  /** Only the cluster itself can tell which backup is its own, where several share a repository. */
+  /** Asks the cluster only if the recorded owners do not settle which backup is its own. */
   private static Lineage lineageOf(NamedCluster cluster, Repository repository, Clock clock)
       throws IOException {
-    LineageResolver resolver = repository.resolver(clock);
+    Lineage recorded;
     try {
-      return resolver.current();
+      recorded = repository.resolver(clock).current();
     } catch (LineageChoiceException e) {
-      try (EtcdConnection connection = EtcdConnection.open(cluster.source())) {
-        long history =
-            Lineage.history(connection.clusterId(), cluster.prefix().map(KeyText::parse));
-        return resolver.ofCluster(history).current();
-      }
+      return askCluster(cluster, repository).orElseThrow(() -> e);
     }
+    LineageOwner owner = repository.owner(recorded);
+    boolean settled =
+        owner.aliases().isEmpty()
+            || owner.recognizes(cluster.identity())
+            || cluster.identityAfterMove().filter(owner::recognizes).isPresent();
+    return settled ? recorded : askCluster(cluster, repository).orElse(recorded);
+  }
+
+  /** Empty if the cluster cannot be asked. Fails if it has no backup. */
+  private static Optional<Lineage> askCluster(NamedCluster cluster, Repository repository)
+      throws IOException {
+    Optional<Lineage> own;
+    try (EtcdConnection connection = EtcdConnection.open(cluster.source())) {
+      long history = Lineage.history(connection.clusterId(), cluster.prefix().map(KeyText::parse));
+      own = repository.newestOwnedBy(history, cluster.identity(), connection::range);
+    } catch (ForeignBackupException e) {
+      throw e;
+    } catch (LodestoneException e) {
+      // The cluster is down, or this machine lacks its certificates. The resolver has warned.
+      return Optional.empty();
+    }
+    if (own.isEmpty()) {
+      throw new LodestoneException(
+          "the repository has no backup of " + cluster.identity().describe(),
+          "start an agent for it");
+    }
+    return own;
   }
 
   private static BackupStatus of(

@@ -39,7 +39,8 @@ public final class BackupListCommand implements Callable<Integer> {
       RepositoryDescription description = opened.describe();
       Report report = new Report().fact("repository", description.location()).list("bases");
       for (LineageDescription lineage : description.lineages()) {
-        lineage.bases().forEach(base -> add(report, lineage, base));
+        String cluster = opened.owner(lineage.lineage()).name().orElse("");
+        lineage.bases().forEach(base -> add(report, lineage, cluster, base));
         opened
             .verdict(lineage.lineage())
             .findings()
@@ -53,7 +54,8 @@ public final class BackupListCommand implements Callable<Integer> {
     }
   }
 
-  private static void add(Report report, LineageDescription lineage, BaseDescription base) {
+  private static void add(
+      Report report, LineageDescription lineage, String cluster, BaseDescription base) {
     report.row(
         "bases",
         "lineage",
@@ -69,6 +71,8 @@ public final class BackupListCommand implements Callable<Integer> {
         "etcd",
         base.origin().serverVersion(),
         "size",
-        new Report.Size(base.storedBytes()));
+        new Report.Size(base.storedBytes()),
+        "cluster",
+        cluster);
   }
 }

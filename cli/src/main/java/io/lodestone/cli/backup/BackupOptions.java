@@ -18,6 +18,7 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryHeldException;
+import io.lodestone.repository.owner.ConfiguredCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -82,6 +83,13 @@ final class BackupOptions {
   private boolean takeOver;
 
   @Option(
+      names = "--same-cluster",
+      description =
+          "confirm that the backup with this cluster's id is its own, if it was refused"
+              + " because both its data and its name or endpoints have changed")
+  private boolean sameCluster;
+
+  @Option(
       names = "--no-compare-snapshots",
       description =
           "do not compare a new snapshot with the existing backup, which avoids reading"
@@ -127,6 +135,16 @@ final class BackupOptions {
       agentId.ifPresent(backup::agentId);
       if (uncompared) {
         backup.withoutSnapshotComparison();
+      }
+      ConfiguredCluster connected =
+          ConfiguredCluster.here(Optional.empty(), connection.endpoints());
+      repository
+          .cluster()
+          .filter(connected::matches)
+          .flatMap(ConfiguredCluster::name)
+          .ifPresent(backup::named);
+      if (sameCluster) {
+        backup.sameCluster();
       }
       if (takeOver) {
         backup.takeOver();

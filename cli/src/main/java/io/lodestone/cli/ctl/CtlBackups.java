@@ -11,6 +11,7 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
+import io.lodestone.repository.owner.ConfiguredCluster;
 import io.lodestone.restore.archive.RepositoryOrSnapshot;
 import io.lodestone.settings.Times;
 import java.io.IOException;
@@ -22,16 +23,20 @@ import java.util.function.Function;
 /** Opens repositories and reads moments for {@code ctl}, by the options of {@code backup get}. */
 public final class CtlBackups implements BackupOpener {
   private final Function<String, Optional<ObjectStoreCredentials>> credentials;
+  private final Function<String, Optional<ConfiguredCluster>> clusters;
 
   /** Takes the credentials of the environment. */
   public CtlBackups() {
-    this(address -> Optional.empty());
+    this(address -> Optional.empty(), address -> Optional.empty());
   }
 
   /**
    * @param credentials those for an address, if they are not the environment's
    */
-  CtlBackups(Function<String, Optional<ObjectStoreCredentials>> credentials) {
+  CtlBackups(
+      Function<String, Optional<ObjectStoreCredentials>> credentials,
+      Function<String, Optional<ConfiguredCluster>> clusters) {
+    this.clusters = clusters;
     this.credentials = credentials;
   }
 
@@ -46,7 +51,8 @@ public final class CtlBackups implements BackupOpener {
             .orElse(opener)
             .withKeyset(cipher)
             .withArchives(new SnapshotArchiveOptions()::applyTo)
-            .openToRead();
+            .openToRead()
+            .forCluster(clusters.apply(location.repository()));
     return new Opened(
         repository, repository.resolver(Clock.systemUTC()).naming(location.lineage()));
   }

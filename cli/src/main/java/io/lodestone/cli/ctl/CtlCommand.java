@@ -69,6 +69,8 @@ public final class CtlCommand implements Callable<Integer> {
             },
             host);
     StartUp.await();
-    return refused != 0 ? refused : Ctl.run(bytes, host, new CtlBackups(settings::credentialsFor));
+    return refused != 0
+        ? refused
+        : Ctl.run(bytes, host, new CtlBackups(settings::credentialsFor, settings::clusterFor));
   }
 }

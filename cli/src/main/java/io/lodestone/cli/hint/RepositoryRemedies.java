@@ -23,6 +23,8 @@ final class RepositoryRemedies {
       case COMPARE_REVISIONS ->
           "'lodestone backup history' and 'backup diff' show what changed between two points";
       case ACCEPT -> "'lodestone backup accept' accepts it";
+      case CONFIRM_SAME_CLUSTER ->
+          "if it is the same cluster, run 'lodestone backup snapshot --same-cluster' once";
       case INSPECT -> "run 'lodestone inspect'";
       case NAME_KEYSET -> "pass it with --keyset or LODESTONE_KEYSET";
       case NAME_KEYSET_FILE -> "for example --keyset /path";

@@ -37,6 +37,7 @@ import io.lodestone.repository.LogTail;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.owner.ConfiguredCluster;
 import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -307,7 +308,8 @@ public final class InspectCommand implements Callable<Integer> {
       throws IOException {
     Optional<Long> cluster = clusterId(connection);
     if (cluster.isPresent()) {
-      return opened.newest(cluster.get()).stream().toList();
+      ConfiguredCluster running = ConfiguredCluster.here(Optional.empty(), connection.endpoints());
+      return opened.newestOwnedBy(cluster.get(), running, connection::range).stream().toList();
     }
     Map<Long, Lineage> newest = new TreeMap<>();
     for (Lineage lineage : opened.lineages()) {

@@ -16,7 +16,7 @@ public final class LineageOption {
       names = "--lineage",
       paramLabel = "ID",
       description =
-          "the lineage to use, as shown by 'backup list'; default: the one that contains"
+          "the lineage to use, as shown by 'backup list', or cluster:NAME; default: the one that contains"
               + " the point, or the cluster's newest")
   private Optional<String> named = Optional.empty();
 

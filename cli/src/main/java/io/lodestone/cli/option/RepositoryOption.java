@@ -3,9 +3,11 @@ package io.lodestone.cli.option;
 import io.lodestone.api.KeyText;
 import io.lodestone.cli.process.Program;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.owner.ConfiguredCluster;
 import io.lodestone.restore.archive.RepositoryOrSnapshot;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.Optional;
 import java.util.function.Consumer;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -32,7 +34,12 @@ public final class RepositoryOption {
 
   /** Opens the repository. Fails with a hint if there is none, or a snapshot instead. */
   public Repository open() throws IOException {
-    return opener().open().warningTo(warningsOf(command));
+    return opener().open().forCluster(cluster()).warningTo(warningsOf(command));
+  }
+
+  /** The cluster of the settings that have supplied the repository. */
+  public Optional<ConfiguredCluster> cluster() {
+    return Program.of(command).clusterFor(uri);
   }
 
   private RepositoryOrSnapshot opener() throws IOException {

@@ -45,6 +45,7 @@ public final class RepositoryOrSnapshotOption {
         .orElse(opener)
         .withKeyset(keyset.cipher())
         .openToRead()
+        .forCluster(Program.of(command).clusterFor(address))
         .warningTo(RepositoryOption.warningsOf(command));
   }
 

@@ -2,6 +2,7 @@ package io.lodestone.cli.process;
 
 import io.lodestone.backup.config.SettingsLocation;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
+import io.lodestone.repository.owner.ConfiguredCluster;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Model.CommandSpec;
@@ -26,4 +27,10 @@ public interface Program {
    * address.
    */
   Optional<ObjectStoreCredentials> credentialsFor(String address);
+
+  /**
+   * Returns the cluster of the settings that the command has used, if its backups go to this
+   * address.
+   */
+  Optional<ConfiguredCluster> clusterFor(String address);
 }

@@ -193,7 +193,12 @@ public final class ReplicaCommand implements Callable<Integer> {
   private Repository openRepository() throws IOException {
     String address = fromRepository.orElseThrow();
     RepositoryOrSnapshot opener = RepositoryOrSnapshot.at(address).withKeyset(keyset.cipher());
-    return program.credentialsFor(address).map(opener::withCredentials).orElse(opener).open();
+    return program
+        .credentialsFor(address)
+        .map(opener::withCredentials)
+        .orElse(opener)
+        .open()
+        .forCluster(program.clusterFor(address));
   }
 
   private int runStandby() throws IOException, InterruptedException {

@@ -6,6 +6,7 @@ import io.lodestone.api.KeyText;
 import io.lodestone.backup.config.NamedCluster;
 import io.lodestone.backup.config.SettingsLocation;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
+import io.lodestone.repository.owner.ConfiguredCluster;
 import io.lodestone.settings.Booleans;
 import io.lodestone.settings.FilePaths;
 import java.io.PrintWriter;
@@ -81,9 +82,16 @@ public final class SettingsDefaults {
 
   /** The credentials that the settings have for this address; empty for any other. */
   public Optional<ObjectStoreCredentials> credentialsFor(String address) {
-    return cluster
-        .filter(named -> named.repositoryAddress().strip().equals(address.strip()))
-        .flatMap(NamedCluster::credentials);
+    return backedUpIn(address).flatMap(NamedCluster::credentials);
+  }
+
+  /** The cluster that the settings back up to this address; empty for any other. */
+  public Optional<ConfiguredCluster> clusterFor(String address) {
+    return backedUpIn(address).map(NamedCluster::identity);
+  }
+
+  private Optional<NamedCluster> backedUpIn(String address) {
+    return cluster.filter(named -> named.repositoryAddress().strip().equals(address.strip()));
   }
 
   /**

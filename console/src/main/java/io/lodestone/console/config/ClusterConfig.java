@@ -41,13 +41,24 @@ public record ClusterConfig(
    * @param keyset the address of the encryption keys, for the commands that pages show
    * @param prefix present if only the keys below it are backed up
    * @param archives applies settings if the address names a snapshot, and no repository
+   * @param clusterName the name in the agent's settings, if the console has read those
    */
   public record BackupConfig(
       RepositorySettings repository,
       Optional<String> keyset,
       Optional<ByteString> prefix,
       Optional<RetentionPolicy> keep,
-      UnaryOperator<SnapshotArchive> archives) {
+      UnaryOperator<SnapshotArchive> archives,
+      Optional<String> clusterName) {
+    public BackupConfig(
+        RepositorySettings repository,
+        Optional<String> keyset,
+        Optional<ByteString> prefix,
+        Optional<RetentionPolicy> keep,
+        UnaryOperator<SnapshotArchive> archives) {
+      this(repository, keyset, prefix, keep, archives, Optional.empty());
+    }
+
     public BackupConfig(
         RepositorySettings repository,
         Optional<String> keyset,

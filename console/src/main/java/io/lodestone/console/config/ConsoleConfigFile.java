@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /** Reads an agent's settings file for the console. Makes no connections. Immutable. */
 public final class ConsoleConfigFile {
@@ -122,7 +123,13 @@ public final class ConsoleConfigFile {
         section.isText("repository")
             ? Optional.empty()
             : section.group("repository").text("keyset");
-    return new BackupConfig(settings.repository(), keyset, settings.prefix(), settings.keep());
+    return new BackupConfig(
+        settings.repository(),
+        keyset,
+        settings.prefix(),
+        settings.keep(),
+        UnaryOperator.identity(),
+        Optional.of(settings.name()));
   }
 
   private ClusterConfig cluster(

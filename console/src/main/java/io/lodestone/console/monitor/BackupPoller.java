@@ -17,6 +17,7 @@ import io.lodestone.repository.LineageChoiceException;
 import io.lodestone.repository.LogTail;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryDescription.Range;
+import io.lodestone.repository.owner.ConfiguredCluster;
 import io.lodestone.restore.archive.NotARepositoryException;
 import io.lodestone.restore.archive.RepositoryOrSnapshot;
 import java.io.IOException;
@@ -222,15 +223,32 @@ final class BackupPoller {
     return audit.get(lineage).run();
   }
 
-  /** A cluster that was never seen is taken for the only one in a repository of its own. */
+  /**
+   * A cluster that was never seen is found by the recorded owners, or else is taken for the only
+   * one in a repository of its own.
+   */
   private Optional<Lineage> findLineage(Repository opened, Optional<Long> id) throws IOException {
+    ConfiguredCluster configured =
+        ConfiguredCluster.here(config.clusterName(), cluster.connection().endpoints());
     if (id.isPresent()) {
-      return opened.newest(id.get());
+      Optional<Lineage> newest = opened.newest(id.get());
+      if (newest.isPresent() && !newest.equals(health.lineage())) {
+        opened.ownership(configured, cluster.connection()::range).requireOwn(newest.get());
+      }
+      return newest;
     }
     try {
-      return (shared && !snapshot) || opened.lineages().isEmpty()
-          ? Optional.empty()
-          : Optional.of(opened.resolver(clock).current());
+      if (opened.lineages().isEmpty()) {
+        return Optional.empty();
+      }
+      Lineage current =
+          opened
+              .forCluster(Optional.of(configured))
+              .warningTo(warning -> {})
+              .resolver(clock)
+              .current();
+      boolean certain = !shared || snapshot || opened.owner(current).recognizes(configured);
+      return certain ? Optional.of(current) : Optional.empty();
     } catch (LineageChoiceException e) {
       return Optional.empty(); // The page of backups offers them all.
     }

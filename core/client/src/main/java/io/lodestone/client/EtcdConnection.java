@@ -114,6 +114,11 @@ public final class EtcdConnection implements AutoCloseable {
     return open(options.withEndpoints(List.of(member)));
   }
 
+  /** How this connection was made. */
+  public ClientOptions options() {
+    return options;
+  }
+
   public List<Endpoint> endpoints() {
     return options.endpoints();
   }
@@ -215,7 +220,8 @@ public final class EtcdConnection implements AutoCloseable {
     }
   }
 
-  RangeResponse range(RangeRequest request) {
+  /** Sends a range request, as {@link #read} does. */
+  public RangeResponse range(RangeRequest request) {
     return range(request, Channels.MAX_ANSWER_BYTES);
   }
 

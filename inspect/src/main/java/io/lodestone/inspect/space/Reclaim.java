@@ -14,6 +14,7 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LogTail;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.owner.ConfiguredCluster;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -192,7 +193,12 @@ public final class Reclaim {
 
   private static long backupEnd(EtcdConnection cluster, KnownBackup backup) throws IOException {
     Optional<Lineage> lineage =
-        backup.repository().newest(Lineage.history(cluster.clusterId(), backup.prefix()));
+        backup
+            .repository()
+            .newestOwnedBy(
+                Lineage.history(cluster.clusterId(), backup.prefix()),
+                ConfiguredCluster.here(Optional.empty(), cluster.endpoints()),
+                cluster::range);
     Optional<LogTail> tail =
         lineage.isPresent() ? backup.repository().tail(lineage.get()) : Optional.empty();
     // The cluster is asked after the backup, which therefore cannot be ahead of it.

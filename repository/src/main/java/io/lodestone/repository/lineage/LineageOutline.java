@@ -15,6 +15,8 @@ import io.lodestone.repository.notes.LineageOrigin;
 import io.lodestone.repository.notes.LineageOrigin.Loss;
 import io.lodestone.repository.notes.LineageOrigin.Relation;
 import io.lodestone.repository.notes.Origins;
+import io.lodestone.repository.notes.OwnerRecords;
+import io.lodestone.repository.owner.LineageOwner;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
 import java.io.IOException;
@@ -116,10 +118,12 @@ public record LineageOutline(
       return lineage + " (nothing can be restored)";
     }
     RecoverableRange first = index.recoverable().get(0);
+    LineageOwner owner = new OwnerRecords(new Origins(index.log())).read(lineage);
     return String.format(
         Locale.ROOT,
-        "%s (revisions %d to %d, %s to %s%s)",
+        "%s (%srevisions %d to %d, %s to %s%s)",
         lineage,
+        owner.name().map(name -> "cluster " + name + ", ").orElse(""),
         first.firstRevision(),
         lastRevision(),
         first.base().state().at().truncatedTo(ChronoUnit.SECONDS),

@@ -31,5 +31,7 @@ public enum RepositoryRemedy implements Remedy {
   /** Make a new keyset. */
   MAKE_KEYSET,
   /** Add a new primary key to the keyset. */
-  ROTATE_KEYSET
+  ROTATE_KEYSET,
+  /** State that a refused cluster is the owner of the lineage. */
+  CONFIRM_SAME_CLUSTER
 }

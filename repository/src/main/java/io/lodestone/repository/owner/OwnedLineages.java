@@ -1,0 +1,55 @@
+package io.lodestone.repository.owner;
+
+import com.google.common.collect.Comparators;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.lineage.LineageFamily;
+import io.lodestone.repository.lineage.LineageOutline;
+import io.lodestone.repository.notes.Origins;
+import io.lodestone.repository.notes.OwnerRecords;
+import io.lodestone.repository.owner.LineageOwner.Fit;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Selects the lineages of a configured cluster by their recorded owners alone. Stateless. */
+public final class OwnedLineages {
+  private OwnedLineages() {}
+
+  /**
+   * The lineages that fit the cluster best, with their predecessors and with those successors that
+   * are not known as other clusters. Empty if all belong to others.
+   */
+  public static List<Lineage> select(Origins origins, List<Lineage> all, ConfiguredCluster cluster)
+      throws IOException {
+    Map<Lineage, Fit> fits = new HashMap<>();
+    for (Lineage lineage : all) {
+      fits.put(lineage, new OwnerRecords(origins).read(lineage).fit(cluster));
+    }
+    Fit best = fits.values().stream().reduce(Fit.UNKNOWN, Comparators::max);
+    List<Lineage> fitting = all.stream().filter(one -> fits.get(one) == best).toList();
+    if (fitting.isEmpty() || fitting.size() == all.size()) {
+      return fitting;
+    }
+    List<LineageOutline> outlines = new ArrayList<>();
+    for (Lineage lineage : all) {
+      outlines.add(LineageOutline.read(origins, lineage));
+    }
+    Set<Lineage> selected = new TreeSet<>(fitting);
+    for (LineageFamily family : LineageFamily.group(outlines)) {
+      List<LineageOutline> own =
+          family.members().stream().filter(one -> fitting.contains(one.lineage())).toList();
+      for (LineageOutline other : family.members()) {
+        boolean foreign = fits.get(other.lineage()) == Fit.FOREIGN;
+        if (own.stream()
+            .anyMatch(one -> one.supersedes(other) || (!foreign && other.supersedes(one)))) {
+          selected.add(other.lineage());
+        }
+      }
+    }
+    return List.copyOf(selected);
+  }
+}

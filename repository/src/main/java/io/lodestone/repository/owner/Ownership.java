@@ -1,0 +1,124 @@
+package io.lodestone.repository.owner;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.api.etcdserverpb.RangeRequest;
+import io.lodestone.api.etcdserverpb.RangeResponse;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.notes.Notes;
+import io.lodestone.repository.notes.Origins;
+import io.lodestone.repository.notes.OwnerRecords;
+import io.lodestone.repository.owner.HistoryProbe.Result;
+import java.io.IOException;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides whether the lineage with a running cluster's id is that cluster's backup.
+ *
+ * <p>A cluster with a recorded name and endpoint is the owner whatever its data are: if they
+ * differ, it has lost them, and the verdict says so. Any other cluster has to have the lineage's
+ * history. That admits a second agent and a renamed or moved cluster. Thread-safe.
+ */
+public final class Ownership {
+  private static final Logger LOG = LoggerFactory.getLogger(Ownership.class);
+
+  private final Origins origins;
+  private final OwnerRecords records;
+  private final ConfiguredCluster cluster;
+  private final Function<RangeRequest, RangeResponse> reads;
+
+  /**
+   * @param reads sends a range request to the cluster
+   */
+  public Ownership(
+      Origins origins, ConfiguredCluster cluster, Function<RangeRequest, RangeResponse> reads) {
+    this.origins = origins;
+    this.records = new OwnerRecords(origins);
+    this.cluster = cluster;
+    this.reads = reads;
+  }
+
+  /**
+   * Fails with a {@link ForeignBackupException} if there is evidence that the lineage is another
+   * cluster's. Goes by the record alone if the cluster is down. Writes nothing.
+   */
+  public void requireOwn(Lineage lineage) throws IOException {
+    LineageOwner owner = records.read(lineage);
+    if (owner.aliases().isEmpty() || owner.recognizes(cluster)) {
+      return;
+    }
+    Result history;
+    try {
+      history = probe(lineage);
+    } catch (LodestoneException e) {
+      LOG.atDebug().setCause(e).log("cannot compare the lineage with the cluster");
+      history = Result.UNREADABLE;
+    }
+    if (!isOwn(owner, history == Result.NO_EVIDENCE ? Result.UNREADABLE : history)) {
+      throw new ForeignBackupException(cluster, lineage, owner);
+    }
+  }
+
+  /**
+   * Fails with a {@link ForeignBackupException} unless the cluster may write to the lineage.
+   * Records a refusal, so that a restore knows of it when the cluster is down.
+   *
+   * @return false if the cluster was admitted only because the lineage has no writes to compare
+   */
+  public boolean admit(Lineage lineage) throws IOException {
+    LineageOwner owner = records.read(lineage);
+    if (owner.recognizes(cluster) || (owner.aliases().isEmpty() && !owner.hasRefused(cluster))) {
+      return true;
+    }
+    Result history = probe(lineage);
+    if (!isOwn(owner, history)) {
+      throw refuse(lineage, owner);
+    }
+    return history != Result.EMPTY;
+  }
+
+  /**
+   * Refuses the cluster if its history differs, even if its settings equal the owner's. For an
+   * agent that has watched another host extend the lineage, which rules out a loss of data.
+   */
+  public void refuseIfDifferent(Lineage lineage) throws IOException {
+    if (probe(lineage) == Result.DIFFERENT) {
+      throw refuse(lineage, records.read(lineage));
+    }
+  }
+
+  /** Records the cluster's name and endpoints as those of the lineage's owner. */
+  public void record(Lineage lineage) throws IOException {
+    records.addAlias(lineage, cluster);
+  }
+
+  /** Like {@link #record}, and makes all earlier agents show the history again. */
+  public void recordAsOnlyOwner(Lineage lineage) throws IOException {
+    records.replaceAliases(lineage, cluster);
+    record(lineage);
+  }
+
+  private boolean isOwn(LineageOwner owner, Result history) {
+    return switch (history) {
+      case SAME -> true;
+      case DIFFERENT -> false;
+      case RESTORED -> !owner.hasOtherNameThan(cluster);
+      case NO_EVIDENCE -> owner.fit(cluster) == LineageOwner.Fit.ENDPOINT;
+      case EMPTY, UNREADABLE -> owner.fit(cluster) != LineageOwner.Fit.FOREIGN;
+    };
+  }
+
+  private Result probe(Lineage lineage) throws IOException {
+    Result result = new HistoryProbe(origins, lineage, reads).run();
+    // An empty timeline must not let another cluster inherit the timelines before it.
+    boolean hasEarlier =
+        lineage.timeline() > 1 && origins.exists(lineage.previousTimeline().toString());
+    return result == Result.EMPTY && hasEarlier ? probe(lineage.previousTimeline()) : result;
+  }
+
+  private ForeignBackupException refuse(Lineage lineage, LineageOwner owner) {
+    Notes.tryWrite("the refusal", LOG::warn, () -> records.addRefusal(lineage, cluster));
+    return new ForeignBackupException(cluster, lineage, owner);
+  }
+}
