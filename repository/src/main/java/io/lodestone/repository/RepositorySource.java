@@ -5,6 +5,12 @@ import io.lodestone.repository.detour.DetouringStream;
 import io.lodestone.repository.detour.LineageReader;
 import io.lodestone.repository.detour.RestorePlanner;
 import io.lodestone.repository.format.LogState;
+import io.lodestone.repository.lineage.ClusterStart;
+import io.lodestone.repository.lineage.UsedRevisions;
+import io.lodestone.repository.notes.ClusterStarts;
+import io.lodestone.repository.notes.LineageNotes;
+import io.lodestone.repository.notes.Notes;
+import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.point.LogStream;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
@@ -116,6 +122,23 @@ public final class RepositorySource implements RevisionSource {
 
   public Lineage lineage() {
     return lineage;
+  }
+
+  /** The revisions that clients may have seen in this lineage, or in any related one. */
+  public UsedRevisions usedRevisions() throws IOException {
+    Origins origins = new Origins(log());
+    return UsedRevisions.read(
+        origins, UsedRevisions.related(origins, lineage, Lineage.listIn(log().store())));
+  }
+
+  /** Records a revision bump, so that the next one starts above it. A failure is a warning. */
+  public void recordStart(ClusterStart start, Consumer<String> warnings) {
+    Notes.tryWrite("the revision bump", warnings, () -> new ClusterStarts(log()).add(start));
+  }
+
+  /** What agents have noted about the lineage: its members and its mass deletions. */
+  public LineageNotes notes() {
+    return new LineageNotes(log());
   }
 
   /** The revision at which this source is cut; empty if it goes to the end. */

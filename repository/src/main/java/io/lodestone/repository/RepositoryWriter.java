@@ -94,7 +94,7 @@ public final class RepositoryWriter implements RevisionSink {
   private FencedLogWriter logWriter;
 
   /** The lineage to which accepted items belong, after all {@link #steps}. */
-  private Lineage lineage;
+  private volatile Lineage lineage;
 
   private LogState state;
   private long nextSeq;

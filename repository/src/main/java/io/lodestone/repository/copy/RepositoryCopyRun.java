@@ -10,6 +10,7 @@ import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.ObjectPrefetcher;
 import io.lodestone.repository.notes.DamageListener;
+import io.lodestone.repository.notes.LineageNotes;
 import io.lodestone.repository.write.Heartbeat;
 import io.lodestone.repository.write.PartUploader;
 import io.lodestone.repository.write.SpanReservation;
@@ -53,6 +54,7 @@ public final class RepositoryCopyRun {
       }
       copy.copyMarks();
       copy.copySourceHashes();
+      new LineageNotes(from).copyTo(to);
       return new RepositoryCopyReport(
           copy.entries(),
           copies.objects(),

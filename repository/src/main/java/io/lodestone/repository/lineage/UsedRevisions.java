@@ -1,0 +1,71 @@
+package io.lodestone.repository.lineage;
+
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LogTail;
+import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.notes.ClusterStarts;
+import io.lodestone.repository.notes.Origins;
+import io.lodestone.repository.verify.RepositoryDescriber;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The revision numbers that the clients of a cluster may have seen, in any of its histories. Every
+ * revision bump starts above them. Immutable.
+ *
+ * @param backedUp the highest revision of any related lineage
+ * @param starts the clusters that were made from these lineages, backed up or not
+ */
+@NullMarked
+public record UsedRevisions(long backedUp, List<ClusterStart> starts) {
+  public UsedRevisions {
+    starts = List.copyOf(starts);
+  }
+
+  /** Reads the ends and the recorded starts of these lineages. Needs no keyset. */
+  public static UsedRevisions read(Origins origins, List<Lineage> lineages) throws IOException {
+    long backedUp = 0;
+    List<ClusterStart> starts = new ArrayList<>();
+    for (Lineage lineage : lineages) {
+      EntryLog log = origins.log(lineage);
+      backedUp =
+          Math.max(backedUp, RepositoryDescriber.tail(log).map(LogTail::revision).orElse(0L));
+      starts.addAll(new ClusterStarts(log).list());
+    }
+    return new UsedRevisions(backedUp, starts);
+  }
+
+  /**
+   * Returns the lineages that may have had the same clients as {@code lineage}. A successor is not
+   * always recognized, so this leaves out only unrelated clusters that ran at the same time.
+   */
+  public static List<Lineage> related(Origins origins, Lineage lineage, List<Lineage> all)
+      throws IOException {
+    if (all.size() <= 1 || !all.contains(lineage)) {
+      return all;
+    }
+    List<LineageOutline> outlines = new ArrayList<>();
+    for (Lineage one : all) {
+      outlines.add(LineageOutline.read(origins, one));
+    }
+    LineageOutline outline = outlines.get(all.indexOf(lineage));
+    List<LineageFamily> families = LineageFamily.group(outlines);
+    LineageFamily own =
+        families.stream()
+            .filter(family -> family.members().contains(outline))
+            .findFirst()
+            .orElseThrow();
+    return families.stream()
+        .filter(family -> family.equals(own) || !family.overlaps(own))
+        .flatMap(family -> family.members().stream())
+        .map(LineageOutline::lineage)
+        .toList();
+  }
+
+  /** Returns the highest revision that is known to be in use. */
+  public long highest() {
+    return starts.stream().mapToLong(ClusterStart::startRevision).reduce(backedUp, Math::max);
+  }
+}
