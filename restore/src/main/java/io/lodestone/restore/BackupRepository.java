@@ -2,7 +2,6 @@ package io.lodestone.restore;
 
 import com.google.common.base.Preconditions;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.DownloadCache;
 import io.lodestone.repository.DrillProof;
@@ -14,6 +13,8 @@ import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.RestorePlan;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.keys.Keysets;
+import io.lodestone.repository.lineage.ClusterStart;
+import io.lodestone.repository.notes.MemberList;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
@@ -26,7 +27,6 @@ import io.lodestone.revisions.StreamItem.Reason;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -122,6 +122,20 @@ public final class BackupRepository extends RestoreSource {
     }
   }
 
+  /**
+   * Chooses and records an automatic bump, for a caller that has other processes restore the point.
+   * Returns the number of revisions that each of them must skip.
+   */
+  public long reserveBump(BackupPoint point, Consumer<String> warnings) throws IOException {
+    try (Repository repository = open(openStore(), warnings)) {
+      ClusterStart start =
+          new StartRevision(point, repository.source(point.lineage()).usedRevisions(), warnings)
+              .forWholeCluster(RevisionBump.AUTO);
+      repository.source(point.lineage()).recordStart(start, warnings);
+      return start.startRevision() - point.revision();
+    }
+  }
+
   private BackupPoint locate(Repository repository, RecoveryTarget point) throws IOException {
     RepositorySource history = resolve(repository, point);
     return new BackupPoint(
@@ -156,12 +170,19 @@ public final class BackupRepository extends RestoreSource {
   }
 
   @Override
-  List<MemberSpec> members(RecoveryTarget point, RestoreListener listener)
+  RecordedMembers members(RecoveryTarget point, RestoreListener listener)
       throws IOException, InterruptedException {
     try (Repository repository = open(openStore(), listener::warning)) {
       RepositorySource newest = repository.source(resolve(repository, point).lineage());
       try (RevisionStream base = atPoint(() -> newest.openAtBase(Reason.INITIAL))) {
-        return RecordedMembers.read(base, listener::warning);
+        return RecordedMembers.read(
+            base,
+            repository
+                .source(newest.lineage())
+                .notes()
+                .newest(MemberList.SERIES, MemberList.class, 1)
+                .stream()
+                .findFirst());
       }
     } catch (NotARepositoryException e) {
       return asSnapshot().members(point, listener);
@@ -318,6 +339,18 @@ public final class BackupRepository extends RestoreSource {
     @Override
     public Optional<BackupPoint> point() {
       return Optional.of(point);
+    }
+
+    @Override
+    public Optional<RepositorySource> history() {
+      return Optional.of(repository.source(point.lineage()));
+    }
+
+    @Override
+    public void recordStart(ClusterStart start, Consumer<String> warnings) {
+      if (recording) {
+        repository.source(point.lineage()).recordStart(start, warnings);
+      }
     }
 
     @Override

@@ -2,6 +2,8 @@ package io.lodestone.restore;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.lineage.ClusterStart;
+import io.lodestone.repository.lineage.UsedRevisions;
 import io.lodestone.revisions.LeasePolicy;
 import io.lodestone.revisions.RevisionSink;
 import io.lodestone.revisions.StoreImportOptions;
@@ -78,14 +80,30 @@ public final class FullRestore {
       }
       restore.listener().opened(source.point());
       long leftOut = source.point().map(BackupPoint::leftOutRevisions).orElse(0L);
-      StoreImportOptions rules = new StoreImportOptions(leases, bump.revisions(leftOut));
+      Optional<ClusterStart> start = chooseStart(source);
+      long skipped =
+          start
+              .map(one -> one.startRevision() - one.revision())
+              .orElseGet(() -> bump.revisions(leftOut));
+      StoreImportOptions rules = new StoreImportOptions(leases, skipped);
       TransferReport transfer = write(source, folders, rules);
       folders.keep();
       warnOfImportedSnapshots(transfer);
       source.recordRestore();
+      start.ifPresent(source::recordStart);
       source.dropDownloads();
       return new RestoreResult(transfer, rules.bumpRevisions(), leftOut);
     }
+  }
+
+  private Optional<ClusterStart> chooseStart(OpenedSource source) throws IOException {
+    if (bump.isExact() || source.point().isEmpty()) {
+      return Optional.empty();
+    }
+    BackupPoint point = source.point().get();
+    UsedRevisions used = source.history().orElseThrow().usedRevisions();
+    return Optional.of(
+        new StartRevision(point, used, restore.listener()::warning).choose(bump, target));
   }
 
   private void check() throws IOException {

@@ -1,5 +1,7 @@
 package io.lodestone.restore;
 
+import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.lineage.ClusterStart;
 import io.lodestone.revisions.PrefetchedStream;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionStream;
@@ -10,6 +12,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -35,9 +38,15 @@ final class OpenedSource implements RevisionStream {
       return Optional.empty();
     }
 
+    default Optional<RepositorySource> history() {
+      return Optional.empty();
+    }
+
     default void reportBytes() {}
 
     default void recordRestore() {}
+
+    default void recordStart(ClusterStart start, Consumer<String> warnings) {}
 
     default void dropDownloads() throws IOException {}
   }
@@ -57,6 +66,15 @@ final class OpenedSource implements RevisionStream {
   /** Returns the point, if the source is a repository. */
   Optional<BackupPoint> point() {
     return owner.point();
+  }
+
+  /** Returns the point's lineage, if the source is a repository. */
+  Optional<RepositorySource> history() {
+    return owner.history();
+  }
+
+  void recordStart(ClusterStart start) {
+    owner.recordStart(start, listener::warning);
   }
 
   /** Records in a repository that a new cluster continues from this point. */

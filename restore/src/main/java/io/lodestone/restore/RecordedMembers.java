@@ -1,52 +1,126 @@
 package io.lodestone.restore;
 
-import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.etcdfile.member.MemberSpec;
+import io.lodestone.repository.notes.MemberList;
+import io.lodestone.restore.remedy.RestoreRemedy;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.BaseStart;
-import io.lodestone.revisions.StreamItem.MemberState;
 import io.lodestone.revisions.StreamItem.SideState;
+import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
-/** Reads the voting members that a base records. */
+/**
+ * What a source knows of a cluster's members. Immutable.
+ *
+ * <p>In a database of etcd 3.5.1 to 3.5.19, a member that joined has no name, and stays a learner
+ * after its promotion. Such a row cannot be told from that of a member that never started.
+ *
+ * @param members all of them, also learners and those without a name
+ * @param reliable whether names and roles are known to be up to date
+ */
 @NullMarked
-final class RecordedMembers {
-  private RecordedMembers() {}
+public record RecordedMembers(List<MemberList.Entry> members, boolean reliable) {
+  private static final Pattern UPDATES_ROWS =
+      Pattern.compile("3\\.([46-9]\\.[0-9]+|5\\.[2-9][0-9])\\b.*");
 
-  /** Reads {@code base} up to its first row, and returns its voters in the order of their names. */
-  static List<MemberSpec> read(RevisionStream base, Consumer<String> warnings)
+  public RecordedMembers {
+    members = List.copyOf(members);
+  }
+
+  /**
+   * Reads {@code base} up to its first row.
+   *
+   * @param live the last list that an agent recorded; it counts unless a later base has other
+   *     members
+   */
+  static RecordedMembers read(RevisionStream base, Optional<MemberList> live)
       throws IOException, InterruptedException {
-    List<MemberSpec> voters = new ArrayList<>();
+    List<MemberList.Entry> rows = new ArrayList<>();
+    Instant capturedAt = Instant.MIN;
+    String version = "";
     for (StreamItem item = base.next();
         item instanceof BaseStart || item instanceof SideState;
         item = base.next()) {
-      if (item instanceof BaseStart) {
-        voters.clear();
-      } else if (item instanceof MemberState state && !state.member().getIsLearner()) {
-        toSpec(state.member(), warnings).ifPresent(voters::add);
+      if (item instanceof BaseStart start) {
+        rows.clear();
+        capturedAt = start.capturedAt();
+        version = start.origin().serverVersion();
+      } else if (item instanceof StreamItem.MemberState state) {
+        rows.add(MemberList.Entry.of(state.member()));
       }
     }
-    voters.sort(Comparator.comparing(MemberSpec::name));
-    return List.copyOf(voters);
+    RecordedMembers ofBase =
+        new RecordedMembers(
+            rows,
+            UPDATES_ROWS.matcher(version).matches()
+                || rows.stream().allMatch(RecordedMembers::isNamed));
+    return live.isPresent()
+            && (!live.get().at().isBefore(capturedAt) || ofBase.hasSameIds(live.get().members()))
+        ? new RecordedMembers(live.get().members(), true)
+        : ofBase;
   }
 
-  private static Optional<MemberSpec> toSpec(Member member, Consumer<String> warnings) {
-    if (member.getName().isBlank() || member.getPeerURLsList().isEmpty()) {
-      warnings.accept(
-          "skipping member "
-              + Long.toHexString(member.getID())
-              + " at "
-              + member.getPeerURLsList()
-              + ", which was added but never started");
-      return Optional.empty();
+  /** Returns whether another list has the same members, whatever their names and roles. */
+  public boolean hasSameIds(List<MemberList.Entry> others) {
+    return members.stream()
+        .map(MemberList.Entry::id)
+        .sorted()
+        .toList()
+        .equals(others.stream().map(MemberList.Entry::id).sorted().toList());
+  }
+
+  /** Returns the voters in the order of their names. Fails with a hint unless they are certain. */
+  public List<MemberSpec> voters(Consumer<String> warnings) {
+    List<MemberList.Entry> nameless = members.stream().filter(member -> !isNamed(member)).toList();
+    if (!reliable) {
+      throw new InvalidConfigException(
+              "cannot tell which members vote: the source has no name for those at "
+                  + nameless.stream()
+                      .flatMap(member -> member.peerUrls().stream())
+                      .sorted()
+                      .collect(Collectors.joining(", "))
+                  + ", and etcd 3.5.1 to 3.5.19 record neither the name nor the promotion of a member that joined"
+                  + (namedVoters().isEmpty()
+                      ? ""
+                      : "; it names only " + InitialCluster.format(namedVoters())),
+              "list the members of the new cluster")
+          .remediedBy(RestoreRemedy.NAME_MEMBERS);
     }
-    return Optional.of(new MemberSpec(member.getName(), member.getPeerURLsList()));
+    for (MemberList.Entry member : members) {
+      if (member.learner() || !isNamed(member)) {
+        warnings.accept(
+            "skipping member "
+                + member.id()
+                + " at "
+                + member.peerUrls()
+                + (isNamed(member)
+                    ? ", which is a learner"
+                    : ", which was added but never started"));
+      }
+    }
+    return namedVoters();
+  }
+
+  /** Returns the members that are known to vote. Unless the list is reliable, there may be more. */
+  public List<MemberSpec> namedVoters() {
+    return members.stream()
+        .filter(member -> isNamed(member) && !member.learner())
+        .map(member -> new MemberSpec(member.name(), member.peerUrls()))
+        .sorted(Comparator.comparing(MemberSpec::name))
+        .toList();
+  }
+
+  private static boolean isNamed(MemberList.Entry member) {
+    return !member.name().isBlank() && !member.peerUrls().isEmpty();
   }
 }

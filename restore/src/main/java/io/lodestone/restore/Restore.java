@@ -137,11 +137,16 @@ public final class Restore {
 
   /**
    * Returns the voting members that the source records, with their names and peer URLs, in the
-   * order of their names. Of a repository, these are the members in the newest base of the point's
-   * lineage. Reads only the beginning of that base. Empty if none are recorded, as in the backup of
-   * a prefix.
+   * order of their names. Of a repository, these are the last members of the point's lineage. Empty
+   * if none are recorded, as in the backup of a prefix. Fails if the source leaves open which
+   * members vote.
    */
   public List<MemberSpec> members() throws IOException, InterruptedException {
+    return recordedMembers().voters(listener::warning);
+  }
+
+  /** Returns all that the source knows of its members. Reads only the beginning of a base. */
+  public RecordedMembers recordedMembers() throws IOException, InterruptedException {
     return Interrupts.checked(() -> source.members(point, listener));
   }
 

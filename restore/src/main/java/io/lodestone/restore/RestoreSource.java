@@ -2,7 +2,6 @@ package io.lodestone.restore;
 
 import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.etcdfile.member.LogEnd;
-import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.restore.archive.SnapshotArchive;
@@ -13,7 +12,6 @@ import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.revisions.StreamItem.End;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
@@ -119,10 +117,10 @@ public abstract class RestoreSource {
   }
 
   /** Reads the members from the beginning of the base. */
-  List<MemberSpec> members(RecoveryTarget point, RestoreListener listener)
+  RecordedMembers members(RecoveryTarget point, RestoreListener listener)
       throws IOException, InterruptedException {
     try (OpenedSource opened = open(point, new RestoreListener() {}, Optional.empty())) {
-      return RecordedMembers.read(opened, listener::warning);
+      return RecordedMembers.read(opened, Optional.empty());
     }
   }
 

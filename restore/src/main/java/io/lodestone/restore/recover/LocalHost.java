@@ -3,6 +3,7 @@ package io.lodestone.restore.recover;
 import com.google.common.collect.Lists;
 import io.grpc.Status;
 import io.lodestone.etcdfile.member.LogEnd;
+import io.lodestone.repository.notes.MemberList;
 import io.lodestone.restore.DataDirectories;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreSource;
@@ -106,8 +107,9 @@ final class LocalHost implements RecoveryHost {
   }
 
   @Override
-  public List<Quorum> findQuorums(List<String> others) {
-    return surveyed.orElseThrow().probe().findQuorums(others);
+  public List<PeerStatus> findRunning(List<MemberList.Entry> others)
+      throws IOException, InterruptedException {
+    return surveyed.orElseThrow().probe().findRunning(others);
   }
 
   private SurvivingMember survivor() {

@@ -8,7 +8,6 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Revision;
 import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.HashKVResponse;
-import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdClusterSource;
@@ -16,6 +15,7 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.FollowOptions;
 import io.lodestone.client.TlsOptions;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
+import io.lodestone.repository.notes.MemberList;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.machine.Installation.ClientAccess;
 import io.lodestone.restore.machine.Machine;
@@ -62,6 +62,10 @@ final class MemberProbe {
   }
 
   private EtcdConnection connect(String endpoint, Duration timeout) {
+    return EtcdConnection.open(options(endpoint, timeout));
+  }
+
+  ClientOptions options(String endpoint, Duration timeout) {
     TlsOptions tls =
         new TlsOptions(
             access.caFile().map(this::file),
@@ -71,36 +75,23 @@ final class MemberProbe {
             access.selfSigned());
     ClientOptions options = ClientOptions.of(endpoint).withTimeouts(QUICK, timeout);
     ClientOptions secured = options.endpoints().get(0).tls() ? options.withTls(tls) : options;
-    return EtcdConnection.open(
-        login.user().map(user -> secured.withUser(user, login.password())).orElse(secured));
+    return login.user().map(user -> secured.withUser(user, login.password())).orElse(secured);
   }
 
   private Path file(String path) {
     return machine.find(path).orElseGet(() -> machine.resolve(path));
   }
 
-  /** Asks the machine's own member, and the others as far as they are not on loopback. */
-  List<RecoveryHost.Quorum> findQuorums(List<String> others) {
-    Stream<String> remote =
-        others.stream().filter(url -> !url.matches("(?i).*//(localhost|127\\.|\\[::1]).*"));
-    return Stream.concat(Stream.of(access.endpoint()), remote)
-        .distinct()
-        .flatMap(endpoint -> quorumAt(endpoint).stream())
+  /** Asks the machine's own member, then these others. Returns the status of those that respond. */
+  List<PeerStatus> findRunning(List<MemberList.Entry> others)
+      throws IOException, InterruptedException {
+    PeerProbe peers = new PeerProbe(this, access.endpoint());
+    return Stream.concat(
+            peers.askClientPort(access.endpoint()).stream(), peers.probe(others).stream())
         .toList();
   }
 
-  private Optional<RecoveryHost.Quorum> quorumAt(String endpoint) {
-    try (EtcdConnection member = connect(endpoint, QUICK)) {
-      StatusResponse status = member.status(member.endpoints().get(0));
-      return Optional.of(new RecoveryHost.Quorum(endpoint, status.getHeader().getRevision()))
-          .filter(any -> status.getLeader() != 0);
-    } catch (LodestoneException e) {
-      // One that wants a login may well have a leader. Any other failure means that it is lost.
-      return needsLogin(e) ? Optional.of(new RecoveryHost.Quorum(endpoint, 0)) : Optional.empty();
-    }
-  }
-
-  private static boolean needsLogin(LodestoneException failure) {
+  static boolean needsLogin(LodestoneException failure) {
     return Throwables.getCausalChain(failure).stream()
         .anyMatch(
             cause ->

@@ -11,7 +11,6 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -170,37 +169,19 @@ public final class Recovery implements AutoCloseable {
   /** Returns what {@link #run} will do. Fails if the cluster still has a quorum. */
   public RecoveryOverview plan() throws IOException, InterruptedException {
     if (overview.isEmpty()) {
-      RecoveryOverview made = planner().overview(target, askedAs, members);
-      if (!replacesRunning) {
-        new RecoveryRun(hosts(), listener).requireLost(made.plan(), clientUrls(made));
-      }
-      overview = Optional.of(made);
+      overview = Optional.of(planner().overview(target, askedAs, members, replacesRunning));
     }
     return overview.get();
   }
 
   /**
    * Returns the plan for a repository or a snapshot without looking at any machine, so it needs no
-   * root and works anywhere. The members are those that the source has recorded. {@link #plan} may
-   * differ: it also continues or joins a recovery that has begun.
+   * root and works anywhere. The members are those that the source has recorded, or none if it
+   * leaves open which vote. {@link #plan} may differ: it also continues or joins a recovery that
+   * has begun.
    */
   public RecoveryPlan preview() throws IOException, InterruptedException {
     return RecoveryPlanner.preview(source, target, askedAs, clock.instant());
-  }
-
-  /** Members usually serve clients on the same port, each at the host of its peer URL. */
-  private static List<String> clientUrls(RecoveryOverview made) {
-    URI own = URI.create(made.hosts().get(0).installation().access().endpoint());
-    return made.plan().members().stream()
-        .filter(member -> made.elsewhere().contains(member.name()))
-        .map(
-            member ->
-                member
-                    .peerUrls()
-                    .get(0)
-                    .replaceFirst(
-                        "^\\w+://(.*):[0-9]+/?$", own.getScheme() + "://$1:" + own.getPort()))
-        .toList();
   }
 
   /** Carries out the {@link #plan}. When this returns, the members have a quorum and are proved. */

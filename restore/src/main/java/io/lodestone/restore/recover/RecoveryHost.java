@@ -1,7 +1,8 @@
 package io.lodestone.restore.recover;
 
-import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.files.KeptFile;
+import io.lodestone.repository.notes.MemberList;
+import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.machine.Installation;
 import java.io.IOException;
 import java.time.Instant;
@@ -22,14 +23,11 @@ interface RecoveryHost extends AutoCloseable {
   /** What a machine runs, and the kept files that it lacks. */
   record Survey(Installation installation, List<String> missingFiles) {}
 
-  /** A member that knows a leader. */
-  record Quorum(String endpoint, long revision) {}
-
   /** The last entry of a member's Raft log. */
   record LogEnd(long term, long index) {}
 
   /** A snapshot of the member's own data. */
-  record Export(long revision, Instant stateAt, List<MemberSpec> members) {}
+  record Export(long revision, Instant stateAt, RecordedMembers members) {}
 
   /** Waits until no other recovery works on the machine. This is the first call. */
   Status status() throws IOException, InterruptedException;
@@ -37,8 +35,9 @@ interface RecoveryHost extends AutoCloseable {
   /** Finds the member. Changes nothing. Must come before the calls below, except for the undo. */
   Survey survey(Setup setup) throws IOException, InterruptedException;
 
-  /** Asks the machine's member, and these others, for a leader. */
-  List<Quorum> findQuorums(List<String> others) throws InterruptedException;
+  /** Asks the machine's member, and these others. Returns the status of those that respond. */
+  List<PeerStatus> findRunning(List<MemberList.Entry> others)
+      throws IOException, InterruptedException;
 
   /** Empty if the member has no data. */
   Optional<LogEnd> logEnd() throws IOException;

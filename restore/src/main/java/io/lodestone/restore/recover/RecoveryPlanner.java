@@ -3,7 +3,9 @@ package io.lodestone.restore.recover;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.notes.MemberList;
 import io.lodestone.repository.recovery.RecoveryRecords;
+import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.recover.RecoveryOverview.Origin;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.settings.InvalidConfigException;
@@ -13,12 +15,14 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Decides on the plan of a recovery: the one that is under way on its machines, else the one that
@@ -118,7 +122,12 @@ final class RecoveryPlanner {
     return open ? Optional.of(plan) : Optional.empty();
   }
 
-  RecoveryOverview overview(RecoveryTarget target, String askedAs, Optional<List<MemberSpec>> named)
+  /** Fails if the old cluster still has a quorum, unless {@code replacesRunning}. */
+  RecoveryOverview overview(
+      RecoveryTarget target,
+      String askedAs,
+      Optional<List<MemberSpec>> named,
+      boolean replacesRunning)
       throws IOException, InterruptedException {
     Optional<Chosen> existing = existing(askedAs);
     Optional<RecoverySource.Offer> offer =
@@ -130,16 +139,58 @@ final class RecoveryPlanner {
     for (RecoveryHosts.Host host : hosts.all()) {
       surveys.put(host, hosts.survey(host, source.files(host.name(), point)));
     }
-    RecoveryPlan plan =
-        existing.isPresent()
-            ? existing.get().plan()
-            : new RecoveryPlan(
-                clock.instant(),
-                askedAs,
-                point,
-                newRevision(offer.orElseThrow().highestRevision()),
-                named.isPresent() ? named.get() : members(surveys, source.members(point)));
-    return overview(plan, existing.map(Chosen::origin).orElse(Origin.NEW), surveys);
+    if (existing.isPresent()) {
+      RecoveryPlan plan = existing.get().plan();
+      RecoveryOverview overview = overview(plan, existing.get().origin(), surveys);
+      if (!replacesRunning
+          && hosts.all().stream().noneMatch(host -> host.reached(plan, Journal.Stage.STOPPING))) {
+        probe(surveys, point, plan.members()).withoutRecovered(overview).requireLost();
+      }
+      return overview;
+    }
+    OldCluster old = probe(surveys, point, named.orElse(List.of()));
+    if (!replacesRunning && named.isEmpty() && !old.members().reliable()) {
+      old.requireLost(); // A living cluster matters more than the members that cannot be named.
+    }
+    List<MemberSpec> members = named.orElseGet(() -> members(surveys, old.members()));
+    long highest = offer.orElseThrow().highestRevision();
+    long start =
+        newRevision(
+            members.size() == surveys.size() ? Math.max(highest, highestOnHosts(old)) : highest);
+    RecoveryOverview overview =
+        overview(
+            new RecoveryPlan(clock.instant(), askedAs, point, start, members), Origin.NEW, surveys);
+    if (!replacesRunning) {
+      old.withoutRecovered(overview).requireLost();
+    }
+    return overview;
+  }
+
+  private OldCluster probe(
+      Map<RecoveryHosts.Host, RecoveryHost.Survey> surveys,
+      RecoveryPlan.Point point,
+      List<MemberSpec> planned)
+      throws IOException, InterruptedException {
+    RecordedMembers recorded = source.members(point);
+    List<MemberList.Entry> more = new ArrayList<>(source.laterMembers(point));
+    planned.stream()
+        .filter(
+            member ->
+                recorded.members().stream()
+                    .allMatch(known -> Collections.disjoint(known.peerUrls(), member.peerUrls())))
+        .forEach(
+            member ->
+                more.add(
+                    new MemberList.Entry("", member.name(), member.peerUrls(), List.of(), false)));
+    return OldCluster.probe(surveys, recorded, more);
+  }
+
+  /** Counts only if no other machine has to arrive at the same plan, since it may see less. */
+  private long highestOnHosts(OldCluster old) {
+    return journals().stream()
+        .filter(journal -> journal.proof().isPresent())
+        .map(journal -> journal.plan().newRevision())
+        .reduce(old.highestRevision(), Math::max);
   }
 
   private RecoveryOverview overview(
@@ -182,19 +233,20 @@ final class RecoveryPlanner {
       RecoverySource source, RecoveryTarget target, String askedAs, Instant now)
       throws IOException, InterruptedException {
     RecoverySource.Offer offer = source.offer(target);
+    RecordedMembers recorded = source.members(offer.point());
     return new RecoveryPlan(
         now,
         askedAs,
         offer.point(),
         revisionAbove(offer.highestRevision()),
-        source.members(offer.point()).stream()
-            .sorted(Comparator.comparing(MemberSpec::name))
-            .toList());
+        recorded.reliable() ? recorded.namedVoters() : List.of());
   }
 
   /** One machine takes the others from the source. Several machines are the whole cluster. */
   private List<MemberSpec> members(
-      Map<RecoveryHosts.Host, RecoveryHost.Survey> surveys, List<MemberSpec> known) {
+      Map<RecoveryHosts.Host, RecoveryHost.Survey> surveys, RecordedMembers recorded) {
+    List<MemberSpec> known =
+        hosts.local().isPresent() ? recorded.voters(listener::warning) : recorded.namedVoters();
     List<MemberSpec> members = new ArrayList<>();
     List<MemberSpec> others = new ArrayList<>(known);
     surveys.forEach(
@@ -208,13 +260,28 @@ final class RecoveryPlanner {
         });
     if (hosts.local().isPresent()) {
       members.addAll(others);
-    } else if (!others.isEmpty()) {
-      listener.warning(
-          "these members of the source are not in the new cluster, and must stay stopped: "
-              + others.stream().map(MemberSpec::name).collect(Collectors.joining(", ")));
+    } else {
+      warnOfLeftOut(others, recorded, members);
     }
     members.sort(Comparator.comparing(MemberSpec::name));
     return members;
+  }
+
+  private void warnOfLeftOut(
+      List<MemberSpec> voters, RecordedMembers recorded, List<MemberSpec> planned) {
+    Stream<String> nameless =
+        recorded.members().stream()
+            .filter(member -> member.name().isBlank())
+            .flatMap(member -> member.peerUrls().stream())
+            .filter(url -> planned.stream().noneMatch(member -> member.peerUrls().contains(url)));
+    String leftOut =
+        Stream.concat(voters.stream().map(MemberSpec::name), nameless)
+            .collect(Collectors.joining(", "));
+    if (!leftOut.isEmpty()) {
+      listener.warning(
+          "these members of the source are not in the new cluster, and must stay stopped: "
+              + leftOut);
+    }
   }
 
   /** Lets the other machines find the plan. Fails if one of them has proposed another meanwhile. */

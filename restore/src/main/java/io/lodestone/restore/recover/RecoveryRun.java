@@ -31,28 +31,6 @@ final class RecoveryRun {
     this.listener = listener;
   }
 
-  /** Fails if the old cluster still has a quorum. The recovered one is at the plan's revision. */
-  void requireLost(RecoveryPlan plan, List<String> endpoints) throws InterruptedException {
-    if (hosts.all().stream().anyMatch(host -> host.reached(plan, Stage.STOPPING))) {
-      return;
-    }
-    for (RecoveryHosts.Host host : hosts.all()) {
-      for (RecoveryHost.Quorum quorum :
-          host.steps().findQuorums(hosts.local().isPresent() ? endpoints : List.of())) {
-        if (quorum.revision() < plan.newRevision()) {
-          throw new LodestoneException(
-                  "the cluster still has a quorum: "
-                      + quorum.endpoint()
-                      + " has a leader"
-                      + (quorum.revision() == 0 ? "" : ", at revision " + quorum.revision()),
-                  "replace a single lost member with etcd's member remove and member add, restore"
-                      + " only the missing keys, or confirm that you want to roll back the whole cluster")
-              .remediedBy(RecoveryRemedy.REPLACE_RUNNING);
-        }
-      }
-    }
-  }
-
   List<RecoveredMember> recover(
       RecoveryOverview overview, RecoverySource source, Duration quorumTimeout)
       throws IOException, InterruptedException {
@@ -67,6 +45,7 @@ final class RecoveryRun {
       each(Step.START, RecoveryHost::startMember);
       long deadline = System.nanoTime() + quorumTimeout.toNanos();
       each(Step.AWAIT_QUORUM, host -> awaitQuorum(host, deadline, overview.elsewhere()));
+      source.recordStart(overview.plan());
       each(Step.PROVE, RecoveryHost::prove);
     }
     List<RecoveredMember> members = new ArrayList<>();

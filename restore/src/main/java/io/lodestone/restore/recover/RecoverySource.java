@@ -1,12 +1,13 @@
 package io.lodestone.restore.recover;
 
-import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.RecoveryMoment;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.repository.format.ContentCipher;
+import io.lodestone.repository.notes.MemberList;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.recovery.RecoveryRecords;
+import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.archive.SnapshotArchive;
 import io.lodestone.settings.InvalidConfigException;
@@ -65,8 +66,13 @@ public abstract class RecoverySource implements AutoCloseable {
   /** Whether a point that was planned earlier is read from this source. */
   abstract boolean isSourceOf(RecoveryPlan.Point point);
 
-  /** The voters that the source knows. */
-  abstract List<MemberSpec> members(RecoveryPlan.Point point)
+  /** The members of the clusters that have replaced the one of the point. */
+  List<MemberList.Entry> laterMembers(RecoveryPlan.Point point) throws IOException {
+    return List.of();
+  }
+
+  /** The members that the source knows. */
+  abstract RecordedMembers members(RecoveryPlan.Point point)
       throws IOException, InterruptedException;
 
   abstract Restore restore(RecoveryPlan.Point point) throws IOException, InterruptedException;
@@ -80,6 +86,9 @@ public abstract class RecoverySource implements AutoCloseable {
   List<KeptFile> files(String host, RecoveryPlan.Point point) throws IOException {
     return List.of();
   }
+
+  /** Records that the new cluster serves clients, so that a later bump starts above it. */
+  void recordStart(RecoveryPlan plan) {}
 
   /** Where machines that are recovered one by one find each other's plan. */
   Optional<RecoveryRecords> records() throws IOException {

@@ -4,7 +4,6 @@ import com.google.common.collect.Comparators;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.RedactedAddresses;
 import io.lodestone.api.TruncatedDataException;
-import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.LogTail;
@@ -12,16 +11,21 @@ import io.lodestone.repository.RecoveryMoment;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.Successor;
 import io.lodestone.repository.files.FileSet;
 import io.lodestone.repository.files.FileSets;
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.repository.format.ContentCipher;
+import io.lodestone.repository.lineage.ClusterStart;
+import io.lodestone.repository.notes.MemberList;
+import io.lodestone.repository.notes.Notes;
 import io.lodestone.repository.objects.MissingObjectException;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.repository.recovery.RecoveryRecords;
 import io.lodestone.restore.BackupRepository;
+import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreSource;
 import io.lodestone.revisions.RevisionStream;
@@ -32,8 +36,11 @@ import io.lodestone.revisions.StreamItem.End;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** A repository, as the source of a recovery. Confined to one thread. */
 final class RepositoryRecoverySource extends RecoverySource {
@@ -94,10 +101,7 @@ final class RepositoryRecoverySource extends RecoverySource {
         target.time().isPresent() || lost == 0
             ? Comparators.min(target.time().orElse(end), end)
             : nextChange(chosen.lineage(), revision).orElse(end);
-    long highest = revision;
-    for (Lineage any : repository().lineages()) {
-      highest = Math.max(highest, repository().tail(any).map(LogTail::revision).orElse(0L));
-    }
+    long highest = Math.max(revision, chosen.usedRevisions().highest());
     return new Offer(
         new RecoveryPlan.Point(
             RedactedAddresses.address(address),
@@ -149,8 +153,25 @@ final class RepositoryRecoverySource extends RecoverySource {
   }
 
   @Override
-  List<MemberSpec> members(RecoveryPlan.Point point) throws IOException, InterruptedException {
-    return restore(point).members();
+  RecordedMembers members(RecoveryPlan.Point point) throws IOException, InterruptedException {
+    return restore(point).recordedMembers();
+  }
+
+  @Override
+  List<MemberList.Entry> laterMembers(RecoveryPlan.Point point) throws IOException {
+    List<MemberList.Entry> members = new ArrayList<>();
+    Set<Lineage> seen = new HashSet<>();
+    Optional<Successor> next =
+        repository().successor(point.lineage().flatMap(Lineage::parse).orElseThrow());
+    while (next.isPresent() && seen.add(next.get().lineage())) {
+      repository()
+          .source(next.get().lineage())
+          .notes()
+          .newest(MemberList.SERIES, MemberList.class, 1)
+          .forEach(list -> members.addAll(list.members()));
+      next = repository().successor(next.get().lineage());
+    }
+    return members;
   }
 
   @Override
@@ -184,6 +205,16 @@ final class RepositoryRecoverySource extends RecoverySource {
               + e.getMessage());
       return List.of();
     }
+  }
+
+  @Override
+  void recordStart(RecoveryPlan plan) {
+    Lineage restored = plan.point().lineage().flatMap(Lineage::parse).orElseThrow();
+    ClusterStart start = new ClusterStart(restored, plan.point().revision(), plan.newRevision());
+    Notes.tryWrite(
+        "the revision bump",
+        listener::warning,
+        () -> repository().source(restored).recordStart(start, listener::warning));
   }
 
   @Override

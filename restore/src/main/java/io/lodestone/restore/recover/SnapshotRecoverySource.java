@@ -2,15 +2,14 @@ package io.lodestone.restore.recover;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.etcdfile.db.EtcdDatabase;
-import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreSource;
 import io.lodestone.restore.archive.SnapshotArchive;
 import io.lodestone.restore.archive.UnpackedSnapshot;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 
 /** A snapshot, as the source of a recovery. It is unpacked once. Confined to one thread. */
@@ -55,8 +54,8 @@ final class SnapshotRecoverySource extends RecoverySource {
   }
 
   @Override
-  List<MemberSpec> members(RecoveryPlan.Point point) throws IOException, InterruptedException {
-    return restore(point).members();
+  RecordedMembers members(RecoveryPlan.Point point) throws IOException, InterruptedException {
+    return restore(point).recordedMembers();
   }
 
   @Override

@@ -60,7 +60,7 @@ record SurvivingMember(Machine machine, Installation installation) {
       return new RecoveryHost.Export(
           result.revision(),
           result.transfer().completeAt(),
-          Restore.from(RestoreSource.snapshotFile(file)).members());
+          Restore.from(RestoreSource.snapshotFile(file)).recordedMembers());
     } catch (CorruptDataException | TruncatedDataException e) {
       throw new CorruptDataException(
               String.valueOf(e.getMessage()),

@@ -1,8 +1,8 @@
 package io.lodestone.restore.recover;
 
 import io.lodestone.api.LodestoneException;
-import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreSource;
 import io.lodestone.restore.remedy.RecoveryRemedy;
@@ -18,7 +18,7 @@ final class SurvivorRecoverySource extends RecoverySource {
   private static final String NAME = "the surviving member on ";
 
   private Optional<RecoveryHosts> attached = Optional.empty();
-  private List<MemberSpec> members = List.of();
+  private RecordedMembers members = new RecordedMembers(List.of(), true);
 
   @Override
   void attach(RecoveryHosts hosts, RecoveryListener listener) {
@@ -52,7 +52,8 @@ final class SurvivorRecoverySource extends RecoverySource {
                 .thenComparing(RecoveryHost.LogEnd::index));
     for (RecoveryHosts.Host host : hosts.all()) {
       RecoveryHost.Survey unused = hosts.survey(host, List.of());
-      if (!host.steps().findQuorums(List.of()).isEmpty()) {
+      if (host.steps().findRunning(List.of()).stream()
+          .anyMatch(own -> own.state() == PeerStatus.State.HAS_LEADER)) {
         throw new LodestoneException(
             "the member on "
                 + host.name()
@@ -75,7 +76,7 @@ final class SurvivorRecoverySource extends RecoverySource {
   }
 
   @Override
-  List<MemberSpec> members(RecoveryPlan.Point point) {
+  RecordedMembers members(RecoveryPlan.Point point) {
     return members;
   }
 

@@ -1,0 +1,123 @@
+package io.lodestone.restore.recover;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.etcdfile.member.ClusterSpec;
+import io.lodestone.repository.notes.MemberList;
+import io.lodestone.restore.RecordedMembers;
+import io.lodestone.restore.machine.Installation;
+import io.lodestone.restore.remedy.RecoveryRemedy;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * What is left of the cluster that a recovery replaces. Immutable.
+ *
+ * @param running the members that responded to a probe
+ */
+record OldCluster(RecordedMembers recorded, List<PeerStatus> running) {
+  /**
+   * Probes the members on the recovery's machines, and every other one that is known.
+   *
+   * @param more members that are known from elsewhere than the point's own lineage
+   */
+  static OldCluster probe(
+      Map<RecoveryHosts.Host, RecoveryHost.Survey> surveys,
+      RecordedMembers recorded,
+      List<MemberList.Entry> more)
+      throws IOException, InterruptedException {
+    Map<String, PeerStatus> running = new LinkedHashMap<>();
+    List<MemberList.Entry> others =
+        Stream.concat(recorded.members().stream(), more.stream())
+            .filter(
+                member ->
+                    surveys.values().stream()
+                        .allMatch(
+                            own ->
+                                Collections.disjoint(
+                                    own.installation().peerUrls(), member.peerUrls())))
+            .distinct()
+            .toList();
+    for (RecoveryHosts.Host host : surveys.keySet()) {
+      host.steps()
+          .findRunning(others)
+          .forEach(status -> running.put(host.name() + " " + status.endpoint(), status));
+      others = List.of();
+    }
+    return new OldCluster(recorded, List.copyOf(running.values()));
+  }
+
+  /** Returns the recorded members. If their rows may be stale, a running member completes them. */
+  RecordedMembers members() {
+    return recorded.reliable()
+        ? recorded
+        : running.stream()
+            .map(PeerStatus::members)
+            .filter(recorded::hasSameIds)
+            .filter(live -> live.stream().noneMatch(member -> member.name().isBlank()))
+            .map(live -> new RecordedMembers(live, true))
+            .findFirst()
+            .orElse(recorded);
+  }
+
+  long highestRevision() {
+    return running.stream().mapToLong(PeerStatus::revision).max().orElse(0);
+  }
+
+  /** Leaves out the members that other machines have already recovered by this plan. */
+  OldCluster withoutRecovered(RecoveryOverview overview) {
+    return new OldCluster(
+        recorded, running.stream().filter(status -> !isRecovered(status, overview)).toList());
+  }
+
+  private static boolean isRecovered(PeerStatus status, RecoveryOverview overview) {
+    ClusterSpec cluster = overview.plan().cluster();
+    if (!status.clusterId().isEmpty()) {
+      // A store takes its cluster id from its own flags.
+      return overview.hosts().get(0).installation().kind() == Installation.Kind.STORE
+          ? status.revision() >= overview.plan().newRevision()
+          : status.clusterId().equals(Long.toHexString(cluster.clusterId()));
+    }
+    if (status.members().isEmpty()) {
+      // The machine that began the plan has checked the old cluster.
+      return overview.origin() == RecoveryOverview.Origin.JOINED;
+    }
+    String newId = Long.toHexString(cluster.memberId(cluster.members().get(0)));
+    return status.members().stream().anyMatch(member -> member.id().equals(newId));
+  }
+
+  /** Fails if a member has a leader, or if those that cannot be asked are enough to elect one. */
+  void requireLost() {
+    for (PeerStatus status : running) {
+      if (status.state() == PeerStatus.State.HAS_LEADER) {
+        throw refusal(
+            "the cluster still has a quorum: "
+                + status.endpoint()
+                + " has a leader"
+                + (status.revision() == 0 ? "" : ", at revision " + status.revision()));
+      }
+    }
+    List<String> unasked =
+        running.stream()
+            .filter(status -> status.state() == PeerStatus.State.RUNNING)
+            .map(PeerStatus::endpoint)
+            .toList();
+    if (unasked.size() > members().namedVoters().size() / 2) {
+      throw refusal(
+          "the cluster may still have a quorum: members are running at "
+              + String.join(", ", unasked)
+              + ", and their client ports cannot be reached from here");
+    }
+  }
+
+  private static LodestoneException refusal(String message) {
+    return new LodestoneException(
+            message,
+            "replace a single lost member with etcd's member remove and member add, restore"
+                + " only the missing keys, or confirm that you want to roll back the whole cluster")
+        .remediedBy(RecoveryRemedy.REPLACE_RUNNING);
+  }
+}

@@ -1,0 +1,150 @@
+package io.lodestone.restore.recover;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.ByteString;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.api.etcdserverpb.StatusResponse;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.client.Endpoint;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.MetricsScraper;
+import io.lodestone.concurrent.BackgroundTask;
+import io.lodestone.etcdfile.db.MemberJson;
+import io.lodestone.json.JsonMappers;
+import io.lodestone.repository.notes.MemberList;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Finds out whether the members that a source records still run. Tries each one's client URLs, then
+ * its peer port: some serve clients only on loopback, and a stale row has no client URL. Immutable.
+ */
+final class PeerProbe {
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  private static final Pattern LOCAL =
+      Pattern.compile("(?i).*//(localhost|127\\.|\\[::1?]|0\\.0\\.0\\.0).*|unix.*");
+
+  private final MemberProbe access;
+  private final String ownEndpoint;
+
+  PeerProbe(MemberProbe access, String ownEndpoint) {
+    this.access = access;
+    this.ownEndpoint = ownEndpoint;
+  }
+
+  /** Asks all members at once, and returns the status of those that respond. */
+  List<PeerStatus> probe(List<MemberList.Entry> members) throws IOException, InterruptedException {
+    List<BackgroundTask<Optional<PeerStatus>>> tasks =
+        members.stream()
+            .map(member -> BackgroundTask.start("peer-probe", () -> statusOf(member)))
+            .toList();
+    try {
+      List<PeerStatus> found = new ArrayList<>();
+      for (BackgroundTask<Optional<PeerStatus>> task : tasks) {
+        task.result().ifPresent(found::add);
+      }
+      return found;
+    } finally {
+      tasks.forEach(BackgroundTask::close);
+    }
+  }
+
+  private Optional<PeerStatus> statusOf(MemberList.Entry member) {
+    Optional<PeerStatus> peer =
+        member.peerUrls().stream().flatMap(url -> askPeerPort(url).stream()).findFirst();
+    Stream<String> advertised =
+        Stream.concat(peer.stream().flatMap(status -> status.members().stream()), Stream.of(member))
+            .filter(listed -> !Collections.disjoint(listed.peerUrls(), member.peerUrls()))
+            .flatMap(listed -> listed.clientUrls().stream());
+    // A loopback URL reaches this machine, and so says nothing about a member elsewhere.
+    boolean local = member.peerUrls().stream().allMatch(PeerProbe::isLocal);
+    return Stream.concat(advertised.filter(url -> local || !isLocal(url)), usualClientUrls(member))
+        .distinct()
+        .flatMap(url -> askClientPort(url).stream())
+        .findFirst()
+        .or(() -> peer);
+  }
+
+  /** Members usually serve clients on the same port, each at the host of its peer URL. */
+  private Stream<String> usualClientUrls(MemberList.Entry member) {
+    URI own = URI.create(ownEndpoint);
+    return member.peerUrls().stream()
+        .filter(url -> !isLocal(url))
+        .map(
+            url ->
+                url.replaceFirst(
+                    "^\\w+://(.*):[0-9]+/?$", own.getScheme() + "://$1:" + own.getPort()));
+  }
+
+  private static boolean isLocal(String url) {
+    return LOCAL.matcher(url).matches();
+  }
+
+  /** Returns the status of the member at a client URL; empty if it does not respond. */
+  Optional<PeerStatus> askClientPort(String url) {
+    try (EtcdConnection member = EtcdConnection.open(access.options(url, TIMEOUT))) {
+      StatusResponse status = member.status(member.endpoints().get(0));
+      return Optional.of(
+          new PeerStatus(
+              url,
+              status.getLeader() == 0 ? PeerStatus.State.NO_LEADER : PeerStatus.State.HAS_LEADER,
+              Long.toHexString(status.getHeader().getClusterId()),
+              status.getHeader().getRevision(),
+              membersOf(member)));
+    } catch (LodestoneException e) {
+      // One that wants a login may well have a leader.
+      return MemberProbe.needsLogin(e)
+          ? Optional.of(new PeerStatus(url, PeerStatus.State.HAS_LEADER, "", 0, List.of()))
+          : Optional.empty();
+    }
+  }
+
+  private static List<MemberList.Entry> membersOf(EtcdConnection member) {
+    try {
+      return member.memberList().stream().map(MemberList.Entry::of).toList();
+    } catch (LodestoneException e) {
+      return List.of(); // A learner refuses the call.
+    }
+  }
+
+  private Optional<PeerStatus> askPeerPort(String url) {
+    try (Socket socket = new Socket()) {
+      Endpoint peer = ClientOptions.of(url).endpoints().get(0);
+      if (peer.socket().isPresent()) {
+        return Optional.empty();
+      }
+      socket.connect(new InetSocketAddress(peer.host(), peer.port()), (int) TIMEOUT.toMillis());
+    } catch (IOException | LodestoneException e) {
+      return Optional.empty(); // Nothing listens there.
+    }
+    return Optional.of(
+        new PeerStatus(url, PeerStatus.State.RUNNING, "", 0, membersAtPeerPort(url)));
+  }
+
+  private List<MemberList.Entry> membersAtPeerPort(String url) {
+    try {
+      ClientOptions options = access.options(url, TIMEOUT);
+      String page = new MetricsScraper(options).page(options.endpoints().get(0), "/members");
+      List<MemberList.Entry> members = new ArrayList<>();
+      for (JsonNode row : JsonMappers.withOptionalsAndTimes().build().readTree(page)) {
+        members.add(
+            MemberList.Entry.of(
+                MemberJson.decode(
+                    row.path("id").bigIntegerValue().longValue(),
+                    ByteString.copyFromUtf8(row.toString()))));
+      }
+      return members;
+    } catch (IOException | LodestoneException e) {
+      return List.of(); // Peers may have a CA of their own.
+    }
+  }
+}
