@@ -355,6 +355,9 @@ spec:
                 description: The point being restored. It is chosen once, before anything
                   is written.
                 properties:
+                  bumpRevisions:
+                    description: How many revisions the new cluster skips.
+                    type: integer
                   leftOutRevisions:
                     description: How many later revisions that lineage had.
                     type: integer

@@ -28,6 +28,7 @@ final class LineageReading implements AutoCloseable {
   private final BackupReplay replay;
   private Optional<Successor> successor = Optional.empty();
   private boolean successorIsNew;
+  private long highestUsed;
   private Optional<?> refreshedFor = Optional.empty();
   private long polledNanos = System.nanoTime();
   private long relistedNanos = polledNanos;
@@ -68,6 +69,7 @@ final class LineageReading implements AutoCloseable {
       searchedNanos = now;
       successor = repository.successor(lineage);
       successorIsNew = true;
+      highestUsed = repository.source(lineage).usedRevisions().highest();
     }
   }
 
@@ -79,6 +81,11 @@ final class LineageReading implements AutoCloseable {
     boolean due = polled || progress != BackupReplay.Progress.MORE;
     polled = false;
     return due;
+  }
+
+  /** Returns the highest revision of all related lineages, as of the last search. */
+  long highestUsed() {
+    return highestUsed;
   }
 
   LogFeed feed() {

@@ -16,6 +16,9 @@ interface Promotable {
    */
   Handover handOver(boolean force) throws IOException, InterruptedException;
 
+  /** Reports that the copy of {@code revision} now takes writes after {@code startRevision}. */
+  default void bumped(long revision, long startRevision) {}
+
   /**
    * What a promotion needs of the follower.
    *

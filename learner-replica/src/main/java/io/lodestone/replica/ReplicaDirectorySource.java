@@ -26,6 +26,11 @@ public final class ReplicaDirectorySource implements RevisionSource {
     this.root = dataDir;
   }
 
+  /** Returns the highest revision that a standby has seen beyond its copy; 0 if none. */
+  public long highestSeenRevision() throws IOException {
+    return new RevisionFloor(root).read();
+  }
+
   @Override
   public RevisionStream openAtBase(Reason reason) throws IOException {
     if (new PromotedDirectory(root).isStore()) {

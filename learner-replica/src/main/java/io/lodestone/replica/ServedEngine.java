@@ -155,7 +155,7 @@ final class ServedEngine implements SourceFollower.Listener, AutoCloseable {
     requireWithinQuota(force);
     promoting.lockInterruptibly();
     try {
-      return becomeStore(follower.handOver(force), bump);
+      return becomeStore(follower, follower.handOver(force), bump);
     } finally {
       promoting.unlock();
     }
@@ -175,8 +175,8 @@ final class ServedEngine implements SourceFollower.Listener, AutoCloseable {
     }
   }
 
-  private synchronized long becomeStore(Promotable.Handover handover, long bump)
-      throws IOException {
+  private synchronized long becomeStore(
+      Promotable follower, Promotable.Handover handover, long bump) throws IOException {
     Served served = now.orElseThrow(() -> new StoreException(ErrorCode.STOPPED));
     long last = served.engine().revision();
     long first = bump == 0 ? last : Math.max(last, handover.sourceRevision()) + bump;
@@ -190,6 +190,9 @@ final class ServedEngine implements SourceFollower.Listener, AutoCloseable {
         .addKeyValue("last-of-source", last)
         .addKeyValue("revision", first)
         .log("promoted; this server takes writes");
+    if (bump > 0) {
+      follower.bumped(last, first);
+    }
     listener.promoted();
     return last;
   }

@@ -7,6 +7,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
 import io.lodestone.concurrent.Backoff;
 import io.lodestone.concurrent.Interrupts;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.mvcc.rocks.DiskFullException;
 import io.lodestone.replica.remedy.ReplicaRemedy;
 import io.lodestone.repository.Lineage;
@@ -17,6 +18,8 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.Successor;
 import io.lodestone.repository.chain.Damage;
+import io.lodestone.repository.lineage.ClusterStart;
+import io.lodestone.repository.notes.Notes;
 import io.lodestone.repository.objects.RefusedStoreException;
 import io.lodestone.repository.objects.UnreachableStoreException;
 import java.io.IOException;
@@ -62,6 +65,7 @@ final class StandbyFollower implements SourceFollower, Promotable {
   private final RepositoryUpstream upstream;
   private final Listener audience;
   private final Clock clock;
+  private final RevisionFloor floor;
   private final Backoff backoff = Backoff.doubling(POLL, LONGEST_RETRY);
   private final CatchUpRequests requests = new CatchUpRequests();
   private Optional<LineageReading> reading = Optional.empty();
@@ -82,6 +86,7 @@ final class StandbyFollower implements SourceFollower, Promotable {
     this.upstream = upstream;
     this.audience = audience;
     this.clock = clock;
+    this.floor = new RevisionFloor(options.serving().dataDir());
   }
 
   @Override
@@ -216,6 +221,9 @@ final class StandbyFollower implements SourceFollower, Promotable {
     if (!copy.pace().stopsAt(copy.engine().revision())) {
       log.replay().read();
       progress = copy.apply(log.replay(), ignoringDelay, clock.instant());
+    }
+    if (progress != BackupReplay.Progress.MORE && log.highestUsed() > copy.engine().revision()) {
+      floor.raiseTo(log.highestUsed());
     }
     if (progress == BackupReplay.Progress.GAP) {
       load(goal(log.feed(), ignoringDelay));
@@ -366,6 +374,7 @@ final class StandbyFollower implements SourceFollower, Promotable {
         reported = damage;
         repository.get().recordDamage(copy.lineage(), damage.get());
       }
+      raiseFloor();
       Optional<Successor> successor =
           failure instanceof SourceMismatchException
               ? Optional.empty()
@@ -474,8 +483,27 @@ final class StandbyFollower implements SourceFollower, Promotable {
           .addKeyValue("reason", e.getMessage())
           .log("promoting without the rest of the backup");
     }
+    long highest = Math.max(floor.read(), upstream.repositoryRevision());
     Path directory = copy.handOver();
     requests.wake();
-    return new Handover(directory, upstream.repositoryRevision());
+    return new Handover(directory, highest);
+  }
+
+  private void raiseFloor() throws IOException {
+    floor.raiseTo(repository.get().source(copy.lineage()).usedRevisions().highest());
+  }
+
+  /** Writes on a thread of its own, since the repository may be lost together with the cluster. */
+  @Override
+  public void bumped(long revision, long startRevision) {
+    ClusterStart start = new ClusterStart(copy.lineage(), revision, startRevision);
+    Threads.daemon(
+            "standby-record-start",
+            () ->
+                Notes.tryWrite(
+                    "the revision bump",
+                    LOG::warn,
+                    () -> repository.get().source(copy.lineage()).recordStart(start, LOG::warn)))
+        .start();
   }
 }

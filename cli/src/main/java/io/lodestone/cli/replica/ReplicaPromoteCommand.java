@@ -1,9 +1,11 @@
 package io.lodestone.cli.replica;
 
 import io.lodestone.cli.option.ClusterOptions;
+import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.process.Program;
 import io.lodestone.cli.restore.RestoreDisplay;
 import io.lodestone.cli.restore.RestoreSourceOptions;
 import io.lodestone.cli.restore.RestoreTargetOptions;
@@ -11,6 +13,13 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.QuorumProbe;
 import io.lodestone.client.ReplicaControl;
 import io.lodestone.client.ReplicaState;
+import io.lodestone.replica.ReplicaDirectorySource;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.format.ContentCipher;
+import io.lodestone.repository.lineage.UsedRevisions;
+import io.lodestone.repository.notes.Origins;
+import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.restore.BackupPoint;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreResult;
@@ -78,6 +87,15 @@ public final class ReplicaPromoteCommand implements Callable<Integer> {
           "do not check the source, and go on if the backup cannot be read; use this only if no client can reach the source")
   private boolean force;
 
+  @Option(
+      names = "--above-repository",
+      paramLabel = "URI",
+      converter = Converters.Repository.class,
+      description =
+          "count the bump from the highest revision in this repository, if the cluster was"
+              + " restored since the copy last followed it; a running standby checks its own repository")
+  private Optional<String> aboveRepository = Optional.empty();
+
   @Mixin private final ReplicaOption replica = new ReplicaOption();
   @Mixin private final ClusterOptions source = new ClusterOptions();
   @Mixin private final OutputOption output = new OutputOption();
@@ -108,8 +126,12 @@ public final class ReplicaPromoteCommand implements Callable<Integer> {
     ReplicaControl.Promotion promotion;
     try (EtcdConnection running = replica.connect(source)) {
       ReplicaControl control = new ReplicaControl(running);
-      promotion =
-          force ? control.forcePromotion(bumpRevision) : control.promote(probe(), bumpRevision);
+      long highest = highestInRepository();
+      long bump =
+          bumpRevision == 0 || highest == 0
+              ? bumpRevision
+              : bumpAbove(highest, control.status().map(ReplicaState::revision).orElse(0L));
+      promotion = force ? control.forcePromotion(bump) : control.promote(probe(), bump);
     }
     ReplicaState state = promotion.state();
     Report report =
@@ -130,6 +152,23 @@ public final class ReplicaPromoteCommand implements Callable<Integer> {
     return withMembers(report(promote(from, into), into), answering);
   }
 
+  private long bumpAbove(long highest, long revision) {
+    return Math.addExact(bumpRevision, Math.max(0, highest - revision));
+  }
+
+  private long highestInRepository() throws IOException {
+    if (aboveRepository.isEmpty()) {
+      return 0;
+    }
+    String address = aboveRepository.get();
+    try (ObjectStore store =
+        ObjectStores.open(address, Program.of(command).credentialsFor(address))) {
+      return UsedRevisions.read(
+              new Origins(store, ContentCipher.NONE), Repository.open(store).lineages())
+          .highest();
+    }
+  }
+
   private ParameterException misuse(String what) {
     return new ParameterException(command.commandLine(), what);
   }
@@ -139,11 +178,18 @@ public final class ReplicaPromoteCommand implements Callable<Integer> {
   }
 
   private RestoreResult promote(Path from, Path into) throws IOException, InterruptedException {
+    Restore restore = Restore.from(RestoreSourceOptions.replica(from));
+    long highest =
+        Math.max(highestInRepository(), new ReplicaDirectorySource(from).highestSeenRevision());
+    long bump =
+        bumpRevision == 0 || highest == 0
+            ? bumpRevision
+            : bumpAbove(highest, restore.plan().revision());
     try (Display display = new Display(command)) {
-      return Restore.from(RestoreSourceOptions.replica(from))
+      return restore
           .reportingTo(display)
           .into(RestoreTargetOptions.store(into))
-          .withBump(RevisionBump.of(bumpRevision))
+          .withBump(RevisionBump.of(bump))
           .run();
     }
   }

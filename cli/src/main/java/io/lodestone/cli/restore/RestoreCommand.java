@@ -184,6 +184,14 @@ public final class RestoreCommand implements Callable<Integer> {
   private void showNextSteps(RestoreResult result) {
     PrintWriter err = command.commandLine().getErr();
     target.nextSteps().forEach(line -> err.println(KeyText.visible(line)));
+    if (target.bump().isAuto() && target.leavesOutMembers()) {
+      err.println(
+          "hint:  every member must start at revision "
+              + result.revision()
+              + "; if another reports a different one, restore it at the same point with"
+              + " --bump-revision "
+              + result.bumpRevisions());
+    }
     if (result.bumpRevisions() == 0 && result.leftOutRevisions() == 0) {
       err.println(
           "hint:  if clients of the old cluster are still running, they may have seen"

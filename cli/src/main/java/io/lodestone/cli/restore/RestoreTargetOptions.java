@@ -103,7 +103,8 @@ public final class RestoreTargetOptions {
       description =
           "raise the revision by N, and mark everything below as compacted; needed if"
               + " clients of the old cluster are still running and have seen later revisions."
-              + " auto: a million above the last revision in the repository")
+              + " auto: a million above every revision that the repository knows of this cluster,"
+              + " also from earlier restores")
   private RevisionBump bump = RevisionBump.NONE;
 
   RevisionBump bump() {
@@ -127,6 +128,11 @@ public final class RestoreTargetOptions {
       return Optional.of("--wal-dir requires --data-dir");
     }
     return Optional.empty();
+  }
+
+  /** Returns whether other members of the cluster need a restore of their own. */
+  boolean leavesOutMembers() {
+    return dataDir.isPresent() && name.isPresent() && members().cluster().members().size() > 1;
   }
 
   /** Returns whether the members have to be {@linkplain #takeMembers taken} from the source. */
@@ -242,7 +248,7 @@ public final class RestoreTargetOptions {
       }
       return Numbers.parse(text)
           .filter(revisions -> revisions >= 0 && revisions < MOST)
-          .map(RevisionBump::of)
+          .map(RevisionBump::atLeast)
           .orElseThrow(() -> refused(text));
     }
 

@@ -67,8 +67,13 @@ public final class EtcdRestoreStatus extends ResourceStatus {
   public record RestorePoint(
       @JsonPropertyDescription("The lineage that contains the point.") String lineage,
       @JsonPropertyDescription("Its revision.") long revision,
-      @JsonPropertyDescription("How many later revisions that lineage had.")
-          long leftOutRevisions) {}
+      @JsonPropertyDescription("How many later revisions that lineage had.") long leftOutRevisions,
+      @JsonPropertyDescription("How many revisions the new cluster skips.")
+          Optional<Long> bumpRevisions) {
+    public RestorePoint(String lineage, long revision, long leftOutRevisions) {
+      this(lineage, revision, leftOutRevisions, Optional.empty());
+    }
+  }
 
   /** What members must answer to HashKV. */
   public record ExpectedHash(

@@ -25,7 +25,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Finds the lineage and the revision that a restore means, by the rule of the repository. */
-record RestorePoints(Optional<String> lineage, Optional<Long> revision, Optional<Instant> time) {
+record RestorePoints(
+    Optional<String> lineage, Optional<Long> revision, Optional<Instant> time, boolean bumps) {
   /** A point, and what a person should know about its choice. */
   record Found(RestorePoint point, List<String> warnings) {
 
@@ -53,7 +54,11 @@ record RestorePoints(Optional<String> lineage, Optional<Long> revision, Optional
         at ->
             RecoveryTarget.requirePast(
                 at, Instant.parse(resource.getMetadata().getCreationTimestamp())));
-    return new RestorePoints(spec.lineage().map(String::strip), spec.toRevision(), time);
+    return new RestorePoints(
+        spec.lineage().map(String::strip),
+        spec.toRevision(),
+        time,
+        spec.volumes().filter(EtcdRestoreSpec.IntoVolumes::bumpRevision).isPresent());
   }
 
   /**
@@ -62,8 +67,11 @@ record RestorePoints(Optional<String> lineage, Optional<Long> revision, Optional
   Found find(RepositorySettings settings, boolean wholeCluster) throws IOException {
     List<String> warnings = new ArrayList<>();
     BackupPoint found = locate(source(settings), wholeCluster, warnings::add);
+    Optional<Long> bump =
+        bumps ? Optional.of(source(settings).reserveBump(found, warnings::add)) : Optional.empty();
     return new Found(
-        new RestorePoint(found.lineage().toString(), found.revision(), found.leftOutRevisions()),
+        new RestorePoint(
+            found.lineage().toString(), found.revision(), found.leftOutRevisions(), bump),
         warnings);
   }
 

@@ -25,6 +25,7 @@ import io.lodestone.operator.crd.EtcdRestoreSpec.DataFormat;
 import io.lodestone.operator.crd.EtcdRestoreStatus;
 import io.lodestone.operator.crd.RestoreResource;
 import io.lodestone.operator.job.WorkerJob;
+import io.lodestone.restore.RevisionBump;
 import io.lodestone.settings.InvalidConfigException;
 import java.util.List;
 import java.util.Optional;
@@ -39,8 +40,6 @@ record VolumeJobs(
     RestoreResource resource,
     EtcdRestoreSpec.IntoVolumes spec,
     DataVolume volume) {
-  /** More revisions than a cluster makes in the seconds that a backup lags behind. */
-  private static final long BUMP_MARGIN = 1_000_000;
 
   static VolumeJobs of(
       OperatorContext operator, RestoreResource resource, ClusterResource cluster) {
@@ -246,11 +245,18 @@ record VolumeJobs(
             format(),
             pods.name(ordinal),
             cluster,
-            spec.bumpRevision() ? point.leftOutRevisions() + BUMP_MARGIN : 0,
+            spec.bumpRevision() ? bumpOf(point) : 0,
             spec.replace()
                 .map(any -> new RestoreTask.Replacement(replacementName(), ordinal >= members())));
     return new RestoreTask(
         repository, point, Optional.empty(), Optional.empty(), Optional.of(target));
+  }
+
+  /** A point that an older operator chose has no bump, and its Jobs must agree with ours. */
+  private static long bumpOf(EtcdRestoreStatus.RestorePoint point) {
+    return point
+        .bumpRevisions()
+        .orElseGet(() -> RevisionBump.AUTO.revisions(point.leftOutRevisions()));
   }
 
   private PodTemplateSpec pod(WorkerJob job, AccessSettings repository, int ordinal) {

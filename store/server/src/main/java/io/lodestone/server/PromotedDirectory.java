@@ -26,7 +26,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class PromotedDirectory {
   private static final String BASES = "bases";
-  private static final List<String> OF_REPLICA = List.of(BASES, "spool", "source", "standby");
+  private static final List<String> OF_REPLICA =
+      List.of(BASES, "spool", "source", "standby", "revision-floor");
 
   private final DataDirectory dataDir;
   private final Path record;
