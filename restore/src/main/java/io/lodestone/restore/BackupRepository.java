@@ -19,6 +19,7 @@ import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.repository.objects.ReadCountingStore;
+import io.lodestone.repository.owner.ConfiguredCluster;
 import io.lodestone.restore.archive.NotARepositoryException;
 import io.lodestone.restore.archive.RepositoryOrSnapshot;
 import io.lodestone.restore.archive.SnapshotArchive;
@@ -48,6 +49,7 @@ public final class BackupRepository extends RestoreSource {
   private Optional<ObjectStoreCredentials> credentials = Optional.empty();
   private ContentCipher cipher = ContentCipher.NONE;
   private Optional<String> lineage = Optional.empty();
+  private Optional<ConfiguredCluster> cluster = Optional.empty();
   private Optional<String> second = Optional.empty();
   private int objectsAhead = DEFAULT_OBJECTS_AHEAD;
   private boolean recording = true;
@@ -71,6 +73,11 @@ public final class BackupRepository extends RestoreSource {
   /** Takes this lineage, instead of the one that has the point or is the cluster's newest. */
   public BackupRepository withLineage(String name) {
     return with(copy -> copy.lineage = Optional.of(name));
+  }
+
+  /** Chooses only among the lineages of this cluster, if one is given. */
+  public BackupRepository forCluster(Optional<ConfiguredCluster> configured) {
+    return with(copy -> copy.cluster = configured);
   }
 
   /** Reads damaged objects from this copy, instead of the copies that the repository names. */
@@ -272,7 +279,8 @@ public final class BackupRepository extends RestoreSource {
   /** The repository closes {@code store}, and so does a failure. */
   private Repository open(ObjectStore store, Consumer<String> warnings) throws IOException {
     try {
-      Repository repository = Repository.open(store, cipher).warningTo(warnings);
+      Repository repository =
+          Repository.open(store, cipher).forCluster(cluster).warningTo(warnings);
       second.map(ObjectStores::open).ifPresent(repository::addSecondRepository);
       return repository;
     } catch (IOException | RuntimeException e) {
@@ -310,6 +318,7 @@ public final class BackupRepository extends RestoreSource {
     copy.credentials = credentials;
     copy.cipher = cipher;
     copy.lineage = lineage;
+    copy.cluster = cluster;
     copy.second = second;
     copy.objectsAhead = objectsAhead;
     copy.recording = recording;

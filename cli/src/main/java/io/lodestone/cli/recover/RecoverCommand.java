@@ -166,7 +166,8 @@ public final class RecoverCommand implements Callable<Integer> {
               address,
               Program.of(command).credentialsFor(repository.get()),
               keyset.cipher(),
-              lineage);
+              lineage,
+              Program.of(command).clusterFor(repository.get()));
     }
     return snapshot
         .map(archives::at)

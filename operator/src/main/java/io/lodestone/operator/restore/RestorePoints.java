@@ -8,6 +8,7 @@ import io.lodestone.operator.crd.EtcdRestoreSpec;
 import io.lodestone.operator.crd.EtcdRestoreStatus.RestorePoint;
 import io.lodestone.operator.crd.RestoreResource;
 import io.lodestone.repository.LineageChoiceException;
+import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.remedy.RepositoryRemedy;
 import io.lodestone.restore.BackupPoint;
@@ -55,7 +56,17 @@ record RestorePoints(
             RecoveryTarget.requirePast(
                 at, Instant.parse(resource.getMetadata().getCreationTimestamp())));
     return new RestorePoints(
-        spec.lineage().map(String::strip),
+        spec.lineage()
+            .map(String::strip)
+            .or(
+                () ->
+                    spec.backup()
+                        .map(
+                            name ->
+                                LineageResolver.CLUSTER_PREFIX
+                                    + resource.namespace()
+                                    + "/"
+                                    + name)),
         spec.toRevision(),
         time,
         spec.volumes().filter(EtcdRestoreSpec.IntoVolumes::bumpRevision).isPresent());

@@ -6,6 +6,7 @@ import io.lodestone.repository.files.KeptFile;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.notes.MemberList;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
+import io.lodestone.repository.owner.ConfiguredCluster;
 import io.lodestone.repository.recovery.RecoveryRecords;
 import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.Restore;
@@ -45,7 +46,17 @@ public abstract class RecoverySource implements AutoCloseable {
       Optional<ObjectStoreCredentials> credentials,
       ContentCipher keyset,
       Optional<String> lineage) {
-    return new RepositoryRecoverySource(address, credentials, keyset, lineage);
+    return repository(address, credentials, keyset, lineage, Optional.empty());
+  }
+
+  /** The same, limited to the lineages of this cluster if one is given. */
+  public static RecoverySource repository(
+      String address,
+      Optional<ObjectStoreCredentials> credentials,
+      ContentCipher keyset,
+      Optional<String> lineage,
+      Optional<ConfiguredCluster> cluster) {
+    return new RepositoryRecoverySource(address, credentials, keyset, lineage, cluster);
   }
 
   /** A snapshot, bare or in an archive. */

@@ -5,6 +5,7 @@ import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.RedactedAddresses;
 import io.lodestone.api.TruncatedDataException;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LineageChoiceException;
 import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.LogTail;
 import io.lodestone.repository.RecoveryMoment;
@@ -23,6 +24,7 @@ import io.lodestone.repository.objects.MissingObjectException;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.owner.ConfiguredCluster;
 import io.lodestone.repository.recovery.RecoveryRecords;
 import io.lodestone.restore.BackupRepository;
 import io.lodestone.restore.RecordedMembers;
@@ -34,6 +36,7 @@ import io.lodestone.revisions.StreamItem.BaseStart;
 import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.revisions.StreamItem.End;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -47,6 +50,7 @@ final class RepositoryRecoverySource extends RecoverySource {
   private final String address;
   private final Optional<ObjectStoreCredentials> credentials;
   private final ContentCipher keyset;
+  private final Optional<ConfiguredCluster> cluster;
   private Optional<String> lineage;
   private Optional<Repository> opened = Optional.empty();
   private RecoveryListener listener = new RecoveryListener() {};
@@ -55,7 +59,9 @@ final class RepositoryRecoverySource extends RecoverySource {
       String address,
       Optional<ObjectStoreCredentials> credentials,
       ContentCipher keyset,
-      Optional<String> lineage) {
+      Optional<String> lineage,
+      Optional<ConfiguredCluster> cluster) {
+    this.cluster = cluster;
     this.address = address;
     this.credentials = credentials;
     this.keyset = keyset;
@@ -76,7 +82,9 @@ final class RepositoryRecoverySource extends RecoverySource {
     if (opened.isEmpty()) {
       ObjectStore store = ObjectStores.open(address, credentials);
       try {
-        opened = Optional.of(Repository.open(store, keyset).warningTo(listener::warning));
+        opened =
+            Optional.of(
+                Repository.open(store, keyset).forCluster(cluster).warningTo(listener::warning));
       } finally {
         if (opened.isEmpty()) {
           store.close();
@@ -141,7 +149,25 @@ final class RepositoryRecoverySource extends RecoverySource {
   /** Machines may reach one repository by different addresses. */
   @Override
   boolean isSourceOf(RecoveryPlan.Point point) {
-    return point.lineage().isPresent() && (lineage.isEmpty() || lineage.equals(point.lineage()));
+    if (point.lineage().isEmpty()) {
+      return false;
+    }
+    if (lineage
+        .map(name -> name.startsWith(LineageResolver.CLUSTER_PREFIX))
+        .orElse(cluster.isPresent())) {
+      return belongsToCluster(point.lineage().get());
+    }
+    return lineage.isEmpty() || lineage.equals(point.lineage());
+  }
+
+  private boolean belongsToCluster(String name) {
+    try {
+      return resolver().lineages().stream().anyMatch(one -> one.toString().equals(name));
+    } catch (LineageChoiceException e) {
+      return false; // The repository has no backup of this cluster.
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private BackupRepository backup(RecoveryPlan.Point point) {
