@@ -22,7 +22,8 @@ public final class EtcdMember implements AutoCloseable {
   private final List<String> flags;
   private ChildProcess process;
 
-  EtcdMember(
+  /** Describes a member on loopback, and starts nothing. */
+  public EtcdMember(
       EtcdRelease release,
       String name,
       int clientPort,

@@ -33,8 +33,12 @@ public record EtcdRelease(String version, Path bin) {
 
   /** Every release found, oldest first, one for each version. */
   public static List<EtcdRelease> installed() {
+    return installedIn("etcd-");
+  }
+
+  private static List<EtcdRelease> installedIn(String folderPrefix) {
     List<EtcdRelease> releases = new ArrayList<>();
-    for (Path bin : ProgramFolders.of("etcd-", "usr/bin")) {
+    for (Path bin : ProgramFolders.of(folderPrefix, "usr/bin")) {
       if (Files.isExecutable(bin.resolve("etcd")) && Files.isExecutable(bin.resolve("etcdctl"))) {
         EtcdRelease release =
             new EtcdRelease(VERSIONS.computeIfAbsent(bin, EtcdRelease::versionOf), bin);
@@ -63,9 +67,19 @@ public record EtcdRelease(String version, Path bin) {
                         + " is not on this machine; run ./check, which unpacks it under ~/.cache/lodestone/peers, or put it on the PATH"));
   }
 
-  /** The release of one minor version if it is installed. */
+  /**
+   * The release of one minor version if it is installed. A version such as {@code 3.5.16} names an
+   * older patch release, in a folder {@code old-etcd-*}.
+   */
   public static Optional<EtcdRelease> find(String minor) {
-    return installed().stream().filter(release -> release.minor().equals(minor)).findFirst();
+    return installed().stream()
+        .filter(release -> release.minor().equals(minor))
+        .findFirst()
+        .or(
+            () ->
+                installedIn("old-etcd-").stream()
+                    .filter(old -> old.version.equals(minor))
+                    .findFirst());
   }
 
   /**
