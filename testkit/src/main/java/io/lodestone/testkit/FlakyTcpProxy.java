@@ -1,27 +1,36 @@
 package io.lodestone.testkit;
 
+import com.google.common.util.concurrent.AtomicLongMap;
+import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Forwards connections from clients to one server. To test network failures, it can cut the
- * connections, delay their data, or lose the data without an error. Thread-safe.
+ * connections, delay their data, or lose the data without an error. To test distance, it adds
+ * latency, limits bandwidth and counts HTTP requests. Thread-safe.
  */
 public final class FlakyTcpProxy implements AutoCloseable {
   private static final int PIECE_BYTES = 8192;
 
   private static final int BACKLOG = 50;
+  private static final Pattern HTTP_REQUEST =
+      Pattern.compile("(GET|HEAD|PUT|POST|DELETE) \\S+ HTTP/1\\.1\r\n");
 
   private final ServerSocket listening;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
@@ -31,6 +40,11 @@ public final class FlakyTcpProxy implements AutoCloseable {
   private volatile State state = State.OPEN;
   private volatile long silentAfter = Long.MAX_VALUE;
   private volatile long pauseMillis;
+  private volatile Duration roundTrip = Duration.ZERO;
+  private final Bandwidth uplink = new Bandwidth();
+  private final Bandwidth downlink = new Bandwidth();
+  private final Set<Socket> dropped = ConcurrentHashMap.newKeySet();
+  private final AtomicLongMap<String> requests = AtomicLongMap.create();
   private volatile Predicate<byte[]> fatal = piece -> false;
 
   private enum State {
@@ -103,6 +117,31 @@ public final class FlakyTcpProxy implements AutoCloseable {
     silentAfter = bytes;
   }
 
+  /** Adds half of this time in each direction. A new connection takes one more round trip. */
+  public void setRoundTrip(Duration time) {
+    roundTrip = time;
+  }
+
+  /** Limits each direction to this rate, for all connections together; 0 for no limit. */
+  public void limitBandwidth(long bitsPerSecond) {
+    uplink.limit(bitsPerSecond);
+    downlink.limit(bitsPerSecond);
+  }
+
+  /**
+   * Acts like a firewall that has lost its state. Connections that are open now pass nothing more,
+   * not even their end. New ones work, also after {@link #silence}.
+   */
+  public void dropConnectionsSilently() {
+    dropped.addAll(sockets);
+    state = State.OPEN;
+  }
+
+  /** How many HTTP/1.1 requests have passed without TLS, by method. */
+  public Map<String, Long> httpRequests() {
+    return Map.copyOf(requests.asMap());
+  }
+
   /** Ends a connection instead of passing on a piece of its data that {@code piece} accepts. */
   public void cutAt(Predicate<byte[]> piece) {
     fatal = piece;
@@ -155,19 +194,23 @@ public final class FlakyTcpProxy implements AutoCloseable {
     try {
       Socket onward = new Socket(address[0], Integer.parseInt(address[1]));
       sockets.add(onward);
-      start(() -> pass(client, onward));
-      start(() -> pass(onward, client));
+      client.setTcpNoDelay(true);
+      onward.setTcpNoDelay(true);
+      start(() -> pass(client, onward, uplink));
+      start(() -> pass(onward, client, downlink));
     } catch (IOException e) {
       end(client);
       throw e;
     }
   }
 
-  private void pass(Socket from, Socket to) {
+  private void pass(Socket from, Socket to, Bandwidth bandwidth) {
+    DelayLine line = new DelayLine();
+    start(() -> deliver(line, from, to));
     byte[] piece = new byte[PIECE_BYTES];
     try {
       InputStream in = from.getInputStream();
-      OutputStream out = to.getOutputStream();
+      TimeUnit.NANOSECONDS.sleep(roundTrip.toNanos()); // the TCP handshake
       for (int read = in.read(piece); read >= 0; read = in.read(piece)) {
         if (fatal.test(Arrays.copyOf(piece, read))) {
           return;
@@ -176,8 +219,11 @@ public final class FlakyTcpProxy implements AutoCloseable {
           silence();
         }
         TimeUnit.MILLISECONDS.sleep(pauseMillis);
-        if (state == State.OPEN) {
-          out.write(piece, 0, read);
+        if (state == State.OPEN && !dropped.contains(from)) {
+          ByteString data = ByteString.copyFrom(piece, 0, read);
+          countRequest(data);
+          bandwidth.send(read);
+          line.send(data, roundTrip.dividedBy(2));
           passed.addAndGet(read);
         }
       }
@@ -186,8 +232,35 @@ public final class FlakyTcpProxy implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt(); // nobody does; were it so, this connection would end
     } finally {
-      end(from);
-      end(to);
+      line.end();
+    }
+  }
+
+  private void countRequest(ByteString data) {
+    Matcher request = HTTP_REQUEST.matcher(data.toString(StandardCharsets.ISO_8859_1));
+    if (request.lookingAt()) {
+      requests.incrementAndGet(request.group(1));
+    }
+  }
+
+  private void deliver(DelayLine line, Socket from, Socket to) {
+    try {
+      line.deliver(data -> write(data, from, to));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      if (!dropped.contains(from)) {
+        end(from);
+        end(to);
+      }
+    }
+  }
+
+  private static void write(ByteString data, Socket from, Socket to) {
+    try {
+      data.writeTo(to.getOutputStream());
+    } catch (IOException e) {
+      end(from); // passes the reset on to the sender
     }
   }
 
