@@ -1,0 +1,60 @@
+package io.lodestone.testkit.production;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/**
+ * A lock that must never have two holders. As with etcd's own client, a holder trusts its lock for
+ * one TTL after each renewal, and does not read the key again. Thread-safe.
+ */
+final class ContendedLock {
+  private static final String KEY = "lock";
+
+  private final Duration ttl;
+  private final Consumer<String> violations;
+
+  /** Until when each holder trusts its lock, by {@code nanoTime}. */
+  private final Map<Contender, Long> trustedUntil = new ConcurrentHashMap<>();
+
+  ContendedLock(Duration ttl, Consumer<String> violations) {
+    this.ttl = ttl;
+    this.violations = violations;
+  }
+
+  /** Returns one step of a new client, which takes the lock when it can and then keeps it. */
+  Runnable newContender(AppClient client) {
+    return new Contender(client);
+  }
+
+  long holders() {
+    long now = System.nanoTime();
+    return trustedUntil.values().stream().filter(until -> until - now > 0).count();
+  }
+
+  private final class Contender implements Runnable {
+    private final AppClient client;
+    private long lease;
+
+    Contender(AppClient client) {
+      this.client = client;
+    }
+
+    @Override
+    public void run() {
+      long sent = System.nanoTime();
+      if (lease == 0 || !client.renew(List.of(lease)).isEmpty()) {
+        trustedUntil.remove(this);
+        lease = client.grant(ttl);
+      }
+      if (trustedUntil.containsKey(this) || client.putIfAbsent(KEY, lease) == lease) {
+        trustedUntil.put(this, sent + ttl.toNanos());
+        if (holders() > 1) {
+          violations.accept("two clients hold one lock");
+        }
+      }
+    }
+  }
+}

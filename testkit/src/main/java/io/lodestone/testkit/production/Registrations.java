@@ -1,0 +1,68 @@
+package io.lodestone.testkit.production;
+
+import io.lodestone.api.mvccpb.KeyValue;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/**
+ * Services that register under leases of their own, and either renew or abandon them. Thread-safe.
+ */
+final class Registrations {
+  private static final String LIVE = "live/";
+  private static final String ABANDONED = "abandoned/";
+  private static final Duration ABANDONED_TTL = Duration.ofSeconds(2);
+
+  private final AppClient client;
+  private final Consumer<String> violations;
+  private final Set<Long> live = ConcurrentHashMap.newKeySet();
+
+  Registrations(AppClient client, Consumer<String> violations) {
+    this.client = client;
+    this.violations = violations;
+  }
+
+  void registerLive(Duration ttl) {
+    long lease = client.grant(ttl);
+    client.put(LIVE + lease, lease);
+    live.add(lease);
+  }
+
+  void registerAndAbandon() {
+    long lease = client.grant(ABANDONED_TTL);
+    client.put(ABANDONED + lease, lease);
+  }
+
+  void renew() {
+    if (!client.renew(List.copyOf(live)).isEmpty()) {
+      violations.accept("a lease was lost although its client renewed it");
+    }
+  }
+
+  /** Checks that every live service has its key, and that every leased key has its lease. */
+  void check() {
+    Set<Long> missing = new HashSet<>(live);
+    Set<KeyValue> withoutLease = new HashSet<>();
+    for (KeyValue key : client.list("").getKvsList()) {
+      missing.remove(key.getLease());
+      if (key.getLease() != 0 && !client.hasLease(key.getLease())) {
+        withoutLease.add(key);
+      }
+    }
+    // A lease that expired since the first read has taken its key along.
+    withoutLease.retainAll(Set.copyOf(client.list("").getKvsList()));
+    if (!missing.isEmpty()) {
+      violations.accept(missing.size() + " live services have lost their keys");
+    }
+    if (!withoutLease.isEmpty()) {
+      violations.accept(withoutLease.size() + " keys have no lease that could expire");
+    }
+  }
+
+  boolean hasAbandonedKeys() {
+    return client.list(ABANDONED).getCount() > 0;
+  }
+}
