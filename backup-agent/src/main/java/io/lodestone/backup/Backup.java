@@ -355,6 +355,11 @@ public final class Backup {
     agent.ifPresent(BackupAgent::doubt);
   }
 
+  /** Makes a continuous backup compare the members soon, and leave any that has diverged. */
+  public void requestMemberComparison() {
+    agent.ifPresent(BackupAgent::requestMemberComparison);
+  }
+
   private BackupAgent begun() {
     return agent.orElseThrow(() -> new IllegalStateException("this backup has not begun"));
   }
@@ -391,11 +396,11 @@ public final class Backup {
   @SuppressWarnings("deprecation") // The constructor is deprecated for all callers but this one.
   private BackupReport run(EtcdConnection cluster, Repository repository)
       throws IOException, InterruptedException {
-    RevisionSource all = new DeferredSource(() -> source(cluster));
+
     BackupAgent wired =
         new BackupAgent(
             cluster,
-            ignoredLease.isPresent() ? new LeaseFilteringSource(all, ignoredLease.get()) : all,
+            filteredSource(cluster),
             prefix,
             repository,
             identity.orElseGet(() -> WriterIdentity.here(ThisHost.name())),
@@ -404,6 +409,7 @@ public final class Backup {
             writing,
             listener);
     wired.identify(name, sameCluster);
+    wired.avoidDivergedMembers(this::filteredSource);
     if (comparesSnapshots && prefix.isEmpty()) {
       wired.compareSnapshotsIn(follow.spoolDirectory());
     }
@@ -415,6 +421,11 @@ public final class Backup {
       wired.stop();
     }
     return retries ? wired.run(stopCondition) : wired.runOnce(stopCondition);
+  }
+
+  private RevisionSource filteredSource(EtcdConnection cluster) {
+    RevisionSource all = new DeferredSource(() -> source(cluster));
+    return ignoredLease.isPresent() ? new LeaseFilteringSource(all, ignoredLease.get()) : all;
   }
 
   private RevisionSource source(EtcdConnection cluster) {

@@ -31,6 +31,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,7 +64,7 @@ public final class BackupAgent {
   private final RevisionSource cluster;
   private final Optional<ByteString> prefix;
   private final Repository repository;
-  private final BaseReasons reasons;
+
   private final WriterIdentity holder;
   private final TakeoverTimeout timeout;
   private final FlushPolicy policy;
@@ -78,6 +79,8 @@ public final class BackupAgent {
   private volatile Optional<Path> comparisonDirectory = Optional.empty();
   private volatile Optional<String> clusterName = Optional.empty();
   private volatile boolean ownerConfirmed;
+  private volatile Optional<MemberGuard> guard = Optional.empty();
+  private volatile Optional<Function<EtcdConnection, RevisionSource>> sources = Optional.empty();
   private volatile boolean servesRequests;
   private volatile boolean doubted;
   private volatile boolean ended;
@@ -132,7 +135,7 @@ public final class BackupAgent {
     this.cluster = cluster;
     this.prefix = prefix;
     this.repository = repository;
-    this.reasons = new BaseReasons(connection, repository, prefix);
+
     this.holder = holder;
     this.timeout = timeout;
     this.policy = policy;
@@ -155,7 +158,8 @@ public final class BackupAgent {
 
   private BackupReport runWithRetries(StopCondition stopCondition)
       throws IOException, InterruptedException {
-    BackupProgress progress = new BackupProgress(listener, this::baseTaken);
+    BackupProgress progress =
+        new BackupProgress(listener, lineage -> baseTaken(lineage, stopCondition));
     Backoff backoff = Backoff.doubling(FIRST_PAUSE, LONGEST_PAUSE);
     RepairPauses repairPauses = new RepairPauses();
     int repairs = 0;
@@ -197,7 +201,8 @@ public final class BackupAgent {
    */
   public BackupReport runOnce(StopCondition stopCondition)
       throws IOException, InterruptedException {
-    BackupProgress progress = new BackupProgress(listener, this::baseTaken);
+    BackupProgress progress =
+        new BackupProgress(listener, lineage -> baseTaken(lineage, stopCondition));
     try {
       runSession(stopCondition, progress);
       return progress.report();
@@ -268,6 +273,15 @@ public final class BackupAgent {
     comparisonDirectory = Optional.of(spoolDirectory);
   }
 
+  /** Makes the agent avoid diverged members, by sources for the others. Call it before a run. */
+  void avoidDivergedMembers(Function<EtcdConnection, RevisionSource> sourceOf) {
+    sources = Optional.of(sourceOf);
+  }
+
+  void requestMemberComparison() {
+    guard.ifPresent(MemberGuard::compareSoon);
+  }
+
   /** Makes the agent take the bases that other processes ask for. Call it before a run. */
   void serveBaseRequests() {
     servesRequests = true;
@@ -288,7 +302,11 @@ public final class BackupAgent {
         new ConfiguredCluster(clusterName, holder.host(), endpoints), connection::range);
   }
 
-  private void baseTaken(Lineage lineage) {
+  private void baseTaken(Lineage lineage, StopCondition stopCondition) {
+    Notes.tryWrite("the repair", LOG::warn, () -> guard.orElseThrow().baseTaken(lineage));
+    if (stopCondition == StopCondition.FOLLOW) {
+      requestMemberComparison();
+    }
     Notes.tryWrite("the owner", LOG::warn, () -> ownership().record(lineage));
     base.grant(true);
     monitor.ifPresent(running -> running.watch(lineage));
@@ -325,7 +343,11 @@ public final class BackupAgent {
 
   private void runSession(StopCondition stopCondition, BackupProgress progress)
       throws IOException, InterruptedException {
-    long target = stopCondition == StopCondition.CATCH_UP ? reasons.head() : Long.MAX_VALUE;
+
+    if (stopCondition == StopCondition.CATCH_UP) {
+      // A cluster that denies access must fail before its lineage is claimed.
+      long unused = reasons(connection).head();
+    }
     WriterOpener opener =
         new WriterOpener(repository, connection.clusterId(), prefix, holder, writing);
     // The id of a kine server is computed from its data, and it does not answer the probe's reads.
@@ -333,9 +355,11 @@ public final class BackupAgent {
         new WriterAdmission(opener, ownership(), ownerConfirmed || connection.isKine());
     try (RepositoryWriter writer = admission.open(timeout, stopCondition);
         BackupMonitor audits = newMonitor(stopCondition);
+        MemberGuard members = newGuard(writer.lineage(), audits);
         SnapshotComparisonScheduler comparing =
             new SnapshotComparisonScheduler(
-                repository, comparisonDirectory, writing.clock(), audits::auditSoon)) {
+                repository, comparisonDirectory, writing.clock(), members::snapshotCompared)) {
+      guard = Optional.of(members);
       monitor = Optional.of(audits);
       comparisons = Optional.of(comparing);
       audits.start();
@@ -347,7 +371,7 @@ public final class BackupAgent {
               ? Optional.of(new BaseRequestListener(repository, writer.lineage(), holder, this))
               : Optional.empty();
       try {
-        write(writer, stopCondition, target, progress);
+        write(writer, stopCondition, progress);
       } catch (LodestoneException e) {
         Damage damage = Damage.orRethrow(e);
         repository.recordDamage(writer.lineage(), damage);
@@ -366,6 +390,17 @@ public final class BackupAgent {
     }
   }
 
+  private MemberGuard newGuard(Lineage lineage, BackupMonitor audits) throws IOException {
+    boolean comparable = sources.isPresent() && prefix.isEmpty() && !connection.isKine();
+    return new MemberGuard(
+        connection,
+        repository,
+        lineage,
+        comparable ? Optional.of(policy.hashes()) : Optional.empty(),
+        writing.clock(),
+        audits::auditSoon);
+  }
+
   private BackupMonitor newMonitor(StopCondition stopCondition) {
     List<String> endpoints = connection.endpoints().stream().map(String::valueOf).sorted().toList();
     // A base is also taken from a cluster without a majority, which cannot list its alarms.
@@ -379,8 +414,7 @@ public final class BackupAgent {
     return isStopped() || monitor.flatMap(audits -> audits.damage(writer.lineage())).isPresent();
   }
 
-  private void write(
-      RepositoryWriter writer, StopCondition stopCondition, long target, BackupProgress progress)
+  private void write(RepositoryWriter writer, StopCondition stopCondition, BackupProgress progress)
       throws IOException, InterruptedException {
     try (SourceHashScheduler hashScheduler = testimonies(writer.lineage())) {
       Optional<ResumePosition.End> end = writer.resumeFrom().end();
@@ -392,20 +426,22 @@ public final class BackupAgent {
       progress.resume(writer.lineage(), revision);
       end.ifPresent(known -> monitor.orElseThrow().watch(writer.lineage()));
       BackupSession session;
-      Optional<Reason> firstBase =
-          end.isEmpty()
-              ? Optional.of(Reason.INITIAL)
-              : reasons.toBeginWith(stopCondition, writer.lineage(), revision);
+      Start start = start(stopCondition, writer);
+      Optional<Reason> firstBase = start.base();
+      long target =
+          stopCondition == StopCondition.CATCH_UP
+              ? reasons(start.members()).head()
+              : Long.MAX_VALUE;
       try (RevisionStream stream =
           firstBase.isPresent()
-              ? cluster.openAtBase(firstBase.get())
-              : cluster.openAfter(revision, end.orElseThrow().leases().keySet())) {
+              ? sourceOf(start.members()).openAtBase(firstBase.get())
+              : sourceOf(start.members())
+                  .openAfter(revision, end.orElseThrow().leases().keySet())) {
         session = session(stream, writer, progress, hashScheduler);
         (firstBase.isPresent() ? session.awaitBase() : session).run(stopCondition, target);
       }
       while (isBaseDue(session, stopCondition) && !mustEnd(writer)) {
-        try (RevisionStream stream =
-            cluster.openAtBase(reasons.ofRequested(writer.lineage(), progress.durable()))) {
+        try (RevisionStream stream = openNextBase(writer.lineage(), progress.durable())) {
           session = session(stream, writer, progress, hashScheduler).awaitBase();
           session.run(stopCondition, target);
         }
@@ -416,11 +452,68 @@ public final class BackupAgent {
     }
   }
 
+  /** Where the first stream comes from, and why it begins with a base, if it does. */
+  private record Start(EtcdConnection members, Optional<Reason> base) {}
+
+  /** A log that can simply continue does not wait for the comparison of the members. */
+  private Start start(StopCondition stopCondition, RepositoryWriter writer)
+      throws IOException, InterruptedException {
+    MemberGuard members = guard.orElseThrow();
+    boolean follows = stopCondition == StopCondition.FOLLOW;
+    if (follows) {
+      members.start();
+    }
+    if (follows
+        && !members.hasFindings()
+        && firstBase(connection, stopCondition, writer).isEmpty()) {
+      members.compareSoon();
+      return new Start(connection, Optional.empty());
+    }
+    members.compare();
+    EtcdConnection trusted = members.connectForStream();
+    return new Start(trusted, firstBase(trusted, stopCondition, writer));
+  }
+
+  private Optional<Reason> firstBase(
+      EtcdConnection from, StopCondition stopCondition, RepositoryWriter writer)
+      throws IOException, InterruptedException {
+    Optional<Long> end = writer.resumeFrom().end().map(ResumePosition.End::revision);
+    if (end.isEmpty()) {
+      return Optional.of(Reason.INITIAL);
+    }
+    return guard.orElseThrow().isRepairing()
+        ? Optional.of(reasons(from).ofRepair(end.get()))
+        : reasons(from).toBeginWith(stopCondition, writer.lineage(), end.get());
+  }
+
+  private RevisionStream openNextBase(Lineage lineage, long revision)
+      throws IOException, InterruptedException {
+    MemberGuard members = guard.orElseThrow();
+    EtcdConnection trusted = members.connectForStream();
+    return sourceOf(trusted)
+        .openAtBase(
+            members.isRepairing()
+                ? reasons(trusted).ofRepair(revision)
+                : reasons(trusted).ofRequested(lineage, revision));
+  }
+
+  private RevisionSource sourceOf(EtcdConnection members) {
+    return members.equals(connection) ? cluster : sources.orElseThrow().apply(members);
+  }
+
+  private BaseReasons reasons(EtcdConnection from) {
+    return new BaseReasons(from, repository, prefix);
+  }
+
+  private boolean isBaseWanted() {
+    return base.isAsked() || guard.orElseThrow().needsNewStream();
+  }
+
   private boolean isBaseDue(BackupSession before, StopCondition stopCondition) {
     if (before.needsBase()) {
       LOG.atWarn().log("the clock was set back, or was running ahead; taking a base");
     }
-    return before.needsBase() || (base.isAsked() && stopCondition == StopCondition.FOLLOW);
+    return before.needsBase() || (isBaseWanted() && stopCondition == StopCondition.FOLLOW);
   }
 
   /**
@@ -451,7 +544,7 @@ public final class BackupAgent {
         progress,
         hashScheduler,
         () -> mustEnd(writer),
-        base::isAsked,
+        this::isBaseWanted,
         chore(writer));
   }
 

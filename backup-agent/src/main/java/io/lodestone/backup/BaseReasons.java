@@ -73,6 +73,11 @@ record BaseReasons(EtcdConnection connection, Repository repository, Optional<By
     }
   }
 
+  /** The log's last change may be a diverged member's, so only the revision shows a new history. */
+  Reason ofRepair(long revision) {
+    return head() < revision ? Reason.DIVERGED : Reason.REQUESTED;
+  }
+
   /** Whether the cluster has not made the last change that the backup has. */
   private boolean hasDiverged(Lineage lineage, long revision) {
     if (head() < revision) {

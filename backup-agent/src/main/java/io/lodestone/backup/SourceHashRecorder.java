@@ -9,6 +9,7 @@ import io.lodestone.client.UnavailableException;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.SourceHash;
+import io.lodestone.repository.divergence.MemberFindings;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.Optional;
@@ -52,8 +53,13 @@ public final class SourceHashRecorder {
       return Optional.empty();
     }
     Optional<UnavailableException> unreachable = Optional.empty();
+    MemberFindings members = repository.memberChecks(lineage).read();
     for (Endpoint member : connection.endpoints()) {
       try {
+        if (!members.excluded().isEmpty()
+            && members.excludes(connection.status(member).getHeader().getMemberId())) {
+          continue;
+        }
         Optional<SourceHash> hash = ask(member, revision);
         if (hash.isPresent()) {
           repository.keepSourceHash(lineage, hash.get());

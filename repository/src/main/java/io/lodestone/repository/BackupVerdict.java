@@ -79,6 +79,8 @@ public record BackupVerdict(
     NO_BASE,
     /** The cluster has lost data, which only an earlier lineage has. */
     DATA_LOST,
+    /** Some points may have the data of a member that differed from the others. */
+    MEMBER_DIVERGED,
     DRILL_FAILED,
     /** Some points before a snapshot of the cluster are not what that snapshot says they were. */
     SNAPSHOT_DIFFERS,
@@ -89,10 +91,12 @@ public record BackupVerdict(
     /** The newest point is intact, but some other object is not. */
     HISTORY_DAMAGED,
     /** The lineage before this one was damaged. Only a warning: this one is intact. */
-    RESTARTED;
+    RESTARTED,
+    /** A member differs from the majority. Only a warning: the backup reads the others. */
+    MEMBER_EXCLUDED;
 
     public boolean isProblem() {
-      return this != RESTARTED;
+      return this != RESTARTED && this != MEMBER_EXCLUDED;
     }
 
     /** The name in metrics and JSON, for example {@code data_lost}. */

@@ -8,6 +8,7 @@ import io.lodestone.repository.lineage.LineageFamily;
 import io.lodestone.repository.lineage.LineageOutline;
 import io.lodestone.repository.moments.MomentFinder;
 import io.lodestone.repository.notes.LineageOrigin;
+import io.lodestone.repository.notes.MemberChecks;
 import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.owner.ConfiguredCluster;
 import io.lodestone.repository.owner.LineageOwner;
@@ -124,15 +125,31 @@ public final class LineageResolver {
 
   /** The point to look at. If the cluster has lost data, it gives a warning. */
   public RepositorySource toRead(RecoveryTarget target) throws IOException {
-    return resolve(target, /* restoring= */ false);
+    RepositorySource point = resolve(target, /* restoring= */ false);
+    doubt(point).map(MemberChecks.Doubt::text).ifPresent(warnings);
+    return point;
   }
 
   /**
    * The point to restore. Fails with a {@link LineageChoiceException} if that would be the newest
-   * state of a cluster that has lost data, and no lineage is named.
+   * state of a cluster that has lost data or may be a diverged member's, and no lineage is named.
    */
   public RepositorySource toRestore(RecoveryTarget target) throws IOException {
-    return resolve(target, /* restoring= */ true);
+    RepositorySource point = resolve(target, /* restoring= */ true);
+    Optional<MemberChecks.Doubt> doubt = doubt(point);
+    if (doubt.isPresent() && !doubt.get().accepted() && named.isEmpty()) {
+      throw new LineageChoiceException(
+          doubt.get().text(),
+          "restore a point outside of these revisions, or name lineage "
+              + point.lineage()
+              + " to restore this one anyway");
+    }
+    doubt.map(MemberChecks.Doubt::text).ifPresent(warnings);
+    return point;
+  }
+
+  private Optional<MemberChecks.Doubt> doubt(RepositorySource point) throws IOException {
+    return repository.memberChecks(point.lineage()).doubt(point.until());
   }
 
   /**

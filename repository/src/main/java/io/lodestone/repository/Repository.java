@@ -10,6 +10,7 @@ import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.copy.RepositoryCopyRun;
 import io.lodestone.repository.detour.LineageReader;
+import io.lodestone.repository.divergence.MemberFindings;
 import io.lodestone.repository.files.FileSets;
 import io.lodestone.repository.format.BaseHeaderFields;
 import io.lodestone.repository.format.ContentCipher;
@@ -23,6 +24,7 @@ import io.lodestone.repository.notes.DrillProofs;
 import io.lodestone.repository.notes.InspectionRecords;
 import io.lodestone.repository.notes.LineageOrigin;
 import io.lodestone.repository.notes.Marks;
+import io.lodestone.repository.notes.MemberChecks;
 import io.lodestone.repository.notes.Notes;
 import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.notes.OwnerRecords;
@@ -324,6 +326,11 @@ public final class Repository implements AutoCloseable {
         .read(RecoveryPointIndex.read(log, newest -> true), new CheckResults(log).audit());
   }
 
+  /** What the comparisons of the cluster's members have found. */
+  public MemberChecks memberChecks(Lineage lineage) {
+    return new MemberChecks(log(lineage));
+  }
+
   /** Makes an audit, which looks whether the objects of a lineage exist. */
   public BackupAudit audit(Lineage lineage, Clock clock) {
     return new BackupAudit(log(lineage), lineage, clock);
@@ -380,10 +387,11 @@ public final class Repository implements AutoCloseable {
   /**
    * Records that a person knows of the loss of data or the damage with which a lineage began. The
    * verdict no longer shows it, and restores take the lineage without asking. The same goes for
-   * differences from snapshots.
+   * differences from snapshots, and for revisions that were read from a diverged member.
    */
   public void accept(Lineage lineage) throws IOException {
     new SnapshotComparisons(log(lineage)).accept();
+    memberChecks(lineage).update(MemberFindings::accept);
     Optional<LineageOrigin> origin = origins().of(lineage);
     if (origin.isPresent()) {
       origins().record(lineage, origin.get().accept());
@@ -618,10 +626,13 @@ public final class Repository implements AutoCloseable {
       copy.origins().record(lineage, origin.get());
     }
     fileSets().copyTo(copy.fileSets());
+    // Read first, so that the copy never counts as repaired by a base that it lacks.
+    MemberFindings members = memberChecks(lineage).read();
     RepositoryCopyReport report =
         RepositoryCopyRun.copy(log(lineage), copy.log(lineage), lineage, settings, damage);
     // Only now is it certain that the lineage of this name in the copy is the same cluster's.
     new OwnerRecords(origins()).copyTo(new OwnerRecords(copy.origins()), lineage);
+    copy.memberChecks(lineage).update(outdated -> members);
     return report;
   }
 

@@ -112,7 +112,14 @@ final class ClusterWorker {
     this.door = new RepositoryOpener(plan, metrics);
     TaskActions work = new TaskActions(plan, holder, door, follow.spoolDirectory(), metrics, clock);
     this.tasks = new ClusterTaskQueue(plan, work, metrics);
-    this.inspections = new ScheduledInspections(plan, door, metrics, schedules, clock);
+    this.inspections =
+        new ScheduledInspections(
+            plan,
+            door,
+            metrics,
+            schedules,
+            clock,
+            () -> current.ifPresent(Backup::requestMemberComparison));
     this.notifier =
         new Notifier(plan.notifications(), plan.name(), holder.agentId(), metrics, clock);
     this.move = plan.movesTo().map(other -> new MoveWatcher(plan, door, () -> moved.replace(this)));

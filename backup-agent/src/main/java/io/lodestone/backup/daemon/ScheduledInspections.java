@@ -8,6 +8,7 @@ import io.lodestone.backup.config.ScheduledTask;
 import io.lodestone.backup.metrics.ClusterMetrics;
 import io.lodestone.backup.metrics.ClusterState;
 import io.lodestone.inspect.ClusterInspections;
+import io.lodestone.inspect.InspectionFinding;
 import io.lodestone.inspect.InspectionFinding.Verdict;
 import io.lodestone.inspect.InspectionHistory;
 import io.lodestone.inspect.InspectionRun;
@@ -39,13 +40,19 @@ final class ScheduledInspections implements AutoCloseable {
   private final Schedules schedules;
   private final Clock clock;
   private final TaskExecutor executor;
+  private final Runnable compareMembers;
+
+  /** Whether the last inspection found members that differ. */
+  private volatile boolean membersDiffered;
 
   ScheduledInspections(
       ClusterSettings plan,
       RepositoryOpener door,
       ClusterMetrics metrics,
       Schedules schedules,
-      Clock clock) {
+      Clock clock,
+      Runnable compareMembers) {
+    this.compareMembers = compareMembers;
     this.plan = plan;
     this.door = door;
     this.metrics = metrics;
@@ -87,6 +94,13 @@ final class ScheduledInspections implements AutoCloseable {
     metrics.inspected(run);
     recordNextTime();
     logProblems(run);
+    boolean differ =
+        run.entries().stream()
+            .anyMatch(entry -> entry.finding().kind() == InspectionFinding.Kind.MEMBERS_DIFFER);
+    if (differ || membersDiffered) {
+      compareMembers.run();
+    }
+    membersDiffered = differ;
     Optional<Lineage> lineage = metrics.lineage();
     if (lineage.isPresent() && metrics.state() != ClusterState.STANDBY) {
       store(lineage.get(), run);

@@ -14,6 +14,7 @@ import io.lodestone.backup.notify.Receivers;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RetentionPolicy;
@@ -301,6 +302,7 @@ public final class BackupSetup {
               .spoolDirectory(config.spoolDirectory())
               .run();
       steps.accept("backed up revision " + backup.durable());
+      reportMembers(opened, backup.lineage());
       DrillReport drill =
           new RepositoryDrill(opened, config.spoolDirectory(), Optional.empty(), rows -> {})
               .run(backup.lineage())
@@ -314,6 +316,19 @@ public final class BackupSetup {
           "restored it in a drill"
               + (drill.captured().isPresent() ? ", and its hash equals the cluster's" : ""));
       return new Result(settings, keys, backup.lineage(), drill.transfer().revision());
+    }
+  }
+
+  /** A drill proves nothing while it is unknown which member is right. */
+  private void reportMembers(Repository opened, Lineage lineage) throws IOException {
+    for (BackupVerdict.Finding finding : opened.verdict(lineage).findings()) {
+      boolean diverged = finding.kind() == BackupVerdict.Kind.MEMBER_DIVERGED;
+      if (diverged && opened.memberChecks(lineage).read().open().isPresent()) {
+        throw new CorruptDataException(finding.text(), finding.hint());
+      }
+      if (diverged || finding.kind() == BackupVerdict.Kind.MEMBER_EXCLUDED) {
+        steps.accept("warning: " + finding.text() + "; " + finding.hint());
+      }
     }
   }
 

@@ -23,7 +23,8 @@ import picocli.CommandLine.Mixin;
           + " start over.",
       "The verdict stops reporting the loss, and restores use the newest lineage"
           + " without asking.",
-      "Also accepts a known difference between the backup and a snapshot.",
+      "Also accepts a known difference between the backup and a snapshot, and revisions"
+          + " that were read from a diverged member.",
       "Deletes nothing: you can still restore the earlier lineage by time or with" + " --lineage."
     },
     footerHeading = "%nExample:%n",

@@ -150,17 +150,21 @@ final class BackupOptions {
         backup.takeOver();
       }
       Program.of(command).shutdown().onStop(backup::stop);
+      BackupReport report;
       try {
-        print(backup.run());
+        report = backup.run();
       } catch (RepositoryHeldException e) {
         if (!asksAgent) {
           throw e;
         }
         Thread waiting = Thread.currentThread();
         Program.of(command).shutdown().onStop(waiting::interrupt);
-        print(RequestedBase.await(opened, Lineage.history(connection.clusterId(), prefix), e));
+        report = RequestedBase.await(opened, Lineage.history(connection.clusterId(), prefix), e);
       }
-      return ExitCodes.DONE;
+      print(report);
+      boolean disputed =
+          asksAgent && opened.memberChecks(report.lineage()).read().open().isPresent();
+      return disputed ? ExitCodes.DAMAGE : ExitCodes.DONE;
     }
   }
 

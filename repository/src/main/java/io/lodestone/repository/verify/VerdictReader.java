@@ -1,5 +1,6 @@
 package io.lodestone.repository.verify;
 
+import com.google.common.collect.RangeSet;
 import io.lodestone.api.Remedy;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.BackupVerdict.Finding;
@@ -10,12 +11,16 @@ import io.lodestone.repository.Lineage;
 import io.lodestone.repository.SnapshotComparison;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.divergence.DivergedMember;
+import io.lodestone.repository.divergence.Divergence;
+import io.lodestone.repository.divergence.MemberFindings;
 import io.lodestone.repository.notes.CheckResults;
 import io.lodestone.repository.notes.CheckResults.Audit;
 import io.lodestone.repository.notes.CheckResults.Drill;
 import io.lodestone.repository.notes.DrillProofs;
 import io.lodestone.repository.notes.LineageOrigin;
 import io.lodestone.repository.notes.LineageOrigin.Loss;
+import io.lodestone.repository.notes.MemberChecks;
 import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.notes.SnapshotComparisons;
 import io.lodestone.repository.point.RecoveryPointIndex;
@@ -31,6 +36,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Computes the {@link BackupVerdict} of a lineage from the headers of its log and the results of
@@ -66,6 +72,8 @@ public final class VerdictReader {
     SnapshotComparisons.Results comparisons = new SnapshotComparisons(log).read();
     comparisons.differences().forEach(this::judgeDifference);
     judgeOrigin();
+    MemberFindings members = new MemberChecks(log).read();
+    Predicate<Proof> trusted = judgeMembers(members);
     if (audit.filter(Audit::sourceFenced).isPresent()) {
       add(
           Kind.SOURCE_FENCED,
@@ -77,13 +85,14 @@ public final class VerdictReader {
     return new BackupVerdict(
         lineage,
         restorable,
-        proof(drill),
+        proof(drill).filter(trusted),
         audit.map(Audit::at),
         findings,
         List.copyOf(damage),
         comparisons
             .agreed()
-            .map(match -> new Proof(match.revision(), Optional.of(match.stateAt()), match.at())));
+            .map(match -> new Proof(match.revision(), Optional.of(match.stateAt()), match.at()))
+            .filter(trusted));
   }
 
   private Optional<Point> judgeDamage(RecoveryPointIndex index, List<Damage> damage)
@@ -149,6 +158,61 @@ public final class VerdictReader {
             + " Restore a later point if you can; then accept the difference",
         RepositoryRemedy.INSPECT,
         RepositoryRemedy.ACCEPT);
+  }
+
+  /** Returns which proofs still count. One of a diverged member's data proves nothing. */
+  private Predicate<Proof> judgeMembers(MemberFindings members) throws IOException {
+    if (!members.excluded().isEmpty()) {
+      add(
+          Kind.MEMBER_EXCLUDED,
+          "the data of "
+              + DivergedMember.describe(members.excluded())
+              + " differs from the majority's, so the backup reads only the other members",
+          "remove that member from the cluster, and add it again with an empty data directory",
+          RepositoryRemedy.INSPECT);
+    }
+    Predicate<Proof> trusted = proof -> true;
+    if (members.divergences().isEmpty()) {
+      return trusted;
+    }
+    RecoveryPointIndex all = RecoveryPointIndex.read(log);
+    for (Divergence divergence : members.divergences()) {
+      RangeSet<Long> affected = divergence.affected(all);
+      if (divergence.isOpen() || !affected.isEmpty()) {
+        judgeDivergence(divergence.stage(), divergence.describe(affected));
+        trusted =
+            trusted.and(
+                proof ->
+                    !affected.contains(proof.revision())
+                        && (proof.revision() < divergence.afterRevision()
+                            || proof.at().isAfter(divergence.foundAt())));
+      }
+    }
+    return trusted;
+  }
+
+  private void judgeDivergence(Divergence.Stage stage, String text) {
+    switch (stage) {
+      case NO_MAJORITY ->
+          add(
+              Kind.MEMBER_DIVERGED,
+              text,
+              "start any member that is down, or find out which member is right and replace the others",
+              RepositoryRemedy.INSPECT);
+      case NEEDS_BASE ->
+          add(
+              Kind.MEMBER_DIVERGED,
+              text,
+              "a running agent takes a new base from the majority; otherwise take one",
+              RepositoryRemedy.TAKE_BASE);
+      case REPAIRED ->
+          add(
+              Kind.MEMBER_DIVERGED,
+              text,
+              "later revisions come from the majority, and can be restored",
+              RepositoryRemedy.ACCEPT);
+      case ACCEPTED -> {}
+    }
   }
 
   private void judgeOrigin() throws IOException {

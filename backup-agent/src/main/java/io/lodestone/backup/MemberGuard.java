@@ -1,0 +1,212 @@
+package io.lodestone.backup;
+
+import io.lodestone.api.FailureText;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.client.Endpoint;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.concurrent.PeriodicTasks;
+import io.lodestone.concurrent.Threads;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.divergence.DivergedMember;
+import io.lodestone.repository.divergence.MemberFindings;
+import io.lodestone.repository.notes.Notes;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Clock;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a backup away from members whose data differ from the majority's. It compares the members
+ * on a thread of its own, records the result in the repository, and asks for a new base if the
+ * backup may have read such a member. Thread-safe; {@link #connectForStream} and {@link #baseTaken}
+ * belong to the agent's thread.
+ */
+@NullMarked
+final class MemberGuard implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(MemberGuard.class);
+
+  private final EtcdConnection cluster;
+  private final Repository repository;
+  private final Optional<SourceHashPolicy> policy;
+  private final Clock clock;
+  private final Runnable onChange;
+  private final ScheduledThreadPoolExecutor thread =
+      new ScheduledThreadPoolExecutor(
+          1, Threads.daemons("agent-members"), new ThreadPoolExecutor.DiscardPolicy());
+  private final AtomicBoolean queued = new AtomicBoolean();
+
+  /** Orders the updates of the stored findings. It is not held during a comparison. */
+  private final Object lock = new Object();
+
+  private volatile Lineage lineage;
+  private volatile MemberFindings findings;
+
+  /** The members that the present stream avoids, if it has begun in order to repair the backup. */
+  private volatile Optional<List<DivergedMember>> repairing = Optional.empty();
+
+  private Optional<EtcdConnection> trusted = Optional.empty();
+
+  /**
+   * @param policy empty if the source has no members to compare
+   * @param onChange runs when the verdict may have changed
+   */
+  MemberGuard(
+      EtcdConnection cluster,
+      Repository repository,
+      Lineage lineage,
+      Optional<SourceHashPolicy> policy,
+      Clock clock,
+      Runnable onChange)
+      throws IOException {
+    this.cluster = cluster;
+    this.repository = repository;
+    this.lineage = lineage;
+    this.policy = policy;
+    this.clock = clock;
+    this.onChange = onChange;
+    this.findings =
+        policy.isPresent() ? repository.memberChecks(lineage).read() : MemberFindings.NONE;
+  }
+
+  /** Compares the members once per hash interval from now on. */
+  void start() {
+    policy
+        .flatMap(SourceHashPolicy::interval)
+        .ifPresent(interval -> PeriodicTasks.withFixedDelay(thread, interval, this::compareSoon));
+  }
+
+  /** Returns at once. */
+  void compareSoon() {
+    if (queued.compareAndSet(false, true)) {
+      thread.execute(
+          () -> {
+            queued.set(false);
+            try {
+              compare();
+            } catch (InterruptedException e) {
+              Thread.currentThread().interrupt();
+            }
+          });
+    }
+  }
+
+  /** Compares the members on this thread. A failure is logged, since it must not stop a backup. */
+  void compare() throws InterruptedException {
+    if (policy.isEmpty() || (policy.get().interval().isEmpty() && !hasFindings())) {
+      return;
+    }
+    try {
+      Lineage compared = lineage;
+      long baseSeq = repository.memberChecks(compared).newestBaseSeq();
+      MemberVote vote = MemberVote.take(cluster, policy.get(), findings);
+      synchronized (lock) {
+        if (compared.equals(lineage)) {
+          update(known -> vote.applyTo(known, baseSeq, clock.instant()));
+        }
+      }
+    } catch (IOException | UncheckedIOException | LodestoneException e) {
+      if (!thread.isShutdown()) {
+        LOG.atWarn()
+            .addKeyValue("reason", FailureText.reason(e))
+            .log("cannot compare the members now");
+      }
+    }
+  }
+
+  private void update(UnaryOperator<MemberFindings> change) throws IOException {
+    boolean hadFindings = hasFindings();
+    findings = repository.memberChecks(lineage).update(change);
+    if (hadFindings || hasFindings()) {
+      onChange.run();
+    }
+  }
+
+  /** Whether members are known to differ, or the backup has not been repaired yet. */
+  boolean hasFindings() {
+    return !findings.excluded().isEmpty() || findings.open().isPresent();
+  }
+
+  /** Whether the present stream has to end, so that one from the majority can begin with a base. */
+  boolean needsNewStream() {
+    MemberFindings known = findings;
+    return !known.divergences().isEmpty()
+        && known.needsBase()
+        && !repairing.equals(Optional.of(known.excluded()));
+  }
+
+  /** Whether the stream of the last {@link #connectForStream} has to begin with a base. */
+  boolean isRepairing() {
+    return repairing.isPresent();
+  }
+
+  /** Returns a connection to the members that may be read. It is valid until the next call. */
+  EtcdConnection connectForStream() throws IOException {
+    trusted.ifPresent(EtcdConnection::close);
+    trusted = Optional.empty();
+    MemberFindings known = findings;
+    repairing = known.needsBase() ? Optional.of(known.excluded()) : Optional.empty();
+    if (known.needsBase()) {
+      repository.memberChecks(lineage).dropSourceHashes(known.open().orElseThrow());
+    }
+    if (known.excluded().isEmpty()) {
+      return cluster;
+    }
+    List<Endpoint> others =
+        MemberSurvey.of(cluster).reachable().stream()
+            .filter(one -> !known.excludes(one.id()))
+            .map(MemberSurvey.Voter::endpoint)
+            .toList();
+    if (others.isEmpty()) {
+      throw new LodestoneException(
+          "the data of "
+              + DivergedMember.describe(known.excluded())
+              + " differs from the majority's, and no other member answers",
+          "start the other members. To save this one anyway, back it up into another repository");
+    }
+    trusted = Optional.of(EtcdConnection.open(cluster.options().withEndpoints(others)));
+    trusted.get().expectCluster(cluster.clusterId());
+    return trusted.get();
+  }
+
+  /** Notes that a base of the present stream is durable, which may have begun a new timeline. */
+  void baseTaken(Lineage in) throws IOException {
+    synchronized (lock) {
+      boolean repaired = findings.needsBase() && !needsNewStream();
+      repairing = Optional.empty();
+      if (!in.equals(lineage)) {
+        lineage = in;
+        update(none -> findings.forNextTimeline());
+      }
+      if (repaired) {
+        long baseSeq = repository.memberChecks(in).newestBaseSeq();
+        update(known -> known.repairedBy(baseSeq));
+      }
+    }
+  }
+
+  /** Notes that the newest snapshot was compared with the backup before it. */
+  void snapshotCompared() {
+    synchronized (lock) {
+      if (!findings.divergences().isEmpty()) {
+        Notes.tryWrite(
+            "the comparison", LOG::warn, repository.memberChecks(lineage)::applySnapshotComparison);
+      }
+    }
+    onChange.run();
+  }
+
+  @Override
+  public void close() {
+    thread.shutdownNow();
+    trusted.ifPresent(EtcdConnection::close);
+  }
+}

@@ -1,0 +1,135 @@
+package io.lodestone.backup;
+
+import com.google.common.collect.Maps;
+import io.lodestone.backup.MemberSurvey.Voter;
+import io.lodestone.client.Endpoint;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.compare.ComparisonResult;
+import io.lodestone.compare.MemberComparison;
+import io.lodestone.repository.divergence.DivergedMember;
+import io.lodestone.repository.divergence.Divergence.Stage;
+import io.lodestone.repository.divergence.MemberFindings;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The result of comparing a cluster's members by HashKV. The leader's data count no more than any
+ * other member's. Immutable.
+ *
+ * @param voters the ids of all voting members
+ * @param agreeing the largest group with equal data; empty if nothing could be compared
+ * @param differing the other members that were compared
+ */
+@NullMarked
+record MemberVote(Set<Long> voters, List<Voter> agreeing, List<Voter> differing, long revision) {
+  /** Compares the members that have a leader, unless the policy forbids hashing them. */
+  static MemberVote take(EtcdConnection cluster, SourceHashPolicy policy, MemberFindings known)
+      throws IOException, InterruptedException {
+    MemberSurvey survey = MemberSurvey.of(cluster);
+    boolean allowed =
+        policy.interval().isPresent()
+            && survey.reachable().stream()
+                .allMatch(one -> one.status().getDbSizeInUse() <= policy.maxBytes());
+    List<Voter> members =
+        survey.reachable().stream()
+            .filter(one -> allowed && one.status().getLeader() != 0)
+            .toList();
+    MemberVote vote = compare(cluster, survey.ids(), members);
+    if (vote.differing.stream().allMatch(one -> known.excludes(one.id()))) {
+      return vote;
+    }
+    // A new difference has to show twice. A member that is known to be wrong cannot cause a tie.
+    return compare(
+        cluster,
+        survey.ids(),
+        members.stream().filter(one -> vote.hasMajority() || !known.excludes(one.id())).toList());
+  }
+
+  private static MemberVote compare(EtcdConnection cluster, Set<Long> voters, List<Voter> members)
+      throws IOException, InterruptedException {
+    MemberVote none = new MemberVote(voters, List.of(), List.of(), 0);
+    if (members.size() < 2) {
+      return none;
+    }
+    List<EtcdConnection> connections = new ArrayList<>();
+    try {
+      members.forEach(member -> connections.add(cluster.alone(member.endpoint())));
+      MemberComparison.Outcome outcome =
+          new MemberComparison(connections, Optional.empty()).compare();
+      Set<Endpoint> differing =
+          Maps.filterValues(outcome.others(), result -> !result.equal()).keySet();
+      return !outcome.quorum()
+          ? none
+          : new MemberVote(
+              voters,
+              members.stream().filter(one -> !differing.contains(one.endpoint())).toList(),
+              members.stream().filter(one -> differing.contains(one.endpoint())).toList(),
+              outcome.others().values().stream()
+                  .mapToLong(ComparisonResult::revision)
+                  .min()
+                  .orElseThrow());
+    } finally {
+      connections.forEach(EtcdConnection::close);
+    }
+  }
+
+  private boolean hasMajority() {
+    return agreeing.size() > voters.size() / 2;
+  }
+
+  /**
+   * Returns the findings after this vote.
+   *
+   * @param baseSeq the lineage's newest base when the vote began; 0 if it had none
+   */
+  MemberFindings applyTo(MemberFindings known, long baseSeq, Instant now) {
+    List<DivergedMember> newlyOdd =
+        differing.stream().filter(one -> !known.excludes(one.id())).map(Voter::asDiverged).toList();
+    MemberFindings next =
+        known.excluding(known.excluded().stream().filter(this::staysExcluded).toList());
+    if (!hasMajority()) {
+      if (newlyOdd.isEmpty()) {
+        return isDisputeOver(known) ? next.withMajority() : next;
+      }
+      return next.diverged(
+          Stream.concat(agreeing.stream(), differing.stream()).map(Voter::asDiverged).toList(),
+          Stage.NO_MAJORITY,
+          now);
+    }
+    next =
+        next.withMajority()
+            .excluding(Stream.concat(next.excluded().stream(), newlyOdd.stream()).toList());
+    if (!newlyOdd.isEmpty()) {
+      next = next.diverged(newlyOdd, Stage.NEEDS_BASE, now);
+    }
+    return agreeing.size() + next.excluded().size() == voters.size()
+        ? next.agreedAt(revision, baseSeq)
+        : next;
+  }
+
+  /** A member is read again once it agrees with a majority, or is the only one left. */
+  private boolean staysExcluded(DivergedMember member) {
+    boolean healed =
+        hasMajority()
+            && agreeing.stream().anyMatch(one -> one.asDiverged().id().equals(member.id()));
+    return isVoter(member) && voters.size() > 1 && !healed;
+  }
+
+  private boolean isDisputeOver(MemberFindings known) {
+    return known.open().stream()
+            .flatMap(open -> open.members().stream())
+            .filter(this::isVoter)
+            .count()
+        < 2;
+  }
+
+  private boolean isVoter(DivergedMember member) {
+    return voters.stream().map(Long::toHexString).anyMatch(member.id()::equals);
+  }
+}

@@ -1,0 +1,282 @@
+package io.lodestone.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.lodestone.backup.setup.BackupSetup;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.concurrent.RunningJob;
+import io.lodestone.repository.BackupVerdict;
+import io.lodestone.repository.BackupVerdict.Kind;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LineageResolver;
+import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.VerifyReport;
+import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.restore.drill.RepositoryDrill;
+import io.lodestone.revisions.RevisionRecord;
+import io.lodestone.revisions.RevisionStream;
+import io.lodestone.revisions.StreamItem;
+import io.lodestone.revisions.StreamItem.Reason;
+import io.lodestone.sandbox.EtcdCluster;
+import io.lodestone.sandbox.EtcdMember;
+import io.lodestone.sandbox.EtcdRelease;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three members of stock etcd, in whose database files one value is changed. */
+@Tag("slow")
+@Tag("once")
+final class DivergedMemberTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final String RIGHT = "price-is-right";
+  private static final String WRONG = "price-is-wrong";
+
+  @TempDir Path folder;
+  private EtcdCluster etcd;
+  private EtcdConnection cluster;
+  private Repository repository;
+  private Lineage lineage;
+
+  @BeforeEach
+  void start() throws Exception {
+    etcd =
+        EtcdCluster.of(
+                EtcdRelease.of(System.getProperty("lodestone.etcd", "3.5")), folder.resolve("etcd"))
+            .members(3)
+            .start();
+    cluster = EtcdConnection.open(ClientOptions.of(etcd.endpoints().toArray(String[]::new)));
+    repository = Repository.openOrCreate(ObjectStores.open(address()));
+    lineage = new Lineage(cluster.clusterId(), 1);
+    etcd.etcdctl("put", "price", RIGHT);
+  }
+
+  @AfterEach
+  void stop() {
+    repository.close();
+    cluster.close();
+    etcd.close();
+  }
+
+  @Test
+  void takesSnapshotFromMajorityWhenOnlyEndpointIsDivergedLeader() throws Exception {
+    changeValue(0, RIGHT, WRONG);
+    etcd.etcdctl(
+        "move-leader",
+        Long.toHexString(cluster.status(cluster.endpoints().get(0)).getHeader().getMemberId()));
+
+    backupThrough(0).snapshot().run();
+
+    assertThat(price(resolver().toRestore(RecoveryTarget.NEWEST))).isEqualTo(RIGHT);
+    assertThat(verdict().problem()).isEmpty();
+    assertThat(text(Kind.MEMBER_EXCLUDED)).contains("member m1");
+
+    changeValue(0, WRONG, RIGHT);
+    backupThrough(0).snapshot().run();
+
+    assertThat(verdict().findings()).isEmpty();
+  }
+
+  @Test
+  @Tag("ci")
+  void replacesBaseOfDivergedMemberAndRefusesAffectedRevisions() throws Exception {
+    changeValue(0, RIGHT, WRONG);
+    withoutHashes(backupThrough(0)).snapshot().run();
+    assertThat(
+            new SourceHashRecorder(cluster, repository, Clock.systemUTC(), Long.MAX_VALUE)
+                .attest(lineage, 2))
+        .isPresent();
+    assertThat(drillPasses()).isTrue();
+    etcd.etcdctl("put", "later", "1");
+
+    try (RunningJob agent = backupThrough(0).start()) {
+      await().atMost(PATIENCE).until(() -> text(Kind.MEMBER_DIVERGED).contains("revisions 1 to 2"));
+      assertThat(agent.isRunning()).isTrue();
+    }
+
+    assertThat(verdict().proved()).isEmpty();
+    assertThat(price(resolver().toRestore(RecoveryTarget.NEWEST))).isEqualTo(RIGHT);
+    assertThatThrownBy(() -> resolver().toRestore(RecoveryTarget.of(2)))
+        .hasMessageContaining("member m1");
+    assertThat(
+            price(
+                resolver().naming(Optional.of(lineage.toString())).toRestore(RecoveryTarget.of(2))))
+        .isEqualTo(WRONG);
+    assertThat(drillPasses()).isTrue();
+    assertThat(repository.verify(VerifyReport.Progress.NONE).isIntact()).isTrue();
+    repository.accept(lineage);
+    assertThat(verdict().problem()).isEmpty();
+  }
+
+  @Test
+  void keepsWatchOffDivergedMemberAfterRestart() throws Exception {
+    changeValue(0, RIGHT, WRONG);
+    backupThrough(0).untilCaughtUp().run();
+    // Each member keeps its own value, so the diverged one sends a wrong event.
+    etcd.etcdctl("put", "price", "--ignore-value");
+
+    withoutHashes(backupThrough(0)).untilCaughtUp().run();
+
+    assertThat(repository.lineages()).containsExactly(lineage);
+    assertThat(verdict().restorable().orElseThrow().revision()).isEqualTo(3);
+    assertThat(price(repository.source(lineage))).isEqualTo(RIGHT);
+  }
+
+  @Test
+  void repairsLogThatWatchedDivergedMember() throws Exception {
+    backupThrough(1).snapshot().run();
+    etcd.etcdctl("put", "other", "1");
+    backupThrough(1).untilCaughtUp().run();
+    changeValue(0, RIGHT, WRONG);
+    etcd.etcdctl("put", "price", "--ignore-value");
+    withoutHashes(backupThrough(0)).untilCaughtUp().run();
+    etcd.etcdctl("put", "other", "2");
+
+    backupThrough(0).untilCaughtUp().run();
+
+    assertThat(repository.lineages()).containsExactly(lineage);
+    assertThat(text(Kind.MEMBER_DIVERGED)).contains("revisions 4 to 4");
+    assertThat(price(resolver().toRestore(RecoveryTarget.of(3)))).isEqualTo(RIGHT);
+    assertThat(price(resolver().toRestore(RecoveryTarget.NEWEST))).isEqualTo(RIGHT);
+  }
+
+  @Test
+  void clearsRevisionsThatEqualTheSnapshotOfTheMajority() throws Exception {
+    backupThrough(1).snapshot().run();
+    changeValue(0, RIGHT, WRONG);
+    etcd.etcdctl("put", "other", "1");
+    withoutHashes(backupThrough(1)).untilCaughtUp().run();
+    etcd.etcdctl("put", "other", "2");
+
+    backupThrough(1).untilCaughtUp().run();
+
+    assertThat(verdict().findings())
+        .extracting(BackupVerdict.Finding::kind)
+        .containsExactly(Kind.MEMBER_EXCLUDED);
+  }
+
+  @Test
+  void storesButDistrustsBackupUntilThereIsMajority() throws Exception {
+    changeValue(0, RIGHT, WRONG);
+    changeValue(1, RIGHT, "price-is-other");
+
+    assertThatThrownBy(
+            BackupSetup.of(cluster.options(), address(), folder.resolve("agent.yaml"))
+                    .withoutEncryption()
+                ::run)
+        .hasMessageContaining("no majority");
+    repository.accept(lineage);
+    assertThat(text(Kind.MEMBER_DIVERGED)).contains("m1", "m2", "m3");
+    assertThatThrownBy(() -> resolver().toRestore(RecoveryTarget.NEWEST))
+        .hasMessageContaining("no majority");
+
+    changeValue(1, "price-is-other", RIGHT);
+    backupThrough(0).untilCaughtUp().run();
+
+    assertThat(price(resolver().toRestore(RecoveryTarget.NEWEST))).isEqualTo(RIGHT);
+  }
+
+  @Test
+  void findsNothingInHealthyClusterUnderWritesAndCompactions() throws Exception {
+    FlushPolicy often =
+        FlushPolicy.DEFAULT.hashed(
+            SourceHashPolicy.DEFAULT.every(Optional.of(Duration.ofMillis(20))));
+    try (RunningJob agent = backupThrough(0).flush(often).start()) {
+      await()
+          .atMost(PATIENCE)
+          .pollInterval(Duration.ofMillis(10))
+          .until(
+              () -> {
+                etcd.etcdctl("put", "churn", "1");
+                etcd.etcdctl("del", "churn");
+                cluster.compact(cluster.revision());
+                return repository.memberChecks(lineage).read().agreedRevision() > 60;
+              });
+      assertThat(agent.isRunning()).isTrue();
+    }
+    assertThat(repository.memberChecks(lineage).read().divergences()).isEmpty();
+  }
+
+  private void changeValue(int index, String from, String to) throws Exception {
+    EtcdMember member = etcd.member(index);
+    Path database = member.dataDir().resolve("member/snap/db");
+    await()
+        .atMost(PATIENCE)
+        .until(() -> Files.readString(database, StandardCharsets.ISO_8859_1).contains(from));
+    member.close();
+    Files.writeString(
+        database,
+        Files.readString(database, StandardCharsets.ISO_8859_1).replace(from, to),
+        StandardCharsets.ISO_8859_1);
+    member.start();
+    etcd.awaitReady();
+    await()
+        .atMost(PATIENCE)
+        .ignoreExceptions()
+        .until(() -> cluster.revision(cluster.endpoints().get(index)) > 0);
+  }
+
+  private String address() {
+    return "file:" + folder.resolve("repository");
+  }
+
+  private Backup backupThrough(int member) {
+    return Backup.of(etcd.endpoints().get(member), address()).spoolDirectory(folder);
+  }
+
+  private static Backup withoutHashes(Backup backup) {
+    return backup.flush(
+        FlushPolicy.DEFAULT.hashed(SourceHashPolicy.DEFAULT.every(Optional.empty())));
+  }
+
+  private boolean drillPasses() throws Exception {
+    return new RepositoryDrill(repository, folder, Optional.empty(), rows -> {})
+        .run(lineage)
+        .report()
+        .proved();
+  }
+
+  private LineageResolver resolver() {
+    return repository.resolver(Clock.systemUTC());
+  }
+
+  private BackupVerdict verdict() throws IOException {
+    return repository.verdict(lineage);
+  }
+
+  private String text(Kind kind) throws IOException {
+    return verdict().findings().stream()
+        .filter(one -> one.kind() == kind)
+        .map(BackupVerdict.Finding::text)
+        .collect(Collectors.joining());
+  }
+
+  private static String price(RepositorySource point) throws Exception {
+    String price = "";
+    try (RevisionStream stream = point.openAtBase(Reason.INITIAL)) {
+      for (StreamItem item = stream.next();
+          !(item instanceof StreamItem.End);
+          item = stream.next()) {
+        if (item instanceof RevisionRecord row && row.key().toStringUtf8().equals("price")) {
+          price = row.keyValue().getValue().toStringUtf8();
+        }
+      }
+    }
+    return price;
+  }
+}

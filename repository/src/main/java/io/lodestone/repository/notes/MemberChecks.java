@@ -1,0 +1,92 @@
+package io.lodestone.repository.notes;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.repository.SnapshotComparison;
+import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.divergence.Divergence;
+import io.lodestone.repository.divergence.MemberFindings;
+import io.lodestone.repository.format.EntryHeader;
+import io.lodestone.repository.point.RecoveryPointIndex;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.NullMarked;
+
+/** Stores the {@link MemberFindings} of one lineage. Confined to one thread. */
+@NullMarked
+public final class MemberChecks {
+  private final EntryLog log;
+
+  /** A point that may have a diverged member's data, and the sentence that says so. */
+  public record Doubt(String text, boolean accepted) {}
+
+  public MemberChecks(EntryLog log) {
+    this.log = log;
+  }
+
+  public MemberFindings read() throws IOException {
+    return Notes.read(log.store(), log.names().check("members"), MemberFindings.class)
+        .orElse(MemberFindings.NONE);
+  }
+
+  /** Changes the findings, and returns the result. Writes only if they differ. */
+  @CanIgnoreReturnValue
+  public MemberFindings update(UnaryOperator<MemberFindings> change) throws IOException {
+    MemberFindings before = read();
+    MemberFindings after = change.apply(before);
+    if (!after.equals(before)) {
+      Notes.write(log.store(), log.names().check("members"), after);
+    }
+    return after;
+  }
+
+  /**
+   * Why a restore of a revision cannot be trusted; empty if it can.
+   *
+   * @param revision empty for the newest
+   */
+  public Optional<Doubt> doubt(OptionalLong revision) throws IOException {
+    List<Divergence> divergences = read().divergences();
+    if (divergences.isEmpty()) {
+      return Optional.empty();
+    }
+    RecoveryPointIndex index = RecoveryPointIndex.read(log);
+    long point = revision.orElseGet(index::newestRevision);
+    return divergences.stream()
+        .filter(one -> one.affected(index).contains(point))
+        .reduce((older, newer) -> newer)
+        .map(
+            one ->
+                new Doubt(
+                    one.describe(one.affected(index)), one.stage() == Divergence.Stage.ACCEPTED));
+  }
+
+  /** The entry of the newest base; 0 if there is none. */
+  public long newestBaseSeq() throws IOException {
+    OptionalLong last = log.lastSeq();
+    return last.isEmpty() ? 0 : log.header(last.getAsLong()).state().baseSeq();
+  }
+
+  /** Deletes the hashes that a diverged member may have given, which would fail a good backup. */
+  public void dropSourceHashes(Divergence divergence) throws IOException {
+    for (long revision : new SourceHashes(log).revisions()) {
+      if (revision >= divergence.afterRevision()) {
+        log.store().delete(log.names().sourceHash(revision));
+      }
+    }
+  }
+
+  /** Clears the part of a divergence that was found equal to the majority's snapshot. */
+  public void applySnapshotComparison() throws IOException {
+    Optional<SnapshotComparison> agreed = new SnapshotComparisons(log).read().agreed();
+    if (agreed.isPresent()
+        && read().divergences().stream()
+            .anyMatch(one -> one.untilBaseSeq() == agreed.get().baseSeq())) {
+      long snapshot = agreed.get().baseSeq();
+      EntryHeader before = log.header(log.header(snapshot).base().orElseThrow().previousBaseSeq());
+      update(known -> known.confirmed(before, snapshot));
+    }
+  }
+}
