@@ -148,7 +148,9 @@ public final class RestoreSalvageCommand implements Callable<Integer> {
     }
     if (report.doubts() > 0) {
       warnings.accept(
-          Quantities.count(report.doubts(), "key") + " may be stale or missing: see " + doubts);
+          Quantities.count(report.doubts(), "key")
+              + " may be stale, altered or missing: see "
+              + doubts);
     }
     if (!report.endKnown()) {
       warnings.accept(

@@ -143,4 +143,9 @@ public final class CommittedLogStream implements ItemReader<StreamItem>, AutoClo
     @Override
     public void confChange(ConfChange change) {}
   }
+
+  /** The cluster's version after the last entry. */
+  public String clusterVersion() {
+    return survey.clusterVersion();
+  }
 }

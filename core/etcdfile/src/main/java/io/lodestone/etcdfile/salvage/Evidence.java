@@ -62,7 +62,7 @@ final class Evidence implements AutoCloseable {
   }
 
   /** Reads a database or a snapshot file. */
-  Witness addDatabase(Path path) throws IOException {
+  Witness addDatabase(Path path, FoundRows.Trust trust) throws IOException {
     int number = nextNumber();
     try (DamagedDatabase database = DamagedDatabase.open(path)) {
       AtomicBoolean hasOverwrittenValues = new AtomicBoolean();
@@ -70,16 +70,16 @@ final class Evidence implements AutoCloseable {
           database.readTree(
               (row, overwritten) -> {
                 hasOverwrittenValues.compareAndSet(false, overwritten);
-                add(row, number, FoundRows.Trust.REACHED, overwritten);
+                add(row, number, trust, overwritten);
               });
       Witness witness = tree.map(Witness::of).orElse(Witness.NONE);
       if (!isWhole(witness)) {
-        long newestStray = addStrays(database, number);
+        long newestStray = addStrays(database, number, trust);
         if (tree.filter(found -> found.searched() && newestStray > found.revision()).isPresent()) {
           witness = witness.withOutdatedTree();
         }
       } else if (hasOverwrittenValues.get()) {
-        addOlderCopies(database, number, witness.revision());
+        addOlderCopies(database, number, trust, witness.revision());
       }
       witnesses.set(number, witness);
       return witness;
@@ -87,12 +87,13 @@ final class Evidence implements AutoCloseable {
   }
 
   /** Returns the newest revision among them. */
-  private long addStrays(DamagedDatabase database, int number) throws IOException {
+  private long addStrays(DamagedDatabase database, int number, FoundRows.Trust trust)
+      throws IOException {
     LongAccumulator newest = new LongAccumulator(Math::max, 0);
     database.readStrays(
         (row, overwritten) -> {
           newest.accumulate(row.main());
-          add(row, number, FoundRows.Trust.STRAY, overwritten);
+          add(row, number, trust.ofStrays(), overwritten);
         },
         intact -> {
           if (inStrays.asRanges().size() < MOST_STRAY_RANGES) {
@@ -106,11 +107,12 @@ final class Evidence implements AutoCloseable {
    * Freed pages may have values that a whole tree has lost. Newer rows in them were never
    * committed.
    */
-  private void addOlderCopies(DamagedDatabase database, int number, long upTo) throws IOException {
+  private void addOlderCopies(
+      DamagedDatabase database, int number, FoundRows.Trust trust, long upTo) throws IOException {
     database.readStrays(
         (row, overwritten) -> {
           if (row.main() <= upTo) {
-            add(row, number, FoundRows.Trust.STRAY, overwritten);
+            add(row, number, trust.ofStrays(), overwritten);
           }
         },
         intact -> {});
@@ -137,7 +139,10 @@ final class Evidence implements AutoCloseable {
     changes.orElseThrow().finish(Optional.empty());
   }
 
-  /** Applies the entries of a log up to {@code upTo} to a base, unless that is not exact. */
+  /**
+   * Applies the entries of a log up to {@code upTo} to a base, unless that is not exact. Returns
+   * the result as a base for later entries.
+   */
   Optional<Witness> addReplay(Witness base, MemberLog log, long upTo)
       throws IOException, InterruptedException {
     Witness.Applied applied = base.applied().orElseThrow();
@@ -155,13 +160,19 @@ final class Evidence implements AutoCloseable {
             CommittedLogStream.after(
                 applied.index(), applied.clusterVersion(), database, log, upTo, scratch)) {
       Changes changes = new Changes(base.revision());
+      Compaction compaction = base.compaction();
       ItemReader<StreamItem> items =
           ItemReader.concat(List.of(database.leases(), ItemReader.of(tail.finalSideState()), tail));
       for (Optional<StreamItem> item = items.next(); item.isPresent(); item = items.next()) {
         changes.accept(item.get());
+        if (item.get() instanceof Compaction later) {
+          compaction = later;
+        }
       }
       return Optional.of(
-          changes.finish(Optional.of(new Witness.Applied(upTo, applied.clusterVersion()))));
+          changes
+              .finish(Optional.of(new Witness.Applied(upTo, tail.clusterVersion())))
+              .withCompaction(compaction));
     } finally {
       Files.delete(file);
     }

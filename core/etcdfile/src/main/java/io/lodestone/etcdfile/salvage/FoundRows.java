@@ -32,8 +32,25 @@ final class FoundRows implements AutoCloseable {
     CHECKED,
     /** It is in the tree of a database. */
     REACHED,
+    /** It is in the tree of a snapshot that fails its checksum. */
+    SUSPECT,
     /** It is in a leaf that no tree reaches. */
-    STRAY
+    STRAY,
+    /** It is in such a leaf of a snapshot that fails its checksum. */
+    SUSPECT_STRAY;
+
+    boolean isStray() {
+      return this == STRAY || this == SUSPECT_STRAY;
+    }
+
+    boolean isSuspect() {
+      return this == SUSPECT || this == SUSPECT_STRAY;
+    }
+
+    /** Returns the trust in the stray leaves of a file whose tree has this one. */
+    Trust ofStrays() {
+      return isSuspect() ? SUSPECT_STRAY : STRAY;
+    }
   }
 
   /**
@@ -41,8 +58,9 @@ final class FoundRows implements AutoCloseable {
    *
    * @param witnesses a bit for each witness that has it
    * @param valueLost whether only its key can be trusted
+   * @param suspect whether only snapshots that fail their checksum have it
    */
-  record Row(RevisionRecord record, long witnesses, boolean valueLost) {}
+  record Row(RevisionRecord record, long witnesses, boolean valueLost, boolean suspect) {}
 
   /** Receives rows in the order of their revisions. */
   interface Visitor {
@@ -102,8 +120,10 @@ final class FoundRows implements AutoCloseable {
     Copy first = same.get(0);
     long witnesses = 0;
     for (Copy copy : same) {
-      if (copy.trust() != Trust.STRAY) {
-        requireSameChange(first, copy);
+      if (!copy.trust().isStray()) {
+        if (!hasAlteredKey(copy, first)) {
+          requireSameChange(first, copy);
+        }
         witnesses |= 1L << copy.witness();
       }
     }
@@ -113,7 +133,7 @@ final class FoundRows implements AutoCloseable {
             .filter(copy -> !copy.overwritten() || isConfirmed(copy, same))
             .toList();
     if (sound.isEmpty()) {
-      return new Row(first.record(), witnesses, true);
+      return new Row(first.record(), witnesses, true, false);
     }
     Copy best = sound.get(0);
     boolean disputed =
@@ -121,7 +141,22 @@ final class FoundRows implements AutoCloseable {
             && sound.stream()
                 .anyMatch(
                     copy -> copy.trust() == best.trust() && !copy.record().equals(best.record()));
-    return new Row(best.record(), witnesses, disputed);
+    boolean suspect =
+        sound.stream()
+            .filter(copy -> copy.record().equals(best.record()))
+            .allMatch(copy -> copy.trust().isSuspect());
+    return new Row(best.record(), witnesses, disputed, suspect);
+  }
+
+  /** Returns whether a suspect copy differs from a better one in nothing but bytes of its key. */
+  private static boolean hasAlteredKey(Copy copy, Copy better) {
+    ByteString key = better.record().key();
+    return copy.trust().isSuspect()
+        && copy.record().key().size() == key.size()
+        && copy.record().keyValue().toBuilder()
+            .setKey(key)
+            .build()
+            .equals(better.record().keyValue());
   }
 
   /** Two files that have the same zeros in a value have them from the client. */

@@ -15,6 +15,8 @@ public record KeyDoubt(ByteString key, long revision, Kind kind) {
     /** It is left out, since its value is damaged. */
     VALUE_LOST,
     /** It is left out, since it was deleted or changed in a missing revision. */
-    OUTDATED
+    OUTDATED,
+    /** Its last change is known only from a snapshot that fails its checksum. */
+    MAY_BE_ALTERED
   }
 }

@@ -33,7 +33,7 @@ import java.util.Set;
  * Confined to one thread.
  */
 final class MergedState implements AutoCloseable {
-  private static final int HEAD_BYTES = 3 * Long.BYTES + 2;
+  private static final int HEAD_BYTES = 3 * Long.BYTES + 3;
 
   private final long revision;
   private final List<Witness> witnesses;
@@ -46,6 +46,7 @@ final class MergedState implements AutoCloseable {
   private final Set<LeaseId> leases = new HashSet<>();
   private long keys;
   private long doubts;
+  private long suspects;
 
   /** Receives doubts in the order of their keys. */
   interface Doubts {
@@ -105,6 +106,7 @@ final class MergedState implements AutoCloseable {
     ByteBuffer bytes = ByteBuffer.allocate(HEAD_BYTES + record.value().size());
     bytes.putLong(record.main()).putLong(record.revision().sub()).putLong(row.witnesses());
     bytes.put((byte) (record.tombstone() ? 1 : 0)).put((byte) (row.valueLost() ? 1 : 0));
+    bytes.put((byte) (row.suspect() ? 1 : 0));
     record.value().copyTo(bytes);
     newest.put(
         ByteString.copyFrom(record.key().toByteArray()),
@@ -117,13 +119,16 @@ final class MergedState implements AutoCloseable {
     long witnesses = bytes.getLong();
     RevisionRecord record =
         new RevisionRecord(position, bytes.get() == 1, encoded.substring(HEAD_BYTES));
-    return new FoundRows.Row(record, witnesses, bytes.get() == 1);
+    return new FoundRows.Row(record, witnesses, bytes.get() == 1, bytes.get() == 1);
   }
 
   /** Decides about the last known row of a key. */
   private void judge(FoundRows.Row row, Doubts told) throws IOException {
     RevisionRecord record = row.record();
     if (record.tombstone()) {
+      if (!isCompactedAway(row)) {
+        doubtIfSuspect(row, told);
+      }
       return;
     }
     if (isCompactedAway(row)) {
@@ -136,6 +141,8 @@ final class MergedState implements AutoCloseable {
       keep(record);
       if (endsAfter(unseen, vouchedUntil(row))) {
         doubt(record, KeyDoubt.Kind.MAY_BE_STALE, told);
+      } else {
+        doubtIfSuspect(row, told);
       }
     }
   }
@@ -190,8 +197,16 @@ final class MergedState implements AutoCloseable {
     told.add(new KeyDoubt(record.key(), record.main(), kind));
   }
 
+  private void doubtIfSuspect(FoundRows.Row row, Doubts told) throws IOException {
+    if (row.suspect()) {
+      suspects++;
+      doubt(row.record(), KeyDoubt.Kind.MAY_BE_ALTERED, told);
+    }
+  }
+
+  /** Returns whether no change is missing. A failed checksum alone does not count. */
   boolean isExact() {
-    return missing.isEmpty() && doubts == 0;
+    return missing.isEmpty() && doubts == suspects;
   }
 
   /** The leases of its keys. */

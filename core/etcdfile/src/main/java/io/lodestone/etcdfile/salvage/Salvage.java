@@ -1,5 +1,6 @@
 package io.lodestone.etcdfile.salvage;
 
+import com.google.common.collect.Sets;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.Quantities;
@@ -18,8 +19,10 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -47,6 +50,12 @@ public final class Salvage implements AutoCloseable {
   private final List<Witness> databases = new ArrayList<>();
   private final List<MemberLog> logs = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
+  private final List<Witness> replayed = new ArrayList<>();
+  private final Set<Witness> suspects = Sets.newIdentityHashSet();
+
+  /** The databases in the same data directory as each log. */
+  private final Map<MemberLog, List<Witness>> ownDatabases = new HashMap<>();
+
   private boolean hasMembers;
 
   /** Receives the keys that are not certain, in their order. */
@@ -71,10 +80,22 @@ public final class Salvage implements AutoCloseable {
    * @param name what warnings call it
    */
   public void addDatabase(Path file, String name) throws IOException {
-    Witness witness = evidence.addDatabase(file);
+    boolean changed = ChangedSnapshots.failsChecksum(file);
+    Witness witness =
+        evidence.addDatabase(file, changed ? FoundRows.Trust.SUSPECT : FoundRows.Trust.REACHED);
     databases.add(witness);
     if (!Evidence.isWhole(witness) || witness.sideState().isEmpty()) {
       warnings.add(name + " is damaged");
+    }
+    if (changed) {
+      suspects.add(witness);
+      warnings.add(
+          name
+              + " does not match its SHA-256 checksum, so anything that no intact input confirms may be altered");
+      Optional<Path> repaired = new ChangedSnapshots(scratch.path()).add(file);
+      if (repaired.isPresent()) {
+        addDatabase(repaired.get(), name);
+      }
     }
   }
 
@@ -83,6 +104,7 @@ public final class Salvage implements AutoCloseable {
     Path member =
         Files.isDirectory(directory.resolve("member")) ? directory.resolve("member") : directory;
     List<Path> files = databasesIn(member.resolve("snap"));
+    int firstOwn = databases.size();
     for (Path file : files) {
       addDatabase(file, file.toString());
     }
@@ -90,10 +112,12 @@ public final class Salvage implements AutoCloseable {
     List<MemberLog> runs = MemberLog.readIntactRuns(wal);
     if (files.isEmpty() && runs.isEmpty()) {
       warnings.add(directory + " has no database and no readable log");
-    } else if (runs.size() != 1 || !runs.get(0).hasItsEnd()) {
+    } else if (runs.size() != 1 || runs.get(0).followsDamage() || !runs.get(0).hasItsEnd()) {
       warnings.add("the log of " + directory + " is damaged, torn or missing");
     }
     logs.addAll(runs);
+    runs.forEach(
+        run -> ownDatabases.put(run, List.copyOf(databases.subList(firstOwn, databases.size()))));
     hasMembers = true;
   }
 
@@ -125,10 +149,11 @@ public final class Salvage implements AutoCloseable {
     Optional<MemberLog> newest =
         logs.stream()
             .max(Comparator.comparing(MemberLog::lastTerm).thenComparing(MemberLog::lastIndex));
+    logs.sort(Comparator.comparing(MemberLog::firstIndex));
     for (MemberLog log : logs) {
       // Any other log may end with entries that a later leader has replaced.
       boolean all = log.equals(newest.orElseThrow()) && log.hasItsEnd();
-      replay(log, all ? log.lastIndex() : Math.min(log.commitIndex(), log.lastIndex()));
+      replay(log, all ? log.lastIndex() : lastCommitted(log));
     }
     long revision = evidence.revision();
     if (revision == 1 && evidence.witnesses().stream().noneMatch(Witness::hasEnd)) {
@@ -143,30 +168,54 @@ public final class Salvage implements AutoCloseable {
     }
   }
 
+  /**
+   * Logs that end in the same term agree wherever both have entries, so they share their commits.
+   */
+  private long lastCommitted(MemberLog log) {
+    long commit =
+        logs.stream()
+            .filter(
+                other -> other.lastTerm() == log.lastTerm() && other.clusterId() == log.clusterId())
+            .mapToLong(MemberLog::commitIndex)
+            .max()
+            .orElse(0);
+    return Math.min(commit, log.lastIndex());
+  }
+
   /** Begins at the oldest possible base, since the log's checksums then cover the most rows. */
   private void replay(MemberLog log, long upTo) throws IOException, InterruptedException {
     List<Witness> bases =
         Stream.concat(
                 Stream.of(Witness.EMPTY_STORE).filter(empty -> log.beginsWithEmptyStore()),
-                databases.stream().filter(database -> canContinue(database, log)))
+                Stream.concat(databases.stream(), continuableReplay().stream())
+                    .filter(database -> canContinue(database, log)))
             .filter(base -> index(base) >= log.firstIndex() - 1 && index(base) < upTo)
             .sorted(Comparator.comparing(Salvage::index))
             .toList();
     for (Witness base : bases) {
-      if (evidence.addReplay(base, log, upTo).isPresent()) {
+      Optional<Witness> result = evidence.addReplay(base, log, upTo);
+      if (result.isPresent()) {
+        replayed.add(result.get());
         return;
       }
     }
   }
 
+  /** Returns the newest state that a log has given, which another log may continue. */
+  private Optional<Witness> continuableReplay() {
+    return replayed.stream().max(Comparator.comparing(Salvage::index));
+  }
+
   /** A base is written without alarms, though they decide what etcd applies. */
-  private static boolean canContinue(Witness database, MemberLog log) {
+  private boolean canContinue(Witness database, MemberLog log) {
     List<SideState> state = database.sideState().orElse(List.of());
     return database.applied().isPresent()
         && state.stream().noneMatch(AlarmState.class::isInstance)
-        && state.stream()
-            .anyMatch(
-                it -> it instanceof MemberState one && one.member().getID() == log.memberId());
+        && (state.stream()
+                .anyMatch(
+                    it -> it instanceof MemberState one && one.member().getID() == log.memberId())
+            || (log.memberId() == 0
+                && ownDatabases.getOrDefault(log, List.of()).contains(database)));
   }
 
   private static long index(Witness witness) {
@@ -188,11 +237,17 @@ public final class Salvage implements AutoCloseable {
     Optional<Witness> newest =
         evidence.witnesses().stream()
             .filter(witness -> witness.sideState().isPresent())
-            .max(Comparator.comparing(Witness::revision).thenComparing(Salvage::index));
+            .max(
+                Comparator.comparing(Witness::revision)
+                    .thenComparing(Salvage::index)
+                    .thenComparing(witness -> !suspects.contains(witness)));
     if (newest.isEmpty()) {
       warnings.add("users and roles are lost, so authentication is off");
     } else if (newest.get().revision() < revision) {
       warnings.add("leases, users and roles are as of revision " + newest.get().revision());
+    }
+    if (newest.filter(suspects::contains).isPresent()) {
+      warnings.add("leases, users and roles come from a snapshot that fails its checksum");
     }
     List<SideState> known = newest.flatMap(Witness::sideState).orElse(List.of());
     Set<LeaseId> unknown = new HashSet<>(needed);

@@ -64,6 +64,10 @@ record Witness(
         ImmutableRangeSet.of(), Compaction.NEVER, revision, false, sideState, Optional.empty());
   }
 
+  Witness withCompaction(Compaction other) {
+    return new Witness(intact, other, revision, hasEnd, sideState, applied);
+  }
+
   /** All positions in the revisions from {@code first} to {@code last}. */
   static RangeSet<Revision> between(long first, long last) {
     return first > last

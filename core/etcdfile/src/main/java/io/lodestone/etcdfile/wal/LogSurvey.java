@@ -36,6 +36,13 @@ final class LogSurvey {
   /** From record {@code ordinal} on, earlier entries at or above {@code index} are invalid. */
   private record Cut(long ordinal, long index) {}
 
+  /** Returns an empty survey of the same member, for the records after damage. */
+  LogSurvey ofSameMember() {
+    LogSurvey next = new LogSurvey();
+    next.metadata = metadata;
+    return next;
+  }
+
   void accept(WalRecord record) {
     if (record.type() == RecordType.METADATA) {
       metadata(record);

@@ -33,11 +33,13 @@ public final class MemberLog {
   private static final long SEGMENT_BYTES = 64_000_000;
 
   private final List<Path> segments;
+  private final WalResumption start;
   private final LogSurvey survey;
   private final WalEnd end;
   private final long snapshotIndex;
 
-  private MemberLog(List<Path> segments, LogSurvey survey, WalEnd end) {
+  private MemberLog(List<Path> segments, WalResumption start, LogSurvey survey, WalEnd end) {
+    this.start = start;
     this.segments = segments;
     this.survey = survey;
     this.end = end;
@@ -53,7 +55,7 @@ public final class MemberLog {
       for (Optional<WalRecord> record = reader.next(); record.isPresent(); record = reader.next()) {
         survey.accept(record.get());
       }
-      log = new MemberLog(segments, survey, reader.end());
+      log = new MemberLog(segments, WalResumption.START, survey, reader.end());
     }
     log.requireTornEnd();
     if (survey.metadata().isEmpty()) {
@@ -67,37 +69,45 @@ public final class MemberLog {
 
   /**
    * Reads what is left of a damaged log: the entries from the start of a file up to the next
-   * damage, then those from the file after it, and so on. Empty if nothing is readable.
+   * damage, then those from the next record that can be verified, and so on. Empty if nothing is
+   * readable.
    */
   public static List<MemberLog> readIntactRuns(Path walDirectory) throws IOException {
     List<Path> rest = LogFiles.named(walDirectory);
     List<MemberLog> runs = new ArrayList<>();
+    WalResumption start = WalResumption.START;
+    LogSurvey survey = new LogSurvey();
     while (!rest.isEmpty()) {
-      MemberLog run = readUntilDamage(rest);
+      MemberLog run = readUntilDamage(rest, start, survey);
       if (run.survey.lastIndex() > 0) {
         runs.add(run);
       }
       // A file that does not continue the one before it may be intact itself.
       int damaged = rest.indexOf(run.end.segment());
-      rest =
-          rest.subList(damaged > 0 && run.end.offset() == 0 ? damaged : damaged + 1, rest.size());
+      Optional<WalResumption> next =
+          damaged > 0 && run.end.offset() == 0
+              ? Optional.of(WalResumption.START)
+              : WalResumption.after(run.end);
+      rest = rest.subList(next.isPresent() ? damaged : damaged + 1, rest.size());
+      start = next.orElse(WalResumption.START);
+      survey = start.offset() > 0 ? survey.ofSameMember() : new LogSurvey();
     }
     return runs;
   }
 
-  private static MemberLog readUntilDamage(List<Path> segments) throws IOException {
-    LogSurvey survey = new LogSurvey();
-    try (WalReader reader = new WalReader(segments)) {
+  private static MemberLog readUntilDamage(
+      List<Path> segments, WalResumption start, LogSurvey survey) throws IOException {
+    try (WalReader reader = new WalReader(segments, start)) {
       for (Optional<WalRecord> record = reader.next(); record.isPresent(); record = reader.next()) {
         try {
           survey.accept(record.get());
         } catch (CorruptDataException e) {
           WalEnd end =
               new WalEnd(record.get().segment(), record.get().offset(), Cause.WRONG_CHECKSUM);
-          return new MemberLog(segments, survey, end);
+          return new MemberLog(segments, start, survey, end);
         }
       }
-      return new MemberLog(segments, survey, reader.end());
+      return new MemberLog(segments, start, survey, reader.end());
     }
   }
 
@@ -114,7 +124,12 @@ public final class MemberLog {
 
   /** Whether the log alone makes the member's state, since it has every entry of its cluster. */
   public boolean beginsWithEmptyStore() {
-    return survey.beginsWithEmptyStore();
+    return !followsDamage() && survey.beginsWithEmptyStore();
+  }
+
+  /** Whether it begins after damage within a file. */
+  public boolean followsDamage() {
+    return start.offset() > 0;
   }
 
   /** The index from which the entries have no gap. */
@@ -258,7 +273,7 @@ public final class MemberLog {
           "the database and the log do not belong together, or the log is truncated; use"
               + " another member's");
     }
-    return new LogEntries(new WalReader(segments), survey, after, upTo);
+    return new LogEntries(new WalReader(segments, start), survey, after, upTo);
   }
 
   /** Finds the WAL files of a member's Raft log by their names, and ignores other files. */

@@ -53,6 +53,14 @@ final class WalReader implements AutoCloseable {
     openNextSegment();
   }
 
+  /** Begins within the first segment. */
+  WalReader(List<Path> segments, WalResumption start) throws IOException {
+    this(segments);
+    in.skipNBytes(start.offset());
+    offset = start.offset();
+    crc.restart(start.checksum());
+  }
+
   /** The next record; empty at the end of the log. Checksum records are not returned. */
   Optional<WalRecord> next() throws IOException {
     while (end.isEmpty()) {

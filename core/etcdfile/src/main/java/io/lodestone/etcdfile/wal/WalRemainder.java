@@ -62,7 +62,7 @@ final class WalRemainder {
     return remainder;
   }
 
-  private static boolean isFrame(long lengthField, long room) {
+  static boolean isFrame(long lengthField, long room) {
     long length = WalReader.length(lengthField);
     return length > 0
         && length <= Math.min(room, WalReader.MAX_RECORD_BYTES)

@@ -31,9 +31,12 @@ import io.lodestone.sandbox.ProgramRunner;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +47,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Files of a real member, which was compacted halfway and killed. {@code -Dlodestone.salvage.seed}
@@ -265,6 +270,72 @@ final class SalvageTest {
         .hasMessageContaining("nothing can be salvaged");
     assertThatThrownBy(() -> rows(new MemberDirectorySource(plan.dataDir("m1"))))
         .hasMessageContaining("db does not exist");
+  }
+
+  private Path snapshotWithChangedByteIn(ByteString part) throws IOException {
+    String bytes = Files.readString(shared.resolve("newest.db"), StandardCharsets.ISO_8859_1);
+    String old = part.toString(StandardCharsets.ISO_8859_1);
+    String changed = bytes.replace(old, (char) (old.charAt(0) ^ 1) + old.substring(1));
+    return Files.writeString(folder.resolve("changed.db"), changed, StandardCharsets.ISO_8859_1);
+  }
+
+  @Test
+  void doubtsChangedSnapshotUnlessIntactInputConfirmsIt() throws Exception {
+    KeyValue row =
+        served.values().stream()
+            .max(Comparator.comparing(one -> one.getValue().size()))
+            .orElseThrow();
+    Path changed = snapshotWithChangedByteIn(row.getValue());
+
+    Saved twice = salvage(changed, changed);
+
+    assertThat(twice.report().isComplete()).isFalse();
+    assertThat(twice.report().warnings()).anyMatch(text -> text.contains("SHA-256"));
+    assertThat(twice.keys()).hasSameSizeAs(served);
+    assertThat(twice.doubts()).containsEntry(row.getKey(), KeyDoubt.Kind.MAY_BE_ALTERED);
+    assertComplete(salvage(changed, shared.resolve("newest.db")), served);
+    assertComplete(
+        salvage(snapshotWithChangedByteIn(row.getKey()), shared.resolve("newest.db")), served);
+  }
+
+  /** Copies the log, with one sector filled with {@code filler}. */
+  private Path memberWithBadSector(String name, int sector, int filler) throws IOException {
+    String file = "member/wal/0000000000000000-0000000000000000.wal";
+    Path member = folder.resolve(name);
+    Files.createDirectories(member.resolve(file).getParent());
+    try (InputStream in = Files.newInputStream(shared.resolve("m1").resolve(file));
+        RandomAccessFile copy = new RandomAccessFile(member.resolve(file).toFile(), "rw")) {
+      byte[] bytes = in.readNBytes(1 << 20);
+      Arrays.fill(bytes, sector * 512, (sector + 1) * 512, (byte) filler);
+      copy.write(bytes);
+      copy.setLength(64_000_000);
+    }
+    return member;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 0", "9, 0", "30, 255"})
+  void replaysLogAfterBadSectorThatDatabaseCovers(int sector, int filler) throws Exception {
+    Path member = memberWithBadSector("member", sector, filler);
+    Files.copy(
+        shared.resolve("older.db"),
+        Files.createDirectory(member.resolve("member/snap")).resolve("db"));
+
+    Saved saved = salvage(member);
+
+    assertComplete(saved, served);
+    assertThat(saved.report().warnings()).anyMatch(text -> text.contains("is damaged"));
+  }
+
+  @Test
+  void bridgesBadSectorOnlyWithAnotherLog() throws Exception {
+    Path early = memberWithBadSector("early", 30, 0);
+
+    Saved alone = salvage(early);
+
+    assertThat(alone.report().endKnown()).isFalse();
+    assertThat(alone.keys()).isEqualTo(state(HISTORY, alone.report().revision()));
+    assertComplete(salvage(early, memberWithBadSector("late", 200, 0)), served);
   }
 
   @Test
