@@ -1,3 +1,4 @@
+@import io.lodestone.api.KeyText
 @import io.lodestone.console.page.MomentsPage
 @import io.lodestone.console.text.Formats
 @import io.lodestone.console.web.Frame
@@ -7,6 +8,20 @@
   <div class="heading"><h1>Deletions</h1></div>
   <%-- Changes and Restore load this element after their own content. --%>
   <div id="deletions" data-details="${page.complete() ? null : frame.here().href()}">
+    @if(!page.massDeletions().isEmpty())
+      <section class="card" aria-labelledby="mass-deletions-title">
+        <h2 id="mass-deletions-title">Mass deletions</h2>
+        <ul class="log">
+          @for(var deletion : page.massDeletions())
+            <li>
+              <span class="stamp"><time datetime="${deletion.at().toString()}">${Formats.shortTime(deletion.at(), frame.now())}</time></span>
+              <div class="keys"><a href="${frame.to("changes").with("at", deletion.revision()).with("kind", "deleted").href()}"><bdi>${KeyText.visible(deletion.description())}</bdi></a></div>
+              <a class="undo" href="${frame.to("restore").with("at", deletion.revision()).href()}">Go back to revision ${Formats.number(deletion.revision())}…</a>
+            </li>
+          @endfor
+        </ul>
+      </section>
+    @endif
     @if(!page.suggested().isEmpty())
       <section class="card" aria-labelledby="deletions-title">
         <h2 id="deletions-title">Largest recent deletions</h2>

@@ -12,6 +12,7 @@ import java.net.URLEncoder;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -299,6 +300,18 @@ final class ApiTest {
     JsonNode page =
         api.json(PROD + "/restore?target=recover&hosts=a,+b&at=before+the+last+mass+deletion");
 
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(
+            () ->
+                assertThat(
+                        rows(
+                            api.json(PROD + "/moments").path("massDeletions"),
+                            "revision",
+                            "description"))
+                    .first()
+                    .asString()
+                    .startsWith((deleted - 1) + " 200 keys that begin with /mass/"));
     assertThat(page.at("/recovery/point/revision").asLong()).isEqualTo(deleted - 1);
     assertThat(page.at("/recovery/point/lostRevisions").asLong()).isEqualTo(1);
     assertThat(page.at("/recovery/newRevision").asLong()).isEqualTo(2_000_000_000L);

@@ -136,6 +136,11 @@ public final class RepositorySource implements RevisionSource {
     Notes.tryWrite("the revision bump", warnings, () -> new ClusterStarts(log()).add(start));
   }
 
+  /** The bases of the whole lineage with their logs, wherever this source is cut. */
+  public RecoveryPointIndex recoveryPoints() throws IOException {
+    return RecoveryPointIndex.read(log());
+  }
+
   /** What agents have noted about the lineage: its members and its mass deletions. */
   public LineageNotes notes() {
     return new LineageNotes(log());

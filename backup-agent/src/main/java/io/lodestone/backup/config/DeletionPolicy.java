@@ -1,6 +1,8 @@
 package io.lodestone.backup.config;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.KeyText;
+import io.lodestone.repository.deletions.DeletionRule;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -15,9 +17,17 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record DeletionPolicy(int percent, long atLeast, Duration keep, List<ByteString> ignored) {
   public static final DeletionPolicy DEFAULT =
-      new DeletionPolicy(25, 20, Duration.ofDays(7), List.of());
+      new DeletionPolicy(
+          DeletionRule.DEFAULT.percent(),
+          DeletionRule.DEFAULT.atLeast(),
+          Duration.ofDays(7),
+          List.of());
 
   public DeletionPolicy {
     ignored = List.copyOf(ignored);
+  }
+
+  public DeletionRule rule() {
+    return new DeletionRule(percent, atLeast, ignored.stream().map(KeyText::of).toList());
   }
 }

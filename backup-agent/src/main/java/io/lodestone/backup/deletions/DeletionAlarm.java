@@ -11,6 +11,11 @@ import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
+import io.lodestone.repository.deletions.DeclineTracker;
+import io.lodestone.repository.deletions.DeletionJudge;
+import io.lodestone.repository.deletions.DeletionReports;
+import io.lodestone.repository.deletions.MassDeletion;
+import io.lodestone.repository.notes.Notes;
 import io.lodestone.revisions.RevisionRecord;
 import java.io.IOException;
 import java.time.Clock;
@@ -48,6 +53,8 @@ public final class DeletionAlarm implements AgentListener, AutoCloseable {
   /** What waits for its revision to be stored. Confined to the alarm's thread. */
   private final List<Found> unmarked = new ArrayList<>();
 
+  private Optional<Lineage> hasRule = Optional.empty();
+
   private record Found(MassDeletion deletion, Lineage lineage, Instant at) {}
 
   /**
@@ -67,10 +74,12 @@ public final class DeletionAlarm implements AgentListener, AutoCloseable {
     this.repository = repository;
     this.notifier = notifier;
     this.clock = clock;
-    this.tracker = new DeclineTracker(policy);
+    this.tracker = new DeclineTracker(policy.rule());
     this.judge =
         new DeletionJudge(
-            cluster, policy, settings.prefix().map(KeyRange::prefix).orElseGet(cluster::keyspace));
+            new ClusterKeyFacts(
+                cluster, settings.prefix().map(KeyRange::prefix).orElseGet(cluster::keyspace)),
+            policy.rule());
     this.thread =
         Executors.newSingleThreadScheduledExecutor(Threads.daemons("agent-" + name + "-deletions"));
     PeriodicTasks.withFixedDelay(thread, LOOK_EVERY, this::look);
@@ -123,6 +132,22 @@ public final class DeletionAlarm implements AgentListener, AutoCloseable {
     List<Found> ready = unmarked.stream().filter(this::isReady).toList();
     unmarked.removeAll(ready);
     ready.forEach(this::report);
+    recordRule();
+  }
+
+  /** Lets readers of the backup judge deletions by this agent's thresholds. */
+  private void recordRule() {
+    Optional<Lineage> written = lineage;
+    if (written.isEmpty() || written.equals(hasRule)) {
+      return;
+    }
+    try {
+      new DeletionReports(repository, written.get()).setRule(policy.rule());
+      hasRule = written;
+    } catch (IOException | RuntimeException e) {
+      // The agent itself reports a repository that fails, and the next look tries again.
+      LOG.atDebug().setCause(e).log("cannot record the rule for mass deletions");
+    }
   }
 
   /** People are told even if the repository is slow. */
@@ -148,6 +173,12 @@ public final class DeletionAlarm implements AgentListener, AutoCloseable {
     Instant until = found.at().plus(policy.keep()).truncatedTo(ChronoUnit.SECONDS);
     try {
       repository.markUntil(found.lineage(), revision, until, clock);
+      Notes.tryWrite(
+          "the deletion",
+          LOG::warn,
+          () ->
+              new DeletionReports(repository, found.lineage())
+                  .add(found.deletion().toIncident(found.at())));
       return "revision " + revision + ", from before the deletion, is kept until " + until;
     } catch (IOException | RuntimeException e) {
       return "revision "

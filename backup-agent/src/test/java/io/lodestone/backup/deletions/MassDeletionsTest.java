@@ -12,10 +12,13 @@ import io.lodestone.api.etcdserverpb.LeaseRevokeRequest;
 import io.lodestone.api.etcdserverpb.ResponseHeader;
 import io.lodestone.api.etcdserverpb.TxnRequest;
 import io.lodestone.api.mvccpb.KeyValue;
-import io.lodestone.backup.config.DeletionPolicy;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.deletions.DeclineTracker;
+import io.lodestone.repository.deletions.DeletionJudge;
+import io.lodestone.repository.deletions.DeletionRule;
+import io.lodestone.repository.deletions.MassDeletion;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
@@ -43,7 +46,7 @@ final class MassDeletionsTest {
 
   @TempDir Path folder;
 
-  private final DeclineTracker tracker = new DeclineTracker(DeletionPolicy.DEFAULT);
+  private final DeclineTracker tracker = new DeclineTracker(DeletionRule.DEFAULT);
   private final Map<String, Long> versions = new HashMap<>();
   private final List<MassDeletion> found = new ArrayList<>();
   private final Random random = new Random(1);
@@ -178,7 +181,8 @@ final class MassDeletionsTest {
 
   private void pass(Duration time) {
     now = now.plus(time);
-    DeletionJudge judge = new DeletionJudge(cluster, DeletionPolicy.DEFAULT, KeyRange.all());
+    DeletionJudge judge =
+        new DeletionJudge(new ClusterKeyFacts(cluster, KeyRange.all()), DeletionRule.DEFAULT);
     judge.examine(tracker, now).ifPresent(found::add);
   }
 

@@ -18,6 +18,7 @@ import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.request.Parameters;
 import io.lodestone.repository.BackupContents;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.deletions.DeletionIncident;
 import io.lodestone.revisions.RevisionRecord;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,6 +41,7 @@ public final class KeyReader implements AutoCloseable {
   private final Path spoolDirectory;
   private final LiveTrees liveTrees = new LiveTrees(PAGE);
   private final BackupTrees backupTrees;
+  private final MassDeletionSearch massDeletions = new MassDeletionSearch();
   private final EntryMeter meter = new EntryMeter();
   private final Cache<Backup, DeletionIndex> deletions =
       CacheBuilder.newBuilder().maximumSize(100).build();
@@ -113,6 +115,12 @@ public final class KeyReader implements AutoCloseable {
       }
     }
     return scan.over(backupTrees.keys(cluster, moment.get(), prefix, PATIENCE));
+  }
+
+  /** The recent mass deletions in a lineage; empty while the search for them goes on. */
+  public Optional<List<DeletionIncident>> massDeletions(Cluster cluster, Lineage lineage)
+      throws IOException {
+    return massDeletions.find(cluster, lineage, Moment.newest(cluster, lineage).revision());
   }
 
   /** The largest recent deletions in a lineage. Reads the backup for about a second at most. */
@@ -225,6 +233,7 @@ public final class KeyReader implements AutoCloseable {
 
   @Override
   public void close() {
+    massDeletions.close();
     liveTrees.close();
     backupTrees.close();
   }

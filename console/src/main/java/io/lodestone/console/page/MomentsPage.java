@@ -12,24 +12,38 @@ import io.lodestone.console.text.Formats;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Mark;
 import io.lodestone.repository.RepositoryDescription;
+import io.lodestone.repository.deletions.DeletionIncident;
+import io.lodestone.repository.deletions.DeletionReports;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The moments of a backup that someone may want back, the newest first. They are the slider's
  * ticks.
  *
  * @param complete false if another request may find older deletions
+ * @param massDeletions those that the agent reports and "the last mass deletion" means, the newest
+ *     first
  */
 public record MomentsPage(
-    List<Notable> moments, boolean complete, @JsonIgnore Predicate<ByteString> ofKubernetes) {
+    List<Notable> moments,
+    boolean complete,
+    @JsonIgnore Predicate<ByteString> ofKubernetes,
+    List<DeletionIncident> massDeletions) {
   private static final int MOST_MARKS = 20;
   private static final int MOST_SUGGESTED = 5;
+
+  public MomentsPage(List<Notable> moments, boolean complete, Predicate<ByteString> ofKubernetes) {
+    this(moments, complete, ofKubernetes, List.of());
+  }
 
   /** Why a moment is offered. */
   public enum Kind {
@@ -71,15 +85,26 @@ public record MomentsPage(
               keys.timeOf(cluster, lineage, all, mark.revision())
                   .orElse(timeline.get().timeOf(mark.revision()))));
     }
-    moments.removeIf(
-        moment ->
-            restorable.stream()
-                .noneMatch(
-                    range ->
-                        range.firstRevision() <= moment.revision
-                            && moment.revision <= range.lastRevision()));
+    moments.removeIf(moment -> !covers(restorable, moment.revision));
     moments.sort(Comparator.comparingLong(Notable::revision).reversed());
-    return new MomentsPage(moments, found.complete(), KubernetesKeys.of(cluster));
+    Optional<List<DeletionIncident>> searched = keys.massDeletions(cluster, lineage);
+    // A report may be newer than the last search.
+    Map<Long, DeletionIncident> mass = new TreeMap<>(Comparator.reverseOrder());
+    Stream.concat(
+            new DeletionReports(cluster.repository(), lineage).list().stream(),
+            searched.orElse(List.of()).stream())
+        .filter(one -> covers(restorable, one.revision()))
+        .forEach(one -> mass.put(one.revision(), one));
+    return new MomentsPage(
+        moments,
+        found.complete() && searched.isPresent(),
+        KubernetesKeys.of(cluster),
+        mass.values().stream().limit(MOST_SUGGESTED).toList());
+  }
+
+  private static boolean covers(List<RepositoryDescription.Range> ranges, long revision) {
+    return ranges.stream()
+        .anyMatch(range -> range.firstRevision() <= revision && revision <= range.lastRevision());
   }
 
   private static Notable before(Deletion deletion) {

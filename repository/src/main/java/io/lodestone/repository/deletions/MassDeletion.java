@@ -1,18 +1,33 @@
-package io.lodestone.backup.deletions;
+package io.lodestone.repository.deletions;
 
+import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.ShellWords;
 import io.lodestone.repository.Lineage;
+import java.time.Instant;
 
 /**
  * A deletion that has taken a large share of some keys. It may still go on. Immutable.
  *
  * @param before the last revision that it has not touched
  * @param of how many keys the group had; 0 for a namespace
+ * @param prefix what all deleted keys begin with
  */
-record MassDeletion(KeyGroup group, long before, long keys, long of) {
+public record MassDeletion(KeyGroup group, long before, long keys, long of, ByteString prefix) {
 
-  String describe() {
+  /** Returns the deletion as a lineage records it. */
+  public DeletionIncident toIncident(Instant at) {
+    String where = prefix.isEmpty() ? "" : " that begin with " + KeyText.of(prefix);
+    return new DeletionIncident(
+        before,
+        at,
+        switch (group.kind()) {
+          case ALL, PREFIX, DEEP_PREFIX -> keys + " keys" + where + " were deleted";
+          case KUBERNETES_TYPE, NAMESPACE -> describe();
+        });
+  }
+
+  public String describe() {
     String share = keys + " of " + of;
     return switch (group.kind()) {
       case ALL -> share + " keys were deleted";
@@ -27,7 +42,7 @@ record MassDeletion(KeyGroup group, long before, long keys, long of) {
    * The command line that brings the keys back, for a cluster that the settings name. Whoever may
    * write a key chooses a part of it, and a person pastes it into a shell.
    */
-  String command(String cluster, Lineage lineage) {
+  public String command(String cluster, Lineage lineage) {
     String point =
         " --cluster " + ShellWords.quote(cluster) + " --lineage " + lineage + " --at " + before;
     String name = KeyText.of(group.name());

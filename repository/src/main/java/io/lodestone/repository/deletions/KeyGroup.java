@@ -1,4 +1,4 @@
-package io.lodestone.backup.deletions;
+package io.lodestone.repository.deletions;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.Lists;
@@ -14,7 +14,7 @@ import java.util.Set;
  *
  * @param name the prefix of the keys; for a namespace, its name
  */
-record KeyGroup(Kind kind, ByteString name) {
+public record KeyGroup(Kind kind, ByteString name) {
   static final KeyGroup ALL = new KeyGroup(Kind.ALL, ByteString.EMPTY);
 
   private static final String REGISTRY = "/registry/";
@@ -50,7 +50,7 @@ record KeyGroup(Kind kind, ByteString name) {
           "cilium.io/ciliumnodes");
 
   /** From the widest to the narrowest. */
-  enum Kind {
+  public enum Kind {
     ALL,
     PREFIX,
     /** A prefix of two segments, which may well be that of one record of an application. */

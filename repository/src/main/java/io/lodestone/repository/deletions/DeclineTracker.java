@@ -1,13 +1,15 @@
-package io.lodestone.backup.deletions;
+package io.lodestone.repository.deletions;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
-import io.lodestone.backup.config.DeletionPolicy;
+import io.lodestone.api.KeyText;
 import io.lodestone.revisions.RevisionRecord;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,11 +22,11 @@ import java.util.stream.Stream;
  * deletion. It ends when as many keys were created, or after {@link #PAUSE} without a new low. Its
  * memory is bounded, and it knows nothing of the keys that do not change. Thread-safe.
  */
-final class DeclineTracker {
-  static final Duration PAUSE = Duration.ofSeconds(30);
+public final class DeclineTracker {
+  public static final Duration PAUSE = Duration.ofSeconds(30);
 
   /** How long Kubernetes may take from marking an object to deleting it. */
-  private static final Duration MARKING = Duration.ofMinutes(2);
+  static final Duration MARKING = Duration.ofMinutes(2);
 
   /** An empty namespace has three: itself, its service account, and the cluster's certificate. */
   private static final int FEWEST_OF_NAMESPACE = 4;
@@ -33,8 +35,10 @@ final class DeclineTracker {
   private static final int MOST_DECLINES = 10_000;
   private static final int MOST_UPDATES = 20_000;
   private static final int SAMPLE = 32;
+  private static final int LONGEST_PREFIX = 256;
 
-  private final DeletionPolicy policy;
+  private final DeletionRule policy;
+  private final List<ByteString> ignored;
   private final Map<KeyGroup, Open> open = new HashMap<>();
 
   /** The first recent update of each Kubernetes object, the oldest first. */
@@ -44,6 +48,8 @@ final class DeclineTracker {
 
   /** The last complete revision; 0 until there is one, and so during the first base. */
   private long complete;
+
+  private long createdSinceDeletion;
 
   /** A key, and the revision that has deleted it. */
   record Deletion(ByteString key, long revision) {}
@@ -61,7 +67,8 @@ final class DeclineTracker {
       long revision,
       long fallen,
       long deleted,
-      List<Deletion> sample) {}
+      List<Deletion> sample,
+      ByteString prefix) {}
 
   private record Update(long revision, Instant at) {}
 
@@ -77,28 +84,36 @@ final class DeclineTracker {
     boolean reported;
     Instant deepestAt;
 
-    Open(long before, Instant now) {
+    ByteString prefix;
+
+    Open(long before, Instant now, ByteString key) {
       this.before = before;
       this.deepestAt = now;
+      this.prefix = copy(key.substring(0, Math.min(key.size(), LONGEST_PREFIX)));
+    }
+
+    Decline toDecline(KeyGroup group) {
+      return new Decline(group, before, revision, fallen, deleted, List.copyOf(sample), prefix);
     }
   }
 
-  DeclineTracker(DeletionPolicy policy) {
+  public DeclineTracker(DeletionRule policy) {
     this.policy = policy;
+    this.ignored = policy.ignored().stream().map(KeyText::parse).toList();
   }
 
   /** Forgets the changes so far. */
-  synchronized void clear() {
+  public synchronized void clear() {
     open.clear();
     updates.clear();
   }
 
-  synchronized void complete(long revision) {
+  public synchronized void complete(long revision) {
     complete = revision;
   }
 
   /** Takes a row. A later base repeats the rows that were seen before, which are skipped. */
-  synchronized void changed(RevisionRecord row, Instant now) {
+  public synchronized void changed(RevisionRecord row, Instant now) {
     if (complete == 0 || row.main() <= complete) {
       return;
     }
@@ -107,14 +122,19 @@ final class DeclineTracker {
       return;
     }
     List<KeyGroup> groups =
-        policy.ignored().stream().anyMatch(key::startsWith) ? List.of() : KeyGroup.of(key);
+        ignored.stream().anyMatch(key::startsWith) ? List.of() : KeyGroup.of(key);
     if (groups.isEmpty()) {
       return;
     }
     if (row.tombstone()) {
+      createdSinceDeletion = 0;
       groups.forEach(group -> deleted(group, key, row.main(), now));
     } else if (row.keyValue().getVersion() == 1) {
       groups.forEach(this::created);
+      if (++createdSinceDeletion == policy.atLeast()) {
+        // Work has resumed, so the next deletion is another incident.
+        open.values().removeIf(decline -> decline.reported);
+      }
     } else if (KeyGroup.isKubernetes(key)) {
       updated(key, row.main(), now);
     }
@@ -124,7 +144,10 @@ final class DeclineTracker {
     if (open.size() >= MOST_DECLINES && !open.containsKey(group)) {
       return;
     }
-    Open decline = open.computeIfAbsent(group, any -> new Open(revision - 1, now));
+    Open decline = open.computeIfAbsent(group, any -> new Open(revision - 1, now, key));
+    while (!key.startsWith(decline.prefix)) {
+      decline.prefix = decline.prefix.substring(0, decline.prefix.size() - 1);
+    }
     Optional<ByteString> owner = group.owner();
     Optional<Update> ownerUpdate = owner.map(updates::get);
     decline.ownerIsMarked |= ownerUpdate.isPresent() || owner.equals(Optional.of(key));
@@ -171,20 +194,34 @@ final class DeclineTracker {
     open.forEach(
         (group, decline) -> {
           if (isDue(group, decline)) {
-            due.add(
-                new Decline(
-                    group,
-                    decline.before,
-                    decline.revision,
-                    decline.fallen,
-                    decline.deleted,
-                    List.copyOf(decline.sample)));
+            due.add(decline.toDecline(group));
           }
         });
-    open.values().removeIf(decline -> decline.deepestAt.plus(PAUSE).isBefore(now));
-    updates.values().removeIf(update -> update.at().plus(MARKING).isBefore(now));
+    expire(now);
     due.sort(Comparator.comparingLong(Decline::fallen).reversed());
     return due;
+  }
+
+  /** Ends the declines that have paused, and forgets old updates. */
+  synchronized void expire(Instant now) {
+    open.values().removeIf(decline -> decline.deepestAt.plus(PAUSE).isBefore(now));
+    Iterator<Update> oldest = updates.values().iterator();
+    while (oldest.hasNext() && oldest.next().at().plus(MARKING).isBefore(now)) {
+      oldest.remove();
+    }
+  }
+
+  /** Returns the decline of a group, if it still goes on. */
+  synchronized Optional<Decline> declineOf(KeyGroup group) {
+    return Optional.ofNullable(open.get(group)).map(decline -> decline.toDecline(group));
+  }
+
+  /** Returns whether a row creates a key that replaces none of those that were just deleted. */
+  synchronized boolean isUnrelatedCreation(RevisionRecord row) {
+    List<KeyGroup> groups = row.tombstone() ? List.of() : KeyGroup.of(row.key());
+    return !groups.isEmpty()
+        && row.keyValue().getVersion() == 1
+        && !open.containsKey(Iterables.getLast(groups));
   }
 
   private boolean isDue(KeyGroup group, Open decline) {

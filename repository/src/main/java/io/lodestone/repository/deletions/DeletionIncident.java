@@ -1,0 +1,18 @@
+package io.lodestone.repository.deletions;
+
+import java.time.Instant;
+import java.util.Objects;
+
+/**
+ * A mass deletion in a lineage. Immutable.
+ *
+ * @param revision the last revision that it has not touched
+ * @param at when it was detected, by the clock of the backup
+ * @param description what happened, as in "the namespace shop was deleted"
+ */
+public record DeletionIncident(long revision, Instant at, String description) {
+  public DeletionIncident {
+    Objects.requireNonNull(at);
+    Objects.requireNonNull(description);
+  }
+}

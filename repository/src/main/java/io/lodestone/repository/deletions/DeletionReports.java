@@ -1,0 +1,72 @@
+package io.lodestone.repository.deletions;
+
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Mark;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.notes.LineageNotes;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Stores the mass deletions that agents have reported in a lineage, and their rule. Thread-safe.
+ */
+public record DeletionReports(Repository repository, Lineage lineage) {
+  /** The description of a deletion that an older agent has only marked. */
+  static final String UNNAMED = "many keys were deleted";
+
+  private static final String INCIDENTS = "deletions";
+  private static final String RULES = "deletion-rules";
+  private static final int MOST_LISTED = 10;
+
+  public void add(DeletionIncident incident) throws IOException {
+    notes().append(INCIDENTS, incident);
+  }
+
+  /** Returns the last reports, the oldest first. Reads no part of the log. */
+  public List<DeletionIncident> list() throws IOException {
+    NavigableMap<Long, DeletionIncident> reports = new TreeMap<>();
+    for (Mark mark : repository.marks(lineage)) {
+      if (mark.until().isPresent()) {
+        reports.put(
+            mark.revision(), new DeletionIncident(mark.revision(), mark.markedAt(), UNNAMED));
+      }
+    }
+    notes()
+        .newest(INCIDENTS, DeletionIncident.class, MOST_LISTED)
+        .forEach(one -> reports.put(one.revision(), one));
+    return reports.values().stream().skip(Math.max(0, reports.size() - MOST_LISTED)).toList();
+  }
+
+  /**
+   * Returns what was deleted after each of the last reported revisions, as far as it is recorded.
+   */
+  public Map<Long, String> descriptions() throws IOException {
+    return notes().newest(INCIDENTS, DeletionIncident.class, MOST_LISTED).stream()
+        .collect(
+            Collectors.toMap(
+                DeletionIncident::revision,
+                DeletionIncident::description,
+                (newer, older) -> newer));
+  }
+
+  /** Returns the rule of the last agent, or else the default. */
+  DeletionRule rule() throws IOException {
+    return notes().newest(RULES, DeletionRule.class, 1).stream()
+        .findFirst()
+        .orElse(DeletionRule.DEFAULT);
+  }
+
+  public void setRule(DeletionRule rule) throws IOException {
+    if (!rule.equals(rule())) {
+      notes().append(RULES, rule);
+    }
+  }
+
+  private LineageNotes notes() {
+    return repository.source(lineage).notes();
+  }
+}
