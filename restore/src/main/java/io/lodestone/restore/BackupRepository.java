@@ -23,6 +23,7 @@ import io.lodestone.repository.owner.ConfiguredCluster;
 import io.lodestone.restore.archive.NotARepositoryException;
 import io.lodestone.restore.archive.RepositoryOrSnapshot;
 import io.lodestone.restore.archive.SnapshotArchive;
+import io.lodestone.restore.leases.LaterLog;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem.Reason;
 import java.io.IOException;
@@ -360,6 +361,17 @@ public final class BackupRepository extends RestoreSource {
       if (recording) {
         repository.source(point.lineage()).recordStart(start, warnings);
       }
+    }
+
+    @Override
+    public Optional<LaterLog> laterLog(Consumer<String> warnings) {
+      return point.leftOutRevisions() == 0
+          ? Optional.empty()
+          : Optional.of(
+              new LaterLog(
+                  repository.source(point.lineage()).readingAhead(objectsAhead),
+                  point.revision(),
+                  warnings));
     }
 
     @Override

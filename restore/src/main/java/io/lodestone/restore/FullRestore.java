@@ -4,15 +4,19 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.lineage.ClusterStart;
 import io.lodestone.repository.lineage.UsedRevisions;
+import io.lodestone.restore.leases.LaterLog;
 import io.lodestone.revisions.LeasePolicy;
 import io.lodestone.revisions.RevisionSink;
+import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StoreImportOptions;
 import io.lodestone.revisions.StreamOrigin;
 import io.lodestone.revisions.files.InPlaceDirectory;
+import io.lodestone.revisions.leases.LeaseRepairStream;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
@@ -24,6 +28,9 @@ import org.slf4j.LoggerFactory;
  */
 @NullMarked
 public final class FullRestore {
+  /** How long a finished restore may take to find the leased keys that changed their holder. */
+  private static final Duration HOLDER_CHECK = Duration.ofSeconds(10);
+
   private final Restore restore;
   private final RestoreTarget target;
   private LeasePolicy leases = LeasePolicy.FULL;
@@ -74,7 +81,8 @@ public final class FullRestore {
   public RestoreResult run() throws IOException, InterruptedException {
     check();
     try (TargetParentFolders folders = new TargetParentFolders(privateParents);
-        OpenedSource source = Interrupts.checked(() -> restore.open(downloads(folders)))) {
+        OpenedSource source = Interrupts.checked(() -> restore.open(downloads(folders)));
+        LeaseRepairStream state = source.withLeases(restore.leaseRules())) {
       if (bump.isAuto() && source.point().isEmpty()) {
         throw laterRevisionsUnknown();
       }
@@ -86,11 +94,12 @@ public final class FullRestore {
               .map(one -> one.startRevision() - one.revision())
               .orElseGet(() -> bump.revisions(leftOut));
       StoreImportOptions rules = new StoreImportOptions(leases, skipped);
-      TransferReport transfer = write(source, folders, rules);
+      TransferReport transfer = write(state, folders, rules);
       folders.keep();
       warnOfImportedSnapshots(transfer);
       source.recordRestore();
       start.ifPresent(source::recordStart);
+      reportHolderChanges(source, state);
       source.dropDownloads();
       return new RestoreResult(transfer, rules.bumpRevisions(), leftOut);
     }
@@ -104,6 +113,16 @@ public final class FullRestore {
     UsedRevisions used = source.history().orElseThrow().usedRevisions();
     return Optional.of(
         new StartRevision(point, used, restore.listener()::warning).choose(bump, target));
+  }
+
+  private void reportHolderChanges(OpenedSource source, LeaseRepairStream state)
+      throws InterruptedException {
+    Optional<LaterLog> later = source.laterLog();
+    if (later.isPresent()
+        && restore.listener().wantsHolderChanges()
+        && !restore.leaseRules().dropLeasedKeys()) {
+      later.get().holderChanges(state, HOLDER_CHECK).ifPresent(restore.listener()::holdersCompared);
+    }
   }
 
   private void check() throws IOException {
@@ -149,7 +168,7 @@ public final class FullRestore {
   }
 
   private TransferReport write(
-      OpenedSource source, TargetParentFolders folders, StoreImportOptions rules)
+      RevisionStream source, TargetParentFolders folders, StoreImportOptions rules)
       throws IOException, InterruptedException {
     warnOfLeaseCheckpoints();
     for (Path path : target.paths()) {

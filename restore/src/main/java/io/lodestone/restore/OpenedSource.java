@@ -2,12 +2,16 @@ package io.lodestone.restore;
 
 import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.lineage.ClusterStart;
+import io.lodestone.restore.leases.LaterLog;
 import io.lodestone.revisions.PrefetchedStream;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.BaseStart;
 import io.lodestone.revisions.StreamItem.End;
+import io.lodestone.revisions.leases.LeaseLookup;
+import io.lodestone.revisions.leases.LeaseRepairStream;
+import io.lodestone.revisions.leases.LeaseRules;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -28,6 +32,7 @@ final class OpenedSource implements RevisionStream {
   private final Owner owner;
   private Closeable unpacked = () -> {};
   private long rows;
+  private boolean closed;
 
   /** What the stream is read from. Only a repository does more than close. */
   @FunctionalInterface
@@ -39,6 +44,10 @@ final class OpenedSource implements RevisionStream {
     }
 
     default Optional<RepositorySource> history() {
+      return Optional.empty();
+    }
+
+    default Optional<LaterLog> laterLog(Consumer<String> warnings) {
       return Optional.empty();
     }
 
@@ -77,6 +86,18 @@ final class OpenedSource implements RevisionStream {
     owner.recordStart(start, listener::warning);
   }
 
+  /** Returns this stream with a lease for every leased key. Closing the result closes this. */
+  LeaseRepairStream withLeases(LeaseRules rules) {
+    LeaseLookup later = laterLog().map(LeaseLookup.class::cast).orElse(LeaseLookup.NONE);
+    return new LeaseRepairStream(
+        this, rules, later, RestoreSource.temporaryDirectory(), listener::warning);
+  }
+
+  /** Returns what the source has after the point, if it is a repository and has anything. */
+  Optional<LaterLog> laterLog() {
+    return owner.laterLog(listener::warning);
+  }
+
   /** Records in a repository that a new cluster continues from this point. */
   void recordRestore() {
     owner.recordRestore();
@@ -107,6 +128,10 @@ final class OpenedSource implements RevisionStream {
 
   @Override
   public void close() throws IOException {
+    if (closed) {
+      return;
+    }
+    closed = true;
     try {
       stream.close();
     } finally {

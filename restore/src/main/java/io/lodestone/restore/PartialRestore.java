@@ -8,6 +8,7 @@ import io.lodestone.restore.keys.KeyRestoreReport;
 import io.lodestone.restore.keys.KeyRestoreRules;
 import io.lodestone.restore.keys.KeySelection;
 import io.lodestone.restore.keys.SelectedKeys;
+import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -122,8 +123,10 @@ public final class PartialRestore {
   }
 
   private SelectedKeys select(Path directory) throws IOException, InterruptedException {
-    try (OpenedSource source = restore.open(Optional.empty())) {
-      restore.listener().opened(source.point());
+    try (OpenedSource opened = restore.open(Optional.empty());
+        RevisionStream source =
+            rules.grantLeases() ? opened.withLeases(restore.leaseRules()) : opened) {
+      restore.listener().opened(opened.point());
       return Interrupts.checked(() -> SelectedKeys.read(source, selection, directory, rows -> {}));
     }
   }

@@ -11,9 +11,15 @@ import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.objects.MissingObjectException;
 import io.lodestone.restore.keys.KeyNotFoundException;
 import io.lodestone.restore.keys.KeySelection;
+import io.lodestone.restore.leases.LaterLog;
 import io.lodestone.revisions.RevisionStream;
+import io.lodestone.revisions.StreamItem.End;
+import io.lodestone.revisions.leases.HolderChanges;
+import io.lodestone.revisions.leases.LeaseRepairStream;
+import io.lodestone.revisions.leases.LeaseRules;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -64,16 +70,19 @@ public final class Restore {
   private final RestoreSource source;
   private final RecoveryTarget point;
   private final RestoreListener listener;
+  private final LeaseRules leaseRules;
 
-  private Restore(RestoreSource source, RecoveryTarget point, RestoreListener listener) {
+  private Restore(
+      RestoreSource source, RecoveryTarget point, RestoreListener listener, LeaseRules leaseRules) {
     this.source = source;
     this.point = point;
     this.listener = listener;
+    this.leaseRules = leaseRules;
   }
 
   /** Begins to describe a restore of the newest state of {@code source}. Opens nothing. */
   public static Restore from(RestoreSource source) {
-    return new Restore(source, RecoveryTarget.NEWEST, new RestoreListener() {});
+    return new Restore(source, RecoveryTarget.NEWEST, new RestoreListener() {}, LeaseRules.DEFAULT);
   }
 
   /** Restores the state at this revision. */
@@ -88,12 +97,49 @@ public final class Restore {
 
   /** Restores the state at a revision, at a time, or the newest one. */
   public Restore at(RecoveryTarget chosen) {
-    return new Restore(source, chosen, listener);
+    return new Restore(source, chosen, listener, leaseRules);
   }
 
   /** Sends progress and warnings to this listener. Without one, warnings are logged. */
   public Restore reportingTo(RestoreListener chosen) {
-    return new Restore(source, point, chosen);
+    return new Restore(source, point, chosen, leaseRules);
+  }
+
+  /**
+   * Sets the TTL of leases that keys need and that the source never recorded. The default is 60 s.
+   */
+  public Restore withMissingLeaseTtl(Duration ttl) {
+    return new Restore(source, point, listener, new LeaseRules(ttl, leaseRules.dropLeasedKeys()));
+  }
+
+  /**
+   * Restores no lease, and deletes all leased keys in one further revision. Running clients then
+   * notice the loss of their leases, and register or campaign again.
+   */
+  public Restore withoutLeasedKeys() {
+    return new Restore(source, point, listener, new LeaseRules(leaseRules.missingTtl(), true));
+  }
+
+  /**
+   * Returns the leased keys whose holder changed after the point, as far as a repository has later
+   * revisions. It then reads both states. Warns and returns empty if either cannot be read.
+   */
+  public Optional<HolderChanges> holderChanges() throws IOException, InterruptedException {
+    try (OpenedSource opened = open(Optional.empty());
+        LeaseRepairStream state = opened.withLeases(leaseRules)) {
+      Optional<LaterLog> later = opened.laterLog();
+      if (later.isEmpty()) {
+        return Optional.of(HolderChanges.NONE);
+      }
+      while (!(state.next() instanceof End)) {
+        // The stream collects the leased keys.
+      }
+      return later.get().holderChanges(state, RevisionStream.FOREVER);
+    } catch (LodestoneException e) {
+      // The rest of a plan needs neither the keyset nor intact contents.
+      listener.warning("cannot check which leased keys changed their holder: " + e.getMessage());
+      return Optional.empty();
+    }
   }
 
   /** Restores everything, as the data of a new cluster or as a snapshot file. */
@@ -167,7 +213,7 @@ public final class Restore {
   public RevisionStream openForNewCluster() throws IOException, InterruptedException {
     OpenedSource opened = open(Optional.empty());
     opened.recordRestore();
-    return opened;
+    return opened.withLeases(leaseRules);
   }
 
   /** Returns the source and the point as the caller named them: "last.db at revision 7". */
@@ -187,11 +233,15 @@ public final class Restore {
   }
 
   Restore withSource(RestoreSource other) {
-    return new Restore(other, point, listener);
+    return new Restore(other, point, listener, leaseRules);
   }
 
   RestoreSource source() {
     return source;
+  }
+
+  LeaseRules leaseRules() {
+    return leaseRules;
   }
 
   RestoreListener listener() {

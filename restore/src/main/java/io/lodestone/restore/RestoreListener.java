@@ -1,6 +1,7 @@
 package io.lodestone.restore;
 
 import io.lodestone.restore.keys.KeyDifference;
+import io.lodestone.revisions.leases.HolderChanges;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.LoggerFactory;
@@ -36,6 +37,17 @@ public interface RestoreListener {
 
   /** Reports how much of a repository has been read. The total is an estimate. */
   default void bytesRead(long bytes, long totalBytes) {}
+
+  /**
+   * Returns whether to call {@link #holdersCompared}, which costs reading the backup after the
+   * point.
+   */
+  default boolean wantsHolderChanges() {
+    return false;
+  }
+
+  /** Reports the leased keys whose holder changed after the point of a finished restore, if any. */
+  default void holdersCompared(HolderChanges changes) {}
 
   /** Reports how many selected keys have been compared with the cluster, beginning with 0. */
   default void keysCompared(long keys) {}

@@ -28,6 +28,7 @@ import io.lodestone.inspect.InspectionFinding.Verdict;
 import io.lodestone.inspect.InspectionRun;
 import io.lodestone.inspect.InspectionRunner;
 import io.lodestone.inspect.KeyspaceInspection;
+import io.lodestone.inspect.LeaseInspection;
 import io.lodestone.inspect.LiveKeyspaceInspection;
 import io.lodestone.inspect.LiveWriteInspection;
 import io.lodestone.inspect.ProxyTrafficInspection;
@@ -71,7 +72,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Checks a cluster for problems, and with --repository its backups too. Changes nothing.",
-      "Inspects health, alarms, consistency, backup, requests and keys. Exits with 3"
+      "Inspects health, alarms, consistency, leases, backup, requests and keys. Exits with 3"
           + " if there is a problem, and with 0 if there are",
       "only warnings."
     },
@@ -82,7 +83,8 @@ import picocli.CommandLine.Spec;
       "  lodestone inspect backup requests --endpoints 10.0.0.1:2379 --repository s3://backups/prod"
     })
 public final class InspectCommand implements Callable<Integer> {
-  private static final List<String> OF_CLUSTERS = List.of("health", "alarms", "consistency");
+  private static final List<String> OF_CLUSTERS =
+      List.of("health", "alarms", "consistency", "leases");
 
   private static final List<String> OF_BACKUPS = List.of("backup", "requests", "keys");
   private static final List<String> LIVE_OPTIONS =
@@ -91,7 +93,7 @@ public final class InspectCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "WHAT",
       description =
-          "any of health, alarms, consistency, backup, requests, keys. The last three read"
+          "any of health, alarms, consistency, leases, backup, requests, keys. The last three read"
               + " --repository; without one, requests and keys read the cluster, but only if you"
               + " name them. Default: all, except that members with more than 256 MiB in use are"
               + " not compared, since hashing blocks their writes")
@@ -148,7 +150,7 @@ public final class InspectCommand implements Callable<Integer> {
       paramLabel = "TIME",
       defaultValue = "30s",
       description =
-          "how long the 'keys' inspection may scan the cluster; it reports an incomplete"
+          "how long the 'keys' or 'leases' inspection may scan the cluster; it reports an incomplete"
               + " scan; default: 30s")
   private Duration scanTime = Duration.ofSeconds(30);
 
@@ -164,7 +166,7 @@ public final class InspectCommand implements Callable<Integer> {
   @Option(
       names = "--prefix",
       paramLabel = "P",
-      description = "limit the 'keys' and 'requests' inspections to keys with prefix P")
+      description = "limit the 'leases', 'keys' and 'requests' inspections to keys with prefix P")
   private Optional<ByteString> prefix = Optional.empty();
 
   @Mixin private final OutputOption output = new OutputOption();
@@ -190,10 +192,13 @@ public final class InspectCommand implements Callable<Integer> {
               wanted.contains("consistency")
                   ? Long.MAX_VALUE
                   : SourceHashPolicy.DEFAULT.maxBytes()));
+      KeyRange range = prefix.map(KeyRange::prefix).orElse(KeyRange.all());
+      runIfWanted(
+          findings, new LeaseInspection(connection, range, scanTime, wanted.contains("leases")));
       if (repository.isPresent()) {
         addBackups(findings, connection, work.path());
       } else if (!wanted.isEmpty()) {
-        KeyRange range = prefix.map(KeyRange::prefix).orElse(KeyRange.all());
+
         if (wanted.contains("requests")) {
           findings.run(requests(options, connection, range));
         }
@@ -260,7 +265,9 @@ public final class InspectCommand implements Callable<Integer> {
                 + String.join(", ", OF_BACKUPS));
       }
     }
-    boolean live = repository.isEmpty() && !Collections.disjoint(wanted, OF_BACKUPS);
+    boolean live =
+        wanted.contains("leases")
+            || (repository.isEmpty() && !Collections.disjoint(wanted, OF_BACKUPS));
     return LIVE_OPTIONS.stream()
         .filter(option -> !live && command.commandLine().getParseResult().hasMatchedOption(option))
         .findFirst()

@@ -19,6 +19,7 @@ import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreResult;
 import io.lodestone.restore.TransferReport;
 import io.lodestone.restore.remedy.RecoveryRemedy;
+import io.lodestone.revisions.leases.HolderChanges;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Instant;
@@ -81,6 +82,8 @@ public final class RestoreCommand implements Callable<Integer> {
   @Mixin private final KeysetOption keyset = new KeysetOption();
   @Mixin private final OutputOption output = new OutputOption();
 
+  private HolderChanges holderChanges = HolderChanges.NONE;
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     Optional<String> misuse = source.misuse().or(target::misuse);
@@ -105,6 +108,7 @@ public final class RestoreCommand implements Callable<Integer> {
           : e;
     }
     output.print(describe(result));
+    LeaseHolderReport.warn(holderChanges, command.commandLine().getErr());
     showNextSteps(result);
     return ExitCodes.DONE;
   }
@@ -139,6 +143,16 @@ public final class RestoreCommand implements Callable<Integer> {
       } else {
         beginBar("restored", " rows", 1);
       }
+    }
+
+    @Override
+    public boolean wantsHolderChanges() {
+      return true;
+    }
+
+    @Override
+    public void holdersCompared(HolderChanges changes) {
+      holderChanges = changes;
     }
 
     @Override

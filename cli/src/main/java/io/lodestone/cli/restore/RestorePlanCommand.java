@@ -6,6 +6,7 @@ import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.repository.DrillProof;
 import io.lodestone.repository.RestorePlan;
+import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestorePreview;
 import java.io.IOException;
 import java.util.Optional;
@@ -26,7 +27,7 @@ import picocli.CommandLine.Spec;
       "Shows what a restore will read, and how long that may take.",
       "Lists the base, the changes after it, and the number and size of objects. The"
           + " estimate is based on the last drill.",
-      "Reads only object names and a few headers."
+      "For an earlier point, it also reads the backup to list the leased keys whose holder changed since."
     },
     footerHeading = "%nExample:%n",
     footer =
@@ -40,15 +41,23 @@ public final class RestorePlanCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     try (RestoreDisplay display = new RestoreDisplay(command)) {
-      RestorePreview.Backup backup =
-          point.toRestore().reportingTo(display).plan().backup().orElseThrow();
+      Restore restore = point.toRestore().reportingTo(display);
+      RestorePreview.Backup backup = restore.plan().backup().orElseThrow();
       if (!backup.intact()) {
         display.warning(
             "this point depends on a damaged object; a restore will try to work around it,"
                 + " and may fail. The backup "
                 + backup.verdict().summary());
       }
-      output.print(report(backup.reads(), backup.lastProof()).fact("intact", backup.intact()));
+      Report report = report(backup.reads(), backup.lastProof()).fact("intact", backup.intact());
+      restore
+          .holderChanges()
+          .ifPresent(
+              changes -> {
+                LeaseHolderReport.addTo(report, changes);
+                LeaseHolderReport.warn(changes, command.commandLine().getErr());
+              });
+      output.print(report);
       return ExitCodes.DONE;
     }
   }

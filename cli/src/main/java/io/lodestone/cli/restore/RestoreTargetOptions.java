@@ -11,9 +11,11 @@ import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreTarget;
 import io.lodestone.restore.RevisionBump;
 import io.lodestone.revisions.LeasePolicy;
+import io.lodestone.revisions.leases.LeaseRules;
 import io.lodestone.server.DataDirectorySink;
 import io.lodestone.settings.Numbers;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -107,6 +109,16 @@ public final class RestoreTargetOptions {
               + " also from earlier restores")
   private RevisionBump bump = RevisionBump.NONE;
 
+  @Option(names = "--drop-leased-keys", description = LeaseHolderReport.DROP_HELP)
+  private boolean dropLeasedKeys;
+
+  @Option(
+      names = "--missing-lease-ttl",
+      paramLabel = "DURATION",
+      description =
+          "the TTL of a lease that a key needs and that the source never recorded; default: 60s")
+  private Duration missingLeaseTtl = LeaseRules.DEFAULT.missingTtl();
+
   RevisionBump bump() {
     return bump;
   }
@@ -149,7 +161,12 @@ public final class RestoreTargetOptions {
 
   /** Completes a restore with this target. There must be no {@link #misuse}. */
   FullRestore applyTo(Restore restore) {
-    return restore.into(target()).withLeases(leaseTtl).withBump(bump).resumable();
+    return (dropLeasedKeys ? restore.withoutLeasedKeys() : restore)
+        .withMissingLeaseTtl(missingLeaseTtl)
+        .into(target())
+        .withLeases(leaseTtl)
+        .withBump(bump)
+        .resumable();
   }
 
   private RestoreTarget target() {

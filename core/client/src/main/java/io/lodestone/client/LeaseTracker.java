@@ -23,11 +23,13 @@ import java.util.Set;
  * Finds out how the leases of a cluster have changed since the last poll. Compares the leases that
  * the stream has reported with those that the cluster has now. A poll costs one request, and one
  * more for each lease that is new or whose remaining TTL is old, but at most {@value
- * #CALLS_PER_POLL} of these. The other leases follow with the next poll. Confined to the polling
+ * #CALLS_PER_POLL} of these. New leases may exceed that number for a second, since their keys are
+ * in the stream already. The other leases follow with the next poll. Confined to the polling
  * thread.
  */
 final class LeaseTracker {
   private static final int CALLS_PER_POLL = 200;
+  private static final Duration NEW_LEASES_BUDGET = Duration.ofSeconds(1);
 
   private final EtcdConnection connection;
   private final long refreshNanos;
@@ -59,7 +61,13 @@ final class LeaseTracker {
     Set<LeaseId> live = live(member);
     dropRemoved(live, changes);
     live.removeAll(reported.keySet());
-    live.stream().limit(callsLeft).forEach(lease -> ask(lease).ifPresent(changes::add));
+    long deadline = System.nanoTime() + NEW_LEASES_BUDGET.toNanos();
+    for (LeaseId lease : live) {
+      if (callsLeft <= 0 && System.nanoTime() - deadline > 0) {
+        break;
+      }
+      ask(lease).ifPresent(changes::add);
+    }
     stale().forEach(lease -> ask(lease).ifPresent(changes::add));
     return changes;
   }
@@ -87,7 +95,7 @@ final class LeaseTracker {
     long limit = System.nanoTime() - refreshNanos;
     return reported.entrySet().stream()
         .takeWhile(lease -> lease.getValue() - limit <= 0)
-        .limit(callsLeft)
+        .limit(Math.max(0, callsLeft))
         .map(Map.Entry::getKey)
         .toList();
   }

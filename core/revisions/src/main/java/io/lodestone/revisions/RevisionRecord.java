@@ -20,6 +20,8 @@ public record RevisionRecord(Revision revision, boolean tombstone, ByteString va
     implements StreamItem {
   private static final int KEY_TAG =
       (KeyValue.KEY_FIELD_NUMBER << 3) | WireFormat.WIRETYPE_LENGTH_DELIMITED;
+  private static final int LEASE_TAG =
+      (KeyValue.LEASE_FIELD_NUMBER << 3) | WireFormat.WIRETYPE_VARINT;
   private static final byte SEPARATOR = '_';
   private static final byte TOMBSTONE_MARK = 't';
 
@@ -89,6 +91,22 @@ public record RevisionRecord(Revision revision, boolean tombstone, ByteString va
       CodedInputStream in = value.newCodedInput();
       in.enableAliasing(true);
       return in.readTag() == KEY_TAG ? in.readBytes() : ByteString.EMPTY;
+    } catch (IOException e) {
+      throw corruptValue(e);
+    }
+  }
+
+  /** The id of the key's lease; 0 if it has none. Does not copy the value. */
+  public long lease() {
+    try {
+      CodedInputStream in = value.newCodedInput();
+      for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+        if (tag == LEASE_TAG) {
+          return in.readInt64();
+        }
+        in.skipField(tag);
+      }
+      return 0;
     } catch (IOException e) {
       throw corruptValue(e);
     }

@@ -1,6 +1,7 @@
 package io.lodestone.mvcc.apply;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.LeaseId;
 import io.lodestone.api.etcdserverpb.AlarmMember;
 import io.lodestone.api.etcdserverpb.AlarmRequest;
 import io.lodestone.api.etcdserverpb.AlarmRequest.AlarmAction;
@@ -11,7 +12,10 @@ import io.lodestone.mvcc.keyspace.LeaseKeys;
 import io.lodestone.mvcc.keyspace.RowKeys;
 import io.lodestone.mvcc.members.MemberChange;
 import io.lodestone.mvcc.rocks.ColumnFamily;
+import io.lodestone.revisions.leases.LeaseRules;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.slf4j.LoggerFactory;
 
 /**
  * Turns the copy of another cluster into the state of a new one, as one log entry of term 1. A copy
@@ -30,12 +34,14 @@ public final class PromotionApplier {
   }
 
   /**
-   * Drops the alarms and members of the source, and gives each lease its granted TTL.
+   * Drops the alarms and members of the source, and gives each lease its granted TTL. Creates the
+   * leases that keys need and that the copy had not yet heard of.
    *
    * @param revision where the store continues. If that is above the copy's revision, the history
    *     below it is compacted
    */
   public void apply(long revision) {
+    createMissingLeases();
     state.alarms().raised().forEach(this::disarm);
     for (Member member : state.members().all()) {
       state.members().apply(new MemberChange.Removed(member.getID()), batch::put);
@@ -48,6 +54,19 @@ public final class PromotionApplier {
     }
     AppliedState applied = batch.appliedState();
     batch.advanceTo(applied.applied(applied.appliedIndex() + 1, FIRST_TERM));
+  }
+
+  private void createMissingLeases() {
+    long ttlSeconds = LeaseRules.DEFAULT.missingTtl().toSeconds();
+    List<LeaseId> missing = LeaseKeys.missingLeases(batch.settled());
+    missing.forEach(id -> restart(Lease.newBuilder().setID(id.value()).setTTL(ttlSeconds).build()));
+    if (!missing.isEmpty()) {
+      LoggerFactory.getLogger(PromotionApplier.class)
+          .atWarn()
+          .addKeyValue("leases", missing.size())
+          .addKeyValue("ttl-seconds", ttlSeconds)
+          .log("created leases for keys whose lease the copy had not received");
+    }
   }
 
   private void disarm(AlarmMember alarm) {

@@ -2,6 +2,7 @@ package io.lodestone.mvcc.keyspace;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.lodestone.api.LeaseId;
 import io.lodestone.mvcc.rocks.ColumnFamily;
 import io.lodestone.mvcc.rocks.Cursor;
 import io.lodestone.mvcc.rocks.Rows;
@@ -39,6 +40,22 @@ public final class LeaseKeys {
    */
   public static Iterable<ByteString> attached(Rows rows, long lease) {
     return () -> new Attached(rows, lease);
+  }
+
+  /** The leases that keys are attached to, and that the store does not have. */
+  public static List<LeaseId> missingLeases(Rows rows) {
+    List<LeaseId> missing = new ArrayList<>();
+    long previous = 0;
+    try (Cursor cursor = rows.from(ColumnFamily.LEASE_KEYS, ByteString.EMPTY)) {
+      while (cursor.next()) {
+        long lease = cursor.key().asReadOnlyByteBuffer().getLong();
+        if (lease != previous && rows.get(ColumnFamily.LEASE, id(lease)).isEmpty()) {
+          missing.add(new LeaseId(lease));
+        }
+        previous = lease;
+      }
+    }
+    return missing;
   }
 
   /** The first {@code limit} keys attached to a lease, from {@code from} on. */

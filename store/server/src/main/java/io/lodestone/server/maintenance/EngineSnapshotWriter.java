@@ -1,9 +1,11 @@
 package io.lodestone.server.maintenance;
 
+import io.lodestone.api.LeaseId;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.etcdfile.db.SnapshotFileSink;
 import io.lodestone.mvcc.Engine;
 import io.lodestone.mvcc.EngineView;
+import io.lodestone.mvcc.keyspace.LeaseKeys;
 import io.lodestone.mvcc.stream.BaseStream;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StoreImportOptions;
@@ -14,6 +16,7 @@ import io.lodestone.revisions.StreamItem.End;
 import io.lodestone.revisions.StreamItem.MemberState;
 import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.revisions.StreamOrigin;
+import io.lodestone.revisions.leases.LeaseRules;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -49,6 +52,7 @@ public final class EngineSnapshotWriter implements SnapshotWriter {
         sink.accept(item);
         if (item instanceof Compaction) {
           writeMembers(sink);
+          writeMissingLeases(view, sink);
         }
       }
       return sink.commit();
@@ -82,6 +86,14 @@ public final class EngineSnapshotWriter implements SnapshotWriter {
   private void writeMembers(SnapshotFileSink sink) throws IOException {
     for (Member member : members.get()) {
       sink.accept(new MemberState(member));
+    }
+  }
+
+  /** A replica can have a key before its lease. A cluster restored from this file needs both. */
+  private static void writeMissingLeases(EngineView view, SnapshotFileSink sink)
+      throws IOException {
+    for (LeaseId id : LeaseKeys.missingLeases(view.stored())) {
+      sink.accept(LeaseRules.DEFAULT.substituteFor(id));
     }
   }
 }
