@@ -1,6 +1,7 @@
 package io.lodestone.repository;
 
 import java.time.Instant;
+import java.util.Optional;
 import java.util.OptionalDouble;
 
 /**
@@ -15,6 +16,7 @@ import java.util.OptionalDouble;
  *     backed up or during the drill
  * @param bytes the number of stored bytes that were read
  * @param seconds how long that took
+ * @param etcdVersion the stock etcd that served the restored data; empty if the drill ran none
  */
 public record DrillProof(
     long revision,
@@ -24,11 +26,34 @@ public record DrillProof(
     String host,
     boolean source,
     long bytes,
-    double seconds) {
+    double seconds,
+    Optional<String> etcdVersion) {
   /** A small drill measures mostly fixed costs. Its rate is blended with this much at this rate. */
   private static final double ASSUMED_BYTES = 64 << 20;
 
   private static final double ASSUMED_BYTES_PER_SECOND = 32 << 20;
+
+  /** The proof of a drill without stock etcd. */
+  public DrillProof(
+      long revision,
+      long compactRevision,
+      long hashKv,
+      Instant provedAt,
+      String host,
+      boolean source,
+      long bytes,
+      double seconds) {
+    this(
+        revision,
+        compactRevision,
+        hashKv,
+        provedAt,
+        host,
+        source,
+        bytes,
+        seconds,
+        Optional.empty());
+  }
 
   /**
    * How long restoring {@code more} stored bytes may take, to a tenth of a second; empty if that is

@@ -14,7 +14,6 @@ import io.lodestone.repository.RestorePlan;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.keys.Keysets;
 import io.lodestone.repository.lineage.ClusterStart;
-import io.lodestone.repository.notes.MemberList;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
@@ -183,14 +182,7 @@ public final class BackupRepository extends RestoreSource {
     try (Repository repository = open(openStore(), listener::warning)) {
       RepositorySource newest = repository.source(resolve(repository, point).lineage());
       try (RevisionStream base = atPoint(() -> newest.openAtBase(Reason.INITIAL))) {
-        return RecordedMembers.read(
-            base,
-            repository
-                .source(newest.lineage())
-                .notes()
-                .newest(MemberList.SERIES, MemberList.class, 1)
-                .stream()
-                .findFirst());
+        return RecordedMembers.read(base, RecordedMembers.lastReported(newest));
       }
     } catch (NotARepositoryException e) {
       return asSnapshot().members(point, listener);

@@ -1,6 +1,7 @@
 package io.lodestone.restore;
 
 import io.lodestone.etcdfile.member.MemberSpec;
+import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.notes.MemberList;
 import io.lodestone.restore.remedy.RestoreRemedy;
 import io.lodestone.revisions.RevisionStream;
@@ -43,7 +44,7 @@ public record RecordedMembers(List<MemberList.Entry> members, boolean reliable) 
    * @param live the last list that an agent recorded; it counts unless a later base has other
    *     members
    */
-  static RecordedMembers read(RevisionStream base, Optional<MemberList> live)
+  public static RecordedMembers read(RevisionStream base, Optional<MemberList> live)
       throws IOException, InterruptedException {
     List<MemberList.Entry> rows = new ArrayList<>();
     Instant capturedAt = Instant.MIN;
@@ -68,6 +69,11 @@ public record RecordedMembers(List<MemberList.Entry> members, boolean reliable) 
             && (!live.get().at().isBefore(capturedAt) || ofBase.hasSameIds(live.get().members()))
         ? new RecordedMembers(live.get().members(), true)
         : ofBase;
+  }
+
+  /** Returns the last list that the running cluster gave the agent of this lineage. */
+  public static Optional<MemberList> lastReported(RepositorySource lineage) throws IOException {
+    return lineage.notes().newest(MemberList.SERIES, MemberList.class, 1).stream().findFirst();
   }
 
   /** Returns whether another list has the same members, whatever their names and roles. */

@@ -10,6 +10,7 @@ import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
+import io.lodestone.restore.InitialCluster;
 import io.lodestone.restore.drill.DrillReport;
 import io.lodestone.restore.drill.DrillReport.CapturedHash;
 import io.lodestone.restore.drill.DrillReport.SourceAnswer;
@@ -36,11 +37,13 @@ import picocli.CommandLine.Option;
           + " key by key, and checked against the last",
       "HashKV recorded from the source up to that point. With --compare-source, they"
           + " are also checked against the running source.",
+      "Also checks leases, members and revisions.",
       "Records the result in the repository. Exits with 3 if anything differs or is" + " damaged."
     },
     footerHeading = "%nExamples:%n",
     footer = {
       "  lodestone restore drill --repository s3://backups/prod",
+      "  lodestone restore drill --repository s3://backups/prod --etcd-binary /usr/bin/etcd",
       "  lodestone restore drill --repository s3://backups/prod --compare-source --endpoints 10.0.0.1:2379"
     })
 public final class RestoreDrillCommand implements Callable<Integer> {
@@ -61,6 +64,13 @@ public final class RestoreDrillCommand implements Callable<Integer> {
               + " blocks writes while it hashes")
   private boolean compareSource;
 
+  @Option(
+      names = "--etcd-binary",
+      paramLabel = "FILE",
+      description =
+          "also start this etcd on the result, isolated from your cluster, and read, write and watch")
+  private Optional<Path> etcdBinary = Optional.empty();
+
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
   @Mixin private final OutputOption output = new OutputOption();
 
@@ -74,16 +84,18 @@ public final class RestoreDrillCommand implements Callable<Integer> {
     try (Repository repository = point.openRepository();
         ProgressDisplay progress = ProgressDisplay.of("restored", " rows", 1)) {
       RepositorySource source = point.toCheck(repository);
-      RepositoryDrill drill = new RepositoryDrill(repository, parent, liveCluster, progress::at);
+      RepositoryDrill drill =
+          new RepositoryDrill(repository, parent, liveCluster, progress::at).withEtcd(etcdBinary);
       Outcome outcome = drill.run(source);
-      output.print(describe(source, outcome.report(), outcome.bytes()));
+      output.print(describe(source, outcome));
       return outcome.report().proved() ? ExitCodes.DONE : ExitCodes.DAMAGE;
     } finally {
       liveCluster.ifPresent(EtcdConnection::close);
     }
   }
 
-  private static Report describe(RepositorySource source, DrillReport drill, long bytes) {
+  private static Report describe(RepositorySource source, Outcome outcome) {
+    DrillReport drill = outcome.report();
     Report report =
         new Report()
             .fact("proved", drill.proved())
@@ -98,10 +110,18 @@ public final class RestoreDrillCommand implements Callable<Integer> {
             .fact(
                 "capturedRevision", drill.captured().map(told -> told.hash().revision()).orElse(0L))
             .fact("source", drill.source().map(RestoreDrillCommand::spoken).orElse("not asked"))
+            .fact("stockEtcd", drill.etcdVersion().orElse("not run"))
+            .fact(
+                "members",
+                outcome.voters().isEmpty()
+                    ? "unknown; a restore needs --initial-cluster"
+                    : InitialCluster.format(outcome.voters()))
             .fact("rows", drill.transfer().records())
-            .fact("bytes", new Report.Size(bytes))
+            .fact("bytes", new Report.Size(outcome.bytes()))
             .fact("seconds", drill.transfer().elapsed().toMillis() / 1000.0)
-            .list("differingKeys");
+            .list("differingKeys")
+            .list("violations");
+    drill.violations().forEach(violation -> report.row("violations", "violation", violation));
     for (ByteString key : drill.differing()) {
       report.row("differingKeys", "key", key);
     }

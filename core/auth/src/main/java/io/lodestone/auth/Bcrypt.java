@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
  * Hashes and checks passwords as etcd does, with bcrypt in the format {@code $2a$}. Takes tens of
  * milliseconds. Thread-safe.
  */
-final class Bcrypt {
+public final class Bcrypt {
   private static final int MIN_COST = 4;
   private static final int MAX_COST = 31;
   private static final int DEFAULT_COST = 10;
@@ -22,12 +22,12 @@ final class Bcrypt {
   /**
    * @param cost 4 to 31; any other means etcd's default of 10
    */
-  Bcrypt(int cost) {
+  public Bcrypt(int cost) {
     this.cost = cost < MIN_COST || cost > MAX_COST ? DEFAULT_COST : cost;
   }
 
   /** Hashes a password; fails with PASSWORD_TOO_LONG above 72 bytes. */
-  ByteString hash(String password) {
+  public ByteString hash(String password) {
     byte[] bytes = password.getBytes(StandardCharsets.UTF_8);
     if (bytes.length > MAX_PASSWORD_BYTES) {
       throw new StoreException(ErrorCode.PASSWORD_TOO_LONG);

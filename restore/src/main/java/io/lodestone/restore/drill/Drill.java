@@ -46,7 +46,8 @@ import java.util.function.LongConsumer;
  * Tests whether a stream of revisions can be restored. Restores it twice: into a temporary store,
  * and into a temporary data directory of an etcd member. Compares the two with each other and with
  * the stream. If the source has reported a hash when the revision was backed up, or if the source
- * is still running, compares them with the source as well. Used once.
+ * is still running, compares them with the source as well. Checks the {@link Invariants}, and can
+ * have stock etcd run on the result. Used once.
  */
 public final class Drill {
   private static final int MOST_KEYS = 20;
@@ -64,6 +65,7 @@ public final class Drill {
   private final Optional<SourceHash> captured;
   private final Optional<EtcdConnection> source;
   private final LongConsumer progress;
+  private Optional<EtcdWitness> witness = Optional.empty();
 
   /**
    * @param directory an empty directory with free space for two copies; the caller deletes its
@@ -84,6 +86,11 @@ public final class Drill {
     this.progress = progress;
   }
 
+  /** Also starts this etcd program on the result. Fails with a hint if it is none. */
+  public void useEtcd(Path program) throws IOException, InterruptedException {
+    witness = Optional.of(new EtcdWitness(program));
+  }
+
   /** Reads {@code stream} to its end; the caller closes it. */
   public DrillReport run(RevisionStream stream) throws IOException, InterruptedException {
     Path store = directory.resolve("store");
@@ -96,19 +103,28 @@ public final class Drill {
         MemberDirectorySink second =
             new MemberDirectorySink(cluster, Map.of(MEMBER, member), StoreImportOptions.EXACT)) {
       transfer =
-          new StreamTransfer(progress).run(stream, told.countingInto(new TeeSink(first, second)));
+          new StreamTransfer(progress)
+              .run(
+                  witness.map(etcd -> etcd.addLogin(stream)).orElse(stream),
+                  told.countingInto(new TeeSink(first, second)));
     }
-    return compare(transfer, store, member.resolve("member").resolve("snap").resolve("db"), told);
+    try (Engine engine = Engine.open(store, SCRATCH);
+        EngineView view = engine.view()) {
+      DrillReport report =
+          compare(transfer, view, member.resolve("member").resolve("snap").resolve("db"), told)
+              .withViolations(Invariants.ofLeases(view));
+      return witness.isPresent()
+          ? report.withViolations(witness.get().examine(MEMBER, member, view))
+          : report;
+    }
   }
 
   private DrillReport compare(
-      TransferReport transfer, Path store, Path database, NonKeyStateSummary told)
+      TransferReport transfer, EngineView view, Path database, NonKeyStateSummary told)
       throws IOException, InterruptedException {
     long revision = transfer.revision();
     long compacted = transfer.compactRevision();
-    try (Engine engine = Engine.open(store, SCRATCH);
-        EngineView view = engine.view();
-        EtcdDatabase member = EtcdDatabase.open(database)) {
+    try (EtcdDatabase member = EtcdDatabase.open(database)) {
       HashKv hash = HashKv.of(view.rows(), compacted, revision);
       HashKv memberHash = HashKv.of(member.rows(), compacted, revision);
       List<ByteString> differing =
@@ -122,7 +138,9 @@ public final class Drill {
           differing,
           sideStateOf(database).isEqualTo(told),
           captured.isPresent() ? Optional.of(compare(captured.get(), member)) : Optional.empty(),
-          answer);
+          answer,
+          Invariants.ofRevisions(member.rows(), revision),
+          witness.map(EtcdWitness::version));
     }
   }
 
@@ -135,7 +153,7 @@ public final class Drill {
    * Requests the source's hash. If the source has compacted further since, both hashes are computed
    * as after its last compaction.
    */
-  private static SourceAnswer ask(EtcdConnection source, EngineView view, long revision)
+  static SourceAnswer ask(EtcdConnection source, EngineView view, long revision)
       throws IOException {
     try {
       HashKVResponse answer = source.hashKv(source.endpoints().get(0), revision);

@@ -6,6 +6,7 @@ import io.lodestone.restore.TransferReport;
 import io.lodestone.revisions.digest.HashKv;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The result of a {@link Drill}, which restores a stream for a test.
@@ -20,6 +21,9 @@ import java.util.Optional;
  *     was backed up. Empty if there is none, or if it cannot be compared because the source was
  *     less compacted then than the backup is
  * @param source the running source's response for the same revision; empty if it was not asked
+ * @param violations the broken rules of leases, members and revisions, and what stock etcd found
+ *     wrong
+ * @param etcdVersion the stock etcd that ran on the result, if any
  */
 public record DrillReport(
     TransferReport transfer,
@@ -28,9 +32,46 @@ public record DrillReport(
     List<ByteString> differing,
     boolean sideStateEqual,
     Optional<CapturedHash> captured,
-    Optional<SourceAnswer> source) {
+    Optional<SourceAnswer> source,
+    List<String> violations,
+    Optional<String> etcdVersion) {
   public DrillReport {
     differing = List.copyOf(differing);
+    violations = List.copyOf(violations);
+  }
+
+  /** A report without violations, of a drill without stock etcd. */
+  public DrillReport(
+      TransferReport transfer,
+      HashKv hash,
+      HashKv memberHash,
+      List<ByteString> differing,
+      boolean sideStateEqual,
+      Optional<CapturedHash> captured,
+      Optional<SourceAnswer> source) {
+    this(
+        transfer,
+        hash,
+        memberHash,
+        differing,
+        sideStateEqual,
+        captured,
+        source,
+        List.of(),
+        Optional.empty());
+  }
+
+  DrillReport withViolations(List<String> more) {
+    return new DrillReport(
+        transfer,
+        hash,
+        memberHash,
+        differing,
+        sideStateEqual,
+        captured,
+        source,
+        Stream.concat(violations.stream(), more.stream()).toList(),
+        etcdVersion);
   }
 
   /**
@@ -60,11 +101,12 @@ public record DrillReport(
         || source.filter(SourceAnswer::agrees).isPresent();
   }
 
-  /** Whether nothing that was compared differs. */
+  /** Whether nothing that was compared differs, and no rule is broken. */
   public boolean proved() {
     return hash.equals(memberHash)
         && differing.isEmpty()
         && sideStateEqual
+        && violations.isEmpty()
         && captured.map(CapturedHash::agrees).orElse(true)
         && source.map(answer -> answer.hash().isEmpty() || answer.agrees()).orElse(true);
   }

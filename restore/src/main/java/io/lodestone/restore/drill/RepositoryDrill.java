@@ -1,7 +1,9 @@
 package io.lodestone.restore.drill;
 
+import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.DrillProof;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LogTail;
@@ -11,14 +13,22 @@ import io.lodestone.repository.RestorePlan;
 import io.lodestone.repository.SourceHash;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.format.ThisHost;
+import io.lodestone.repository.notes.MemberChecks;
+import io.lodestone.repository.notes.MemberList;
+import io.lodestone.restore.RecordedMembers;
 import io.lodestone.revisions.PrefetchedStream;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.revisions.files.ScratchDirectory;
+import io.lodestone.revisions.leases.LeaseLookup;
+import io.lodestone.revisions.leases.LeaseRepairStream;
+import io.lodestone.revisions.leases.LeaseRules;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.LongConsumer;
 
 /**
@@ -33,13 +43,23 @@ public final class RepositoryDrill {
   private final Path parent;
   private final Optional<EtcdConnection> liveCluster;
   private final LongConsumer progress;
+  private final Optional<Path> etcd;
 
   /**
    * The result of a drill.
    *
    * @param bytes the number of bytes read, as stored
+   * @param voters the members that a restore would write; empty if the user has to list them
    */
-  public record Outcome(DrillReport report, long bytes) {}
+  public record Outcome(DrillReport report, long bytes, List<MemberSpec> voters) {
+    public Outcome {
+      voters = List.copyOf(voters);
+    }
+
+    public Outcome(DrillReport report, long bytes) {
+      this(report, bytes, List.of());
+    }
+  }
 
   /**
    * @param parent where both copies are made; created if it does not exist
@@ -51,10 +71,25 @@ public final class RepositoryDrill {
       Path parent,
       Optional<EtcdConnection> liveCluster,
       LongConsumer progress) {
+    this(repository, parent, liveCluster, progress, Optional.empty());
+  }
+
+  private RepositoryDrill(
+      Repository repository,
+      Path parent,
+      Optional<EtcdConnection> liveCluster,
+      LongConsumer progress,
+      Optional<Path> etcd) {
+    this.etcd = etcd;
     this.repository = repository;
     this.parent = parent;
     this.liveCluster = liveCluster;
     this.progress = progress;
+  }
+
+  /** Returns a drill that also starts this etcd program on the result, if one is given. */
+  public RepositoryDrill withEtcd(Optional<Path> program) {
+    return new RepositoryDrill(repository, parent, liveCluster, progress, program);
   }
 
   /** Restores the newest point of a lineage. */
@@ -83,18 +118,73 @@ public final class RepositoryDrill {
 
   private Outcome drill(RepositorySource source) throws IOException, InterruptedException {
     RestorePlan plan = source.plan();
+    requireMajority(source.lineage(), plan.revision());
+    Optional<MemberList> reported = RecordedMembers.lastReported(source);
+    RecordedMembers members;
+    try (RevisionStream base =
+        source.at(plan.revision()).readingAhead(0).openAtBase(Reason.INITIAL)) {
+      members = RecordedMembers.read(base, reported);
+    }
     Optional<SourceHash> captured = repository.newestSourceHash(plan);
     try (ScratchDirectory work = ScratchDirectory.create(parent, "drill");
         RevisionStream stream =
-            PrefetchedStream.of(source.at(plan.revision()).openAtBase(Reason.INITIAL))) {
-      DrillReport report = new Drill(work.path(), captured, liveCluster, progress).run(stream);
+            new LeaseRepairStream(
+                PrefetchedStream.of(source.at(plan.revision()).openAtBase(Reason.INITIAL)),
+                LeaseRules.DEFAULT,
+                LeaseLookup.NONE,
+                work.path(),
+                createdLeases -> {})) {
+      Drill drill = new Drill(work.path(), captured, liveCluster, progress);
+      if (etcd.isPresent()) {
+        drill.useEtcd(etcd.get());
+      }
+      DrillReport report =
+          drill
+              .run(stream)
+              .withViolations(checkBump(source, plan))
+              .withViolations(
+                  source.until().isPresent() ? List.of() : checkMembers(members, reported));
       if (report.proved()) {
         repository.prove(
             source.lineage(), proof(report, plan.bytes()), report.transfer().completeAt());
       } else {
-        fail(source, plan.revision(), "what was restored is not what was backed up");
+        fail(
+            source,
+            plan.revision(),
+            report.violations().stream()
+                .findFirst()
+                .orElse("what was restored is not what was backed up"));
       }
-      return new Outcome(report, plan.bytes());
+      return new Outcome(
+          report, plan.bytes(), members.reliable() ? members.namedVoters() : List.of());
+    }
+  }
+
+  private List<String> checkBump(RepositorySource source, RestorePlan plan) throws IOException {
+    return Invariants.ofBump(
+        source.usedRevisions().highest(),
+        liveCluster.map(EtcdConnection::revision).orElse(plan.revision()));
+  }
+
+  /** A restore refuses to guess uncertain members, so only certain ones can be wrong. */
+  private List<String> checkMembers(RecordedMembers restored, Optional<MemberList> reported) {
+    if (!restored.reliable() || restored.members().isEmpty()) {
+      return List.of();
+    }
+    return liveCluster
+        .map(cluster -> cluster.memberList().stream().map(MemberList.Entry::of).toList())
+        .or(() -> reported.map(MemberList::members).filter(restored::hasSameIds))
+        .map(actual -> Invariants.ofMembers(restored.namedVoters(), actual))
+        .orElse(List.of());
+  }
+
+  private void requireMajority(Lineage lineage, long revision) throws IOException {
+    Optional<MemberChecks.Doubt> doubt =
+        repository.memberChecks(lineage).doubt(OptionalLong.of(revision));
+    if (doubt.isPresent()) {
+      throw new CorruptDataException(
+          "revision " + revision + " cannot be proved: " + doubt.get().text(),
+          "drill a revision that was read from the majority");
     }
   }
 
@@ -111,6 +201,7 @@ public final class RepositoryDrill {
         ThisHost.name(),
         report.agreesWithSource(),
         bytes,
-        report.transfer().elapsed().toMillis() / 1000.0);
+        report.transfer().elapsed().toMillis() / 1000.0,
+        report.etcdVersion());
   }
 }
