@@ -15,7 +15,7 @@
           @for(var deletion : page.massDeletions())
             <li>
               <span class="stamp"><time datetime="${deletion.at().toString()}">${Formats.shortTime(deletion.at(), frame.now())}</time></span>
-              <div class="keys"><a href="${frame.to("changes").with("at", deletion.revision()).with("kind", "deleted").href()}"><bdi>${KeyText.visible(deletion.description())}</bdi></a></div>
+              <div class="keys"><a href="${frame.to("changes").with("at", deletion.revision()).with("kind", "deleted").href()}"><bdi>${KeyText.visible(deletion.text())}</bdi></a></div>
               <a class="undo" href="${frame.to("restore").with("at", deletion.revision()).href()}">Go back to revision ${Formats.number(deletion.revision())}…</a>
             </li>
           @endfor

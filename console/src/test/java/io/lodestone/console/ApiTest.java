@@ -305,10 +305,7 @@ final class ApiTest {
         .untilAsserted(
             () ->
                 assertThat(
-                        rows(
-                            api.json(PROD + "/moments").path("massDeletions"),
-                            "revision",
-                            "description"))
+                        rows(api.json(PROD + "/moments").path("massDeletions"), "revision", "text"))
                     .first()
                     .asString()
                     .startsWith((deleted - 1) + " 200 keys that begin with /mass/"));

@@ -37,13 +37,16 @@ public record MomentsPage(
     List<Notable> moments,
     boolean complete,
     @JsonIgnore Predicate<ByteString> ofKubernetes,
-    List<DeletionIncident> massDeletions) {
+    List<Incident> massDeletions) {
   private static final int MOST_MARKS = 20;
   private static final int MOST_SUGGESTED = 5;
 
   public MomentsPage(List<Notable> moments, boolean complete, Predicate<ByteString> ofKubernetes) {
     this(moments, complete, ofKubernetes, List.of());
   }
+
+  /** A mass deletion, with the last revision before it. */
+  public record Incident(long revision, Instant at, String text) {}
 
   /** Why a moment is offered. */
   public enum Kind {
@@ -99,7 +102,10 @@ public record MomentsPage(
         moments,
         found.complete() && searched.isPresent(),
         KubernetesKeys.of(cluster),
-        mass.values().stream().limit(MOST_SUGGESTED).toList());
+        mass.values().stream()
+            .limit(MOST_SUGGESTED)
+            .map(one -> new Incident(one.revision(), one.at(), one.description()))
+            .toList());
   }
 
   private static boolean covers(List<RepositoryDescription.Range> ranges, long revision) {
