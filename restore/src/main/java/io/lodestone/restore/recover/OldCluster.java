@@ -89,6 +89,13 @@ record OldCluster(RecordedMembers recorded, List<PeerStatus> running) {
     return status.members().stream().anyMatch(member -> member.id().equals(newId));
   }
 
+  /** Returns whether a majority runs without a leader, as it does briefly during an election. */
+  boolean mayBeElecting() {
+    return running.size() > Math.max(1, members().namedVoters().size() / 2)
+        && running.stream().allMatch(status -> status.state() != PeerStatus.State.HAS_LEADER)
+        && running.stream().anyMatch(status -> status.state() == PeerStatus.State.NO_LEADER);
+  }
+
   /** Fails if a member has a leader, or if those that cannot be asked are enough to elect one. */
   void requireLost() {
     for (PeerStatus status : running) {
@@ -105,7 +112,9 @@ record OldCluster(RecordedMembers recorded, List<PeerStatus> running) {
             .filter(status -> status.state() == PeerStatus.State.RUNNING)
             .map(PeerStatus::endpoint)
             .toList();
-    if (unasked.size() > members().namedVoters().size() / 2) {
+    // Without a reliable list, any nameless member may be a voter.
+    int voters = members().reliable() ? members().namedVoters().size() : recorded.members().size();
+    if (unasked.size() > voters / 2) {
       throw refusal(
           "the cluster may still have a quorum: members are running at "
               + String.join(", ", unasked)

@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -32,6 +33,9 @@ import java.util.stream.Stream;
 final class RecoveryPlanner {
   /** The cluster continues at a multiple of this, and skips at least as many revisions. */
   private static final long STRIDE = 1_000_000_000;
+
+  /** Two elections, with etcd's default timeout. */
+  private static final Duration ELECTION = Duration.ofSeconds(4);
 
   private static final Duration JOINABLE = Duration.ofDays(1);
 
@@ -182,6 +186,11 @@ final class RecoveryPlanner {
             member ->
                 more.add(
                     new MemberList.Entry("", member.name(), member.peerUrls(), List.of(), false)));
+    OldCluster old = OldCluster.probe(surveys, recorded, more);
+    if (!old.mayBeElecting()) {
+      return old;
+    }
+    TimeUnit.MILLISECONDS.sleep(ELECTION.toMillis());
     return OldCluster.probe(surveys, recorded, more);
   }
 
