@@ -190,12 +190,15 @@ public final class Replica {
 
   /**
    * The copy no longer follows its source, so the promotion goes on whatever the repository does.
+   * Returns the highest revision of all related lineages; 0 if unknown.
    */
-  private void takeRestOfBackup(Identity identity, Engine copy, ServedEngine serving) {
+  private long takeRestOfBackup(Identity identity, Engine copy, ServedEngine serving) {
+    long highest = 0;
     try {
       Optional<Lineage> lineage =
           backups.isEmpty() ? Optional.empty() : backups.get().newest(identity.clusterId());
       if (lineage.isPresent()) {
+        highest = backups.get().source(lineage.get()).usedRevisions().highest();
         BackupReplay.drain(backups.get(), lineage.get(), copy, serving);
       }
     } catch (IOException | UncheckedIOException | LodestoneException e) {
@@ -203,6 +206,7 @@ public final class Replica {
           .addKeyValue("reason", e.getMessage())
           .log("promoting without the rest of the backup");
     }
+    return highest;
   }
 
   private ServedEngine.Setup setup(Identity identity, EtcdConnection connection) {

@@ -24,8 +24,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,7 +60,7 @@ final class WatchFollower implements SourceFollower, Promotable {
   private final Predicate<AuthStore> usersChanged;
   private final ReplicaDirectory directory;
   private final ServedEngine audience;
-  private final Consumer<Engine> beforePromotion;
+  private final ToLongFunction<Engine> beforePromotion;
   private Optional<Path> engineDirectory = Optional.empty();
   private volatile boolean handedOver;
   private final List<StreamItem> waiting = new ArrayList<>();
@@ -80,7 +80,8 @@ final class WatchFollower implements SourceFollower, Promotable {
 
   /**
    * @param usersChanged whether the source has other users or roles than the copy
-   * @param beforePromotion gets the engine once nothing more is applied to it here
+   * @param beforePromotion gets the engine once nothing more is applied to it here, and returns the
+   *     highest revision that the source's backup knows
    */
   WatchFollower(
       RevisionSource source,
@@ -88,7 +89,7 @@ final class WatchFollower implements SourceFollower, Promotable {
       Predicate<AuthStore> usersChanged,
       ReplicaDirectory directory,
       ServedEngine audience,
-      Consumer<Engine> beforePromotion) {
+      ToLongFunction<Engine> beforePromotion) {
     this.beforePromotion = beforePromotion;
     this.source = source;
     this.ahead = ahead;
@@ -198,8 +199,8 @@ final class WatchFollower implements SourceFollower, Promotable {
     copy.discardPartialRevision();
     handedOver = true;
     stopped = true;
-    beforePromotion.accept(copy);
-    return new Handover(engineDirectory.orElseThrow(), copy.revision());
+    long highest = beforePromotion.applyAsLong(copy);
+    return new Handover(engineDirectory.orElseThrow(), Math.max(highest, copy.revision()));
   }
 
   private boolean isEnough() {
