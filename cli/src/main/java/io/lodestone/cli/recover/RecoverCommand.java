@@ -11,6 +11,7 @@ import io.lodestone.cli.output.ProgressDisplay;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.cli.process.Program;
+import io.lodestone.cli.restore.LeaseHolderReport;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.recover.HashProof;
@@ -19,6 +20,7 @@ import io.lodestone.restore.recover.Recovery;
 import io.lodestone.restore.recover.RecoveryOverview;
 import io.lodestone.restore.recover.RecoveryPlan;
 import io.lodestone.restore.recover.RecoverySource;
+import io.lodestone.revisions.leases.HolderChanges;
 import io.lodestone.server.DataDirectorySink;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -111,6 +113,9 @@ public final class RecoverCommand implements Callable<Integer> {
       description = "continue even if the cluster still has a quorum")
   private boolean replaceRunning;
 
+  @Option(names = "--drop-leased-keys", description = LeaseHolderReport.DROP_HELP)
+  private boolean dropLeasedKeys;
+
   @Option(names = "--undo", description = "undo the last recovery by moving the old data back")
   private boolean undo;
 
@@ -180,6 +185,9 @@ public final class RecoverCommand implements Callable<Integer> {
     if (replaceRunning) {
       recovery.replacingRunningCluster();
     }
+    if (dropLeasedKeys) {
+      recovery.withoutLeasedKeys();
+    }
     if (at.isPresent()) {
       recovery.at(
           at.get().target(),
@@ -189,8 +197,12 @@ public final class RecoverCommand implements Callable<Integer> {
     }
     RecoveryOverview overview = recovery.plan();
     display.plan(overview);
+    Optional<HolderChanges> holders = recovery.holderChanges();
+    holders.ifPresent(changes -> LeaseHolderReport.warn(changes, command.commandLine().getErr()));
     if (dryRun) {
-      output.print(describe(overview.plan()));
+      Report report = describe(overview.plan());
+      holders.ifPresent(changes -> LeaseHolderReport.addTo(report, changes));
+      output.print(report);
       return ExitCodes.DONE;
     }
     if (!yes && overview.origin() != RecoveryOverview.Origin.FINISHED) {

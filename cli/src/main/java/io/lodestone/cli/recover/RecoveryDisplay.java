@@ -54,6 +54,9 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
                 : "")
             + "whatever was written after "
             + time(point.knownUntil()));
+    if (plan.dropsLeasedKeys()) {
+      line("left out", "all leases and their keys");
+    }
     line("revision", "continues at " + plan.newRevision() + ", so clients never see it decrease");
     plan.members()
         .forEach(
@@ -70,7 +73,8 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
                       file ->
                           "copy "
                               + file
-                              + " there, and run 'lodestone recover --from-snapshot-file' on it")
+                              + " there, and run 'lodestone recover --from-snapshot-file' on it"
+                              + (plan.dropsLeasedKeys() ? ", with --drop-leased-keys" : ""))
                   .orElse("run the same command there"));
     }
   }

@@ -15,6 +15,8 @@ import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.MissingFiles;
 import io.lodestone.restore.machine.Service;
 import io.lodestone.restore.recover.Journal.Stage;
+import io.lodestone.revisions.RevisionStream;
+import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.revisions.files.InPlaceDirectory;
 import io.lodestone.revisions.files.PrivateFiles;
@@ -85,7 +87,9 @@ final class LocalHost implements RecoveryHost {
   }
 
   private Restore source() {
-    return source.orElseGet(() -> Restore.from(RestoreSource.snapshotFile(state.received())));
+    Restore restore =
+        source.orElseGet(() -> Restore.from(RestoreSource.snapshotFile(state.received())));
+    return journal().plan().dropsLeasedKeys() ? restore.withoutLeasedKeys() : restore;
   }
 
   @Override
@@ -178,7 +182,10 @@ final class LocalHost implements RecoveryHost {
     for (DataSwap swap : swaps()) {
       swap.prepare(installation().user());
     }
-    source().into(target()).withBump(RevisionBump.of(journal().plan().bump())).run();
+    source()
+        .into(target())
+        .withBump(RevisionBump.of(journal().plan().newRevision() - lastRevision()))
+        .run();
     if (Files.exists(state.received())) {
       // The proof reads it again, perhaps after a reboot.
       try (FileChannel file = FileChannel.open(state.received(), StandardOpenOption.WRITE)) {
@@ -189,6 +196,23 @@ final class LocalHost implements RecoveryHost {
       InPlaceDirectory.giveToOwner(swap.directory(), swap.directory().resolve(swap.aside()));
     }
     advance(Stage.STAGED);
+  }
+
+  /** Dropping leased keys adds a revision to the point, but only if there are any. */
+  private long lastRevision() throws IOException, InterruptedException {
+    long revision = journal().plan().point().revision();
+    if (journal().plan().dropsLeasedKeys()) {
+      try (RevisionStream stream = source().openForNewCluster()) {
+        for (StreamItem item = stream.next();
+            !(item instanceof StreamItem.End);
+            item = stream.next()) {
+          if (item instanceof StreamItem.Complete end) {
+            revision = end.revision();
+          }
+        }
+      }
+    }
+    return revision;
   }
 
   private void discardStaged() throws IOException {

@@ -7,6 +7,7 @@ import io.lodestone.repository.RecoveryMoment;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.restore.RestoreTarget;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.revisions.leases.HolderChanges;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -49,6 +50,7 @@ public final class Recovery implements AutoCloseable {
   private Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
   private Duration quorumTimeout = Duration.ofMinutes(30);
   private boolean replacesRunning;
+  private boolean dropsLeasedKeys;
   private RecoveryListener listener = new RecoveryListener() {};
 
   private Optional<RecoveryHosts> connected = Optional.empty();
@@ -154,6 +156,13 @@ public final class Recovery implements AutoCloseable {
     return this;
   }
 
+  /** Leaves out all leases and their keys. Machines that join the plan do so too. */
+  @CanIgnoreReturnValue
+  public Recovery withoutLeasedKeys() {
+    dropsLeasedKeys = true;
+    return this;
+  }
+
   /** Sends progress and warnings to this listener. Without one, warnings are logged. */
   @CanIgnoreReturnValue
   public Recovery reportingTo(RecoveryListener chosen) {
@@ -169,7 +178,12 @@ public final class Recovery implements AutoCloseable {
   /** Returns what {@link #run} will do. Fails if the cluster still has a quorum. */
   public RecoveryOverview plan() throws IOException, InterruptedException {
     if (overview.isEmpty()) {
-      overview = Optional.of(planner().overview(target, askedAs, members, replacesRunning));
+      overview =
+          Optional.of(
+              planner()
+                  .overview(
+                      new RecoveryPlanner.Request(
+                          target, askedAs, members, replacesRunning, dropsLeasedKeys)));
     }
     return overview.get();
   }
@@ -182,6 +196,21 @@ public final class Recovery implements AutoCloseable {
    */
   public RecoveryPlan preview() throws IOException, InterruptedException {
     return RecoveryPlanner.preview(source, target, askedAs, clock.instant());
+  }
+
+  /**
+   * Returns the leased keys that the {@link #plan} brings back although their holder changed later.
+   * Reads the backup at the point and after it. Empty if that fails, or if the plan has begun
+   * already.
+   */
+  public Optional<HolderChanges> holderChanges() throws IOException, InterruptedException {
+    RecoveryPlan plan = plan().plan();
+    if (plan().origin() != RecoveryOverview.Origin.NEW) {
+      return Optional.empty();
+    }
+    return plan.dropsLeasedKeys() || plan.point().lostRevisions() == 0
+        ? Optional.of(HolderChanges.NONE)
+        : source.restore(plan.point()).reportingTo(listener).holderChanges();
   }
 
   /** Carries out the {@link #plan}. When this returns, the members have a quorum and are proved. */

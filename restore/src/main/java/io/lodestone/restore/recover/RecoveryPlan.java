@@ -1,5 +1,6 @@
 package io.lodestone.restore.recover;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.etcdfile.member.MemberSpec;
 import java.time.Instant;
@@ -11,11 +12,27 @@ import java.util.Optional;
  *
  * @param askedAs the point as a person has named it, by which the same command is recognized
  * @param newRevision the revision at which the cluster continues
+ * @param dropLeasedKeys true if leased keys are left out, and otherwise absent
  */
 public record RecoveryPlan(
-    Instant madeAt, String askedAs, Point point, long newRevision, List<MemberSpec> members) {
+    Instant madeAt,
+    String askedAs,
+    Point point,
+    long newRevision,
+    List<MemberSpec> members,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> dropLeasedKeys) {
   public RecoveryPlan {
     members = List.copyOf(members);
+  }
+
+  /** A plan that keeps leased keys. */
+  public RecoveryPlan(
+      Instant madeAt, String askedAs, Point point, long newRevision, List<MemberSpec> members) {
+    this(madeAt, askedAs, point, newRevision, members, Optional.empty());
+  }
+
+  public boolean dropsLeasedKeys() {
+    return dropLeasedKeys.orElse(false);
   }
 
   /**
@@ -41,10 +58,13 @@ public record RecoveryPlan(
   ClusterSpec cluster() {
     String lineage = point.lineage().orElse("snapshot");
     return new ClusterSpec(
-        "recovered-" + lineage + "-" + point.revision() + "-" + newRevision, members);
-  }
-
-  long bump() {
-    return newRevision - point.revision();
+        "recovered-"
+            + lineage
+            + "-"
+            + point.revision()
+            + "-"
+            + newRevision
+            + (dropsLeasedKeys() ? "-unleased" : ""),
+        members);
   }
 }

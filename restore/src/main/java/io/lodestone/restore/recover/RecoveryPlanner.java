@@ -50,6 +50,18 @@ final class RecoveryPlanner {
   /** The number of the plan in the repository, or the one to propose it under. */
   private long number;
 
+  /**
+   * What a person has asked for.
+   *
+   * @param members empty to take them from the machines and the source
+   */
+  record Request(
+      RecoveryTarget target,
+      String askedAs,
+      Optional<List<MemberSpec>> members,
+      boolean replacesRunning,
+      boolean dropsLeasedKeys) {}
+
   record Chosen(RecoveryPlan plan, Origin origin) {}
 
   RecoveryPlanner(
@@ -126,16 +138,11 @@ final class RecoveryPlanner {
     return open ? Optional.of(plan) : Optional.empty();
   }
 
-  /** Fails if the old cluster still has a quorum, unless {@code replacesRunning}. */
-  RecoveryOverview overview(
-      RecoveryTarget target,
-      String askedAs,
-      Optional<List<MemberSpec>> named,
-      boolean replacesRunning)
-      throws IOException, InterruptedException {
-    Optional<Chosen> existing = existing(askedAs);
+  /** Fails if the old cluster still has a quorum, unless the request replaces it. */
+  RecoveryOverview overview(Request request) throws IOException, InterruptedException {
+    Optional<Chosen> existing = existing(request.askedAs());
     Optional<RecoverySource.Offer> offer =
-        existing.isEmpty() ? Optional.of(source.offer(target)) : Optional.empty();
+        existing.isEmpty() ? Optional.of(source.offer(request.target())) : Optional.empty();
     RecoveryPlan.Point point =
         existing.map(it -> it.plan().point()).orElseGet(() -> offer.orElseThrow().point());
 
@@ -143,28 +150,57 @@ final class RecoveryPlanner {
     for (RecoveryHosts.Host host : hosts.all()) {
       surveys.put(host, hosts.survey(host, source.files(host.name(), point)));
     }
-    if (existing.isPresent()) {
-      RecoveryPlan plan = existing.get().plan();
-      RecoveryOverview overview = overview(plan, existing.get().origin(), surveys);
-      if (!replacesRunning
-          && hosts.all().stream().noneMatch(host -> host.reached(plan, Journal.Stage.STOPPING))) {
-        probe(surveys, point, plan.members()).withoutRecovered(overview).requireLost();
-      }
-      return overview;
+    return existing.isPresent()
+        ? resume(request, existing.get(), surveys)
+        : propose(request, offer.orElseThrow(), surveys);
+  }
+
+  private RecoveryOverview resume(
+      Request request, Chosen existing, Map<RecoveryHosts.Host, RecoveryHost.Survey> surveys)
+      throws IOException, InterruptedException {
+    RecoveryPlan plan = existing.plan();
+    if (request.dropsLeasedKeys() && !plan.dropsLeasedKeys()) {
+      throw new LodestoneException(
+              "the recovery that began at " + plan.madeAt() + " keeps leased keys",
+              "follow it as it is, or undo it on every machine and recover again")
+          .remediedBy(RecoveryRemedy.UNDO);
     }
+    RecoveryOverview overview = overview(plan, existing.origin(), surveys);
+    if (!request.replacesRunning()
+        && hosts.all().stream().noneMatch(host -> host.reached(plan, Journal.Stage.STOPPING))) {
+      probe(surveys, plan.point(), plan.members()).withoutRecovered(overview).requireLost();
+    }
+    return overview;
+  }
+
+  private RecoveryOverview propose(
+      Request request,
+      RecoverySource.Offer offer,
+      Map<RecoveryHosts.Host, RecoveryHost.Survey> surveys)
+      throws IOException, InterruptedException {
+    RecoveryPlan.Point point = offer.point();
+    Optional<List<MemberSpec>> named = request.members();
     OldCluster old = probe(surveys, point, named.orElse(List.of()));
-    if (!replacesRunning && named.isEmpty() && !old.members().reliable()) {
+    if (!request.replacesRunning() && named.isEmpty() && !old.members().reliable()) {
       old.requireLost(); // A living cluster matters more than the members that cannot be named.
     }
     List<MemberSpec> members = named.orElseGet(() -> members(surveys, old.members()));
-    long highest = offer.orElseThrow().highestRevision();
+    long highest = offer.highestRevision();
     long start =
         newRevision(
             members.size() == surveys.size() ? Math.max(highest, highestOnHosts(old)) : highest);
     RecoveryOverview overview =
         overview(
-            new RecoveryPlan(clock.instant(), askedAs, point, start, members), Origin.NEW, surveys);
-    if (!replacesRunning) {
+            new RecoveryPlan(
+                clock.instant(),
+                request.askedAs(),
+                point,
+                start,
+                members,
+                request.dropsLeasedKeys() ? Optional.of(true) : Optional.empty()),
+            Origin.NEW,
+            surveys);
+    if (!request.replacesRunning()) {
       old.withoutRecovered(overview).requireLost();
     }
     return overview;

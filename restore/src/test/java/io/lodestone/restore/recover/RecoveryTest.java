@@ -273,6 +273,48 @@ final class RecoveryTest {
   }
 
   @Test
+  void reportsChangedLockHolderAndDropsLeasedKeys() throws Exception {
+    for (String holder : List.of("first", "second")) {
+      etcdctl(
+          "put", "lock", holder, "--lease=" + etcdctl("lease", "grant", "600").split(" ", -1)[1]);
+    }
+    etcdctl("snapshot", "save", folder.resolve("later.db").toString());
+    try (Repository repository = openBackup()) {
+      SnapshotImport.of(List.of(folder.resolve("later.db").toString())).into(repository);
+    }
+    try (Recovery keeping = fromBackup().at(RecoveryTarget.of(4), "4").replacingRunningCluster()) {
+      assertThat(keeping.holderChanges().orElseThrow().count()).isEqualTo(1);
+    }
+
+    List<RecoveredMember> members =
+        run(
+            fromBackup()
+                .at(RecoveryTarget.of(4), "4")
+                .replacingRunningCluster()
+                .withoutLeasedKeys());
+
+    assertThat(members.get(0).proof().flatMap(HashProof::hash)).isPresent();
+    awaitKeys("early", "late");
+    assertThat(etcdctl("lease", "list")).contains("found 0 leases");
+    try (Recovery repeated = fromBackup().at(RecoveryTarget.of(4), "4")) {
+      assertThat(repeated.plan().plan().dropsLeasedKeys()).isTrue();
+    }
+  }
+
+  @Test
+  void startsAboveRecoveryThatWasUndone() throws Exception {
+    run(fromBackup().replacingRunningCluster());
+    assertThatThrownBy(() -> run(fromBackup().withoutLeasedKeys()))
+        .hasMessageContaining("keeps leased keys");
+    undo();
+    Files.delete(machine.resolve(StateDirectory.PATH + "/journal.json"));
+
+    run(fromBackup().replacingRunningCluster().withoutLeasedKeys());
+
+    assertThat(etcdctl("get", "early", "-w", "json")).contains("\"revision\":4000000000");
+  }
+
+  @Test
   void theSurvivorIsItsOwnSource() throws Exception {
     systemctl("stop");
     run(Recovery.from(RecoverySource.survivor()).on(machine));
