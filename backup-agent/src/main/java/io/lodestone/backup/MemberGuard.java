@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
@@ -207,6 +208,11 @@ final class MemberGuard implements AutoCloseable {
   @Override
   public void close() {
     thread.shutdownNow();
+    try {
+      boolean unused = thread.awaitTermination(2, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
     trusted.ifPresent(EtcdConnection::close);
   }
 }

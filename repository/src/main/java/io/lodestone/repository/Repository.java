@@ -46,6 +46,7 @@ import io.lodestone.repository.retention.CompactionNotice;
 import io.lodestone.repository.retention.Expiry;
 import io.lodestone.repository.retention.ExpiryPlanner;
 import io.lodestone.repository.retention.LogCompactor;
+import io.lodestone.repository.retention.PredecessorRetention;
 import io.lodestone.repository.retention.SpanMerge;
 import io.lodestone.repository.verify.CopyComparison;
 import io.lodestone.repository.verify.RepositoryDescriber;
@@ -329,6 +330,11 @@ public final class Repository implements AutoCloseable {
   /** What the comparisons of the cluster's members have found. */
   public MemberChecks memberChecks(Lineage lineage) {
     return new MemberChecks(log(lineage));
+  }
+
+  /** Lists the lineages before {@code current}, and plans their expiry. */
+  public PredecessorRetention predecessors(Lineage current) {
+    return new PredecessorRetention(this, origins(), current);
   }
 
   /** Makes an audit, which looks whether the objects of a lineage exist. */

@@ -26,6 +26,7 @@ import java.util.Optional;
  * @param files the files of this machine that are kept beside the data
  * @param deletions what counts as a mass deletion; empty if none is looked for
  * @param movesTo the destination of a migration, which is backed up once the clients use it
+ * @param expiresPredecessors whether {@code keep} also applies to the cluster's earlier lineages
  */
 public record ClusterSettings(
     String name,
@@ -44,9 +45,50 @@ public record ClusterSettings(
     FileSelection files,
     NotifySettings notifications,
     Optional<DeletionPolicy> deletions,
-    Optional<ClientOptions> movesTo) {
+    Optional<ClientOptions> movesTo,
+    boolean expiresPredecessors) {
   public ClusterSettings {
     schedules = Map.copyOf(schedules);
+  }
+
+  /** Settings that leave earlier lineages alone. */
+  public ClusterSettings(
+      String name,
+      ClientOptions source,
+      Optional<ByteString> prefix,
+      RepositorySettings repository,
+      FlushPolicy flush,
+      WriterSettings writer,
+      Optional<Double> uploadBytesPerSecond,
+      Optional<RepositorySettings> copyTo,
+      Map<ScheduledTask, Schedule> schedules,
+      Optional<RetentionPolicy> keep,
+      long quotaBytes,
+      int reclaimPercent,
+      boolean comparesSnapshots,
+      FileSelection files,
+      NotifySettings notifications,
+      Optional<DeletionPolicy> deletions,
+      Optional<ClientOptions> movesTo) {
+    this(
+        name,
+        source,
+        prefix,
+        repository,
+        flush,
+        writer,
+        uploadBytesPerSecond,
+        copyTo,
+        schedules,
+        keep,
+        quotaBytes,
+        reclaimPercent,
+        comparesSnapshots,
+        files,
+        notifications,
+        deletions,
+        movesTo,
+        false);
   }
 
   /** The settings once the clients have moved: the source is now where they may move back to. */
@@ -68,6 +110,7 @@ public record ClusterSettings(
         files,
         notifications,
         deletions,
-        Optional.of(source));
+        Optional.of(source),
+        expiresPredecessors);
   }
 }

@@ -92,6 +92,14 @@ final class ClusterSettingsReader {
           "a prefix backup cannot follow a migration",
           "change its source after the cutover");
     }
+    boolean expiresPredecessors =
+        group.value("expire-predecessors", Booleans::required).orElse(false);
+    if (expiresPredecessors && !group.has("keep")) {
+      group.mistake(
+          "expire-predecessors",
+          "earlier lineages cannot expire without a retention policy",
+          "write keep: any point for 48 h, daily for 30 d");
+    }
     checkRetention(group, schedules);
     checkCopy(group, schedules);
     checkPrefix(group, schedules);
@@ -116,7 +124,8 @@ final class ClusterSettingsReader {
                 files,
                 notifications,
                 deletions,
-                movesTo));
+                movesTo,
+                expiresPredecessors));
   }
 
   Optional<ClientOptions> source(SettingsGroup group) {

@@ -4,8 +4,10 @@ import com.google.common.collect.Comparators;
 import io.lodestone.backup.FlushPolicy;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
+import io.lodestone.repository.RetentionPolicy;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.owner.ConfiguredCluster;
+import io.lodestone.settings.Booleans;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.settings.SettingsErrors;
 import io.lodestone.settings.SettingsGroup;
@@ -140,6 +142,16 @@ public final class NamedCluster {
   /** Reads the repository's address, credentials and keys. */
   public RepositorySettings repository() {
     return checked(new ClusterSettingsReader(secrets).repository(group)).orElseThrow();
+  }
+
+  /** The retention policy; empty if nothing expires. */
+  public Optional<RetentionPolicy> keep() {
+    return checked(group.values("keep", RetentionPolicy::parse)).stream()
+        .reduce(RetentionPolicy::and);
+  }
+
+  public boolean expiresPredecessors() {
+    return checked(group.value("expire-predecessors", Booleans::required)).orElse(false);
   }
 
   /** How old the newest point of a backup that works can be. */

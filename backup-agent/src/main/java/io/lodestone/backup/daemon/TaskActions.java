@@ -13,17 +13,20 @@ import io.lodestone.backup.metrics.ClusterMetrics;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.CompactionLevels;
 import io.lodestone.repository.CompactionReport;
+import io.lodestone.repository.ExpiryPlan;
 import io.lodestone.repository.ExpiryReport;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryCopyReport;
 import io.lodestone.repository.RepositoryCopySettings;
 import io.lodestone.repository.ResumePosition;
+import io.lodestone.repository.RetentionPolicy;
 import io.lodestone.repository.SourceHash;
 import io.lodestone.repository.VerifyReport;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.retention.PredecessorRetention;
 import io.lodestone.restore.drill.DrillReport;
 import io.lodestone.restore.drill.RepositoryDrill;
 import java.io.IOException;
@@ -221,22 +224,36 @@ final class TaskActions {
   private void expire(long clusterId) throws IOException {
     try (Repository repository = open()) {
 
-      ExpiryReport done =
-          repository.expire(newest(repository, clusterId), plan.keep().orElseThrow(), clock);
-      LOG.atInfo()
-          .addKeyValue("cluster", plan.name())
-          .addKeyValue("objects", done.objects())
-          .addKeyValue("bytes", done.bytes())
-          .log("deleted expired objects");
-      if (!done.refused().isEmpty()) {
-        throw new LodestoneException(
-            "some expired objects were not deleted, the first being "
-                + done.refused().get(0).object()
-                + ": "
-                + done.refused().get(0).message(),
-            "the next expiry will retry; if the store refused, the bucket may have object"
-                + " lock enabled");
+      Lineage current = newest(repository, clusterId);
+      RetentionPolicy keep = plan.keep().orElseThrow();
+      report(repository.expire(current, keep, clock));
+      if (plan.expiresPredecessors()) {
+        PredecessorRetention earlier = repository.predecessors(current);
+        for (PredecessorRetention.Predecessor predecessor : earlier.list()) {
+          Optional<ExpiryPlan> planned = earlier.plan(predecessor, keep, clock.instant());
+          if (planned.isPresent()) {
+            report(repository.expire(planned.get()));
+          }
+        }
       }
+    }
+  }
+
+  private void report(ExpiryReport done) {
+    LOG.atInfo()
+        .addKeyValue("cluster", plan.name())
+        .addKeyValue("lineage", done.plan().lineage())
+        .addKeyValue("objects", done.objects())
+        .addKeyValue("bytes", done.bytes())
+        .log("deleted expired objects");
+    if (!done.refused().isEmpty()) {
+      throw new LodestoneException(
+          "some expired objects were not deleted, the first being "
+              + done.refused().get(0).object()
+              + ": "
+              + done.refused().get(0).message(),
+          "the next expiry will retry; if the store refused, the bucket may have object"
+              + " lock enabled");
     }
   }
 

@@ -16,6 +16,7 @@ import io.lodestone.repository.RepositoryDescription.Range;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.owner.ForeignBackupException;
 import io.lodestone.repository.owner.LineageOwner;
+import io.lodestone.repository.retention.PredecessorRetention;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -28,13 +29,15 @@ import java.util.OptionalLong;
 
 /**
  * A cluster's backup at a glance. It is read from the repository alone, so it needs no agent, and
- * the cluster only if it shares its repository with others. Immutable.
+ * the cluster only if the repository does not know it by its name and endpoints. Immutable.
  *
  * @param oldest the oldest point that can be restored
  * @param bytesPerDay what the lineage has gained since that point, on average; empty in its first
  *     hour
  * @param problems why the backup cannot be relied on
  * @param warnings what a person should know besides
+ * @param coverage the ranges and gaps of the current lineage
+ * @param earlier the lineages from before a restore, a migration or a loss, the newest first
  */
 public record BackupStatus(
     BackupVerdict verdict,
@@ -42,14 +45,25 @@ public record BackupStatus(
     long storedBytes,
     OptionalLong bytesPerDay,
     List<Remark> problems,
-    List<Remark> warnings) {
+    List<Remark> warnings,
+    Coverage coverage,
+    List<Earlier> earlier) {
   private static final Duration OLD_PROOF = Duration.ofDays(7);
   private static final Duration SHORTEST_FOR_GROWTH = Duration.ofHours(1);
 
   public BackupStatus {
     problems = List.copyOf(problems);
     warnings = List.copyOf(warnings);
+    earlier = List.copyOf(earlier);
   }
+
+  /**
+   * A predecessor of the current lineage.
+   *
+   * @param keptBecause why retention must not thin it; empty if it may
+   */
+  public record Earlier(
+      Coverage coverage, Optional<BackupVerdict.Proof> proved, Optional<String> keptBecause) {}
 
   /** Something that needs a person, and what to do. */
   public record Remark(String text, String hint, List<Remedy> remedies) {}
@@ -60,7 +74,7 @@ public record BackupStatus(
     try (ObjectStore store = settings.open()) {
       Repository repository =
           Repository.open(store, settings.cipher()).forCluster(Optional.of(cluster.identity()));
-      return of(repository, lineageOf(cluster, repository, clock), cluster.longestDelay(), clock);
+      return of(repository, lineageOf(cluster, repository, clock), cluster, clock);
     }
   }
 
@@ -69,16 +83,19 @@ public record BackupStatus(
       throws IOException {
     Lineage recorded;
     try {
-      recorded = repository.resolver(clock).current();
+      recorded = repository.warningTo(warning -> {}).resolver(clock).current();
     } catch (LineageChoiceException e) {
       return askCluster(cluster, repository).orElseThrow(() -> e);
     }
-    LineageOwner owner = repository.owner(recorded);
-    boolean settled =
-        owner.aliases().isEmpty()
-            || owner.recognizes(cluster.identity())
-            || cluster.identityAfterMove().filter(owner::recognizes).isPresent();
-    return settled ? recorded : askCluster(cluster, repository).orElse(recorded);
+    return isKnown(cluster, repository.owner(recorded))
+        ? recorded
+        : askCluster(cluster, repository).orElse(recorded);
+  }
+
+  private static boolean isKnown(NamedCluster cluster, LineageOwner owner) {
+    return owner.aliases().isEmpty()
+        || owner.recognizes(cluster.identity())
+        || cluster.identityAfterMove().filter(owner::recognizes).isPresent();
   }
 
   /** Empty if the cluster cannot be asked. Fails if it has no backup. */
@@ -91,7 +108,7 @@ public record BackupStatus(
     } catch (ForeignBackupException e) {
       throw e;
     } catch (LodestoneException e) {
-      // The cluster is down, or this machine lacks its certificates. The resolver has warned.
+      // The cluster is down, or this machine lacks its certificates.
       return Optional.empty();
     }
     if (own.isEmpty()) {
@@ -103,8 +120,9 @@ public record BackupStatus(
   }
 
   private static BackupStatus of(
-      Repository repository, Lineage lineage, Duration longestDelay, Clock clock)
+      Repository repository, Lineage lineage, NamedCluster cluster, Clock clock)
       throws IOException {
+    Duration longestDelay = cluster.longestDelay();
     BackupVerdict verdict = repository.audit(lineage, clock).run();
     LineageDescription stored = repository.describe(lineage);
     Instant now = clock.instant();
@@ -123,13 +141,36 @@ public record BackupStatus(
     for (Mark mark : repository.marks(lineage)) {
       mark.until().filter(now::isBefore).ifPresent(until -> warnings.add(deletion(mark, until)));
     }
+    LineageOwner owner = repository.owner(lineage);
+    if (!isKnown(cluster, owner)) {
+      warnings.add(
+          remark(
+              "this is the backup of " + owner.describe(),
+              "make sure that these settings mean the same cluster"));
+    }
+    Coverage coverage = Coverage.of(stored, repository.restorable(verdict));
     return new BackupStatus(
         verdict,
-        repository.restorable(verdict).stream().map(Range::from).findFirst(),
+        coverage.ranges().stream().map(Range::from).findFirst(),
         stored.storedBytes(),
         growth(stored),
         problems,
-        warnings);
+        warnings,
+        coverage,
+        earlier(repository, lineage, clock));
+  }
+
+  /** No agent audits a lineage that has ended, so this does. */
+  private static List<Earlier> earlier(Repository repository, Lineage current, Clock clock)
+      throws IOException {
+    List<Earlier> earlier = new ArrayList<>();
+    for (PredecessorRetention.Predecessor one : repository.predecessors(current).list()) {
+      BackupVerdict verdict = repository.audit(one.lineage(), clock).run();
+      Coverage coverage =
+          Coverage.of(repository.describe(one.lineage()), repository.restorable(verdict));
+      earlier.add(0, new Earlier(coverage, verdict.proved(), one.keptBecause()));
+    }
+    return earlier;
   }
 
   private static Remark deletion(Mark mark, Instant until) {

@@ -7,14 +7,18 @@ import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.repository.ExpiryPlan;
 import io.lodestone.repository.ExpiryReport;
+import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RetentionPolicy;
+import io.lodestone.repository.retention.PredecessorRetention;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -58,17 +62,29 @@ public final class BackupExpireCommand implements Callable<Integer> {
   @Option(names = "--dry-run", description = "print the plan without deleting anything")
   private boolean dryRun;
 
+  @Option(
+      names = "--predecessors",
+      description =
+          "also thin the cluster's earlier lineages, from before a restore or migration."
+              + " The end of each stays, and all of one that has lost data")
+  private boolean predecessors;
+
   @Override
   public Integer call() throws IOException {
     try (Repository opened = repository.open()) {
+      Lineage current = lineage.choose(opened);
       if (dryRun) {
-        Instant now = Clock.systemUTC().instant();
-        output.print(report(opened.planExpiry(lineage.choose(opened), keep, now)));
+        Report planned = report(opened.planExpiry(current, keep, Clock.systemUTC().instant()));
+        List<ExpiryReport> unused = thinPredecessors(opened, current, planned);
+        output.print(planned);
         return ExitCodes.DONE;
       }
-      ExpiryReport done = opened.expire(lineage.choose(opened), keep, Clock.systemUTC());
+      ExpiryReport done = opened.expire(current, keep, Clock.systemUTC());
       Report report = report(done.plan());
-      add(report, done);
+      add(
+          report,
+          Stream.concat(Stream.of(done), thinPredecessors(opened, current, report).stream())
+              .toList());
       output.print(report);
       if (report.isTrue("complete")) {
         return ExitCodes.DONE;
@@ -77,6 +93,34 @@ public final class BackupExpireCommand implements Callable<Integer> {
           ? ExitCodes.FAILED
           : ExitCodes.DAMAGE;
     }
+  }
+
+  /** Adds a row for each predecessor, and returns the expiries that were carried out. */
+  private List<ExpiryReport> thinPredecessors(Repository opened, Lineage current, Report report)
+      throws IOException {
+    if (!predecessors) {
+      return List.of();
+    }
+    report.list("predecessors");
+    List<ExpiryReport> done = new ArrayList<>();
+    PredecessorRetention earlier = opened.predecessors(current);
+    for (PredecessorRetention.Predecessor one : earlier.list()) {
+      Optional<ExpiryPlan> plan = earlier.plan(one, keep, Clock.systemUTC().instant());
+      report.row(
+          "predecessors",
+          "lineage",
+          one.lineage(),
+          "objectsToDelete",
+          plan.map(ExpiryPlan::objects).orElse(0L),
+          "bytesToDelete",
+          new Report.Size(plan.map(ExpiryPlan::bytes).orElse(0L)),
+          "keptBecause",
+          one.keptBecause().orElse(""));
+      if (plan.isPresent() && !dryRun) {
+        done.add(opened.expire(plan.get()));
+      }
+    }
+    return done;
   }
 
   private Report report(ExpiryPlan plan) {
@@ -121,10 +165,11 @@ public final class BackupExpireCommand implements Callable<Integer> {
     return report;
   }
 
-  private static void add(Report report, ExpiryReport done) {
-    report.fact("objectsDeleted", done.objects());
-    report.fact("complete", done.refused().isEmpty()).list("refused");
-    done.refused()
+  private static void add(Report report, List<ExpiryReport> done) {
+    report.fact("objectsDeleted", done.stream().mapToLong(ExpiryReport::objects).sum());
+    report.fact("complete", done.stream().allMatch(one -> one.refused().isEmpty())).list("refused");
+    done.stream()
+        .flatMap(one -> one.refused().stream())
         .forEach(
             refusal ->
                 report.row("refused", "object", refusal.object(), "problem", refusal.message()));

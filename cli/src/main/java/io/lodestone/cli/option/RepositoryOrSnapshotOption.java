@@ -62,6 +62,7 @@ public final class RepositoryOrSnapshotOption {
   BackupRepository toSource() throws IOException {
     BackupRepository source =
         RestoreSource.repository(asOf.applyTo(address))
+            .forCluster(Program.of(command).clusterFor(address))
             .withKeyset(keyset.cipher())
             .withArchives(archives::applyTo);
     return credentials().map(source::withCredentials).orElse(source);

@@ -151,7 +151,9 @@ public final class RestoreSourceOptions {
     if (repository.isEmpty()) {
       return Restore.from(otherSource()).at(point.target());
     }
-    BackupRepository backup = repository(repository.get(), lineage, keyset);
+    BackupRepository backup =
+        repository(repository.get(), lineage, keyset)
+            .forCluster(program.clusterFor(repository.get()));
     RestoreSource source =
         program.credentialsFor(repository.get()).map(backup::withCredentials).orElse(backup);
     return Restore.from(source).at(point.target());

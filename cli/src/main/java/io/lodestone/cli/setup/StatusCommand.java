@@ -2,13 +2,17 @@ package io.lodestone.cli.setup;
 
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.ShellWords;
 import io.lodestone.backup.config.NamedCluster;
 import io.lodestone.backup.config.SettingsLocation;
+import io.lodestone.backup.setup.BackupSetup;
 import io.lodestone.backup.status.BackupStatus;
 import io.lodestone.cli.hint.Hints;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.cli.process.Program;
+import io.lodestone.repository.RetentionPolicy;
+import io.lodestone.repository.owner.ForeignBackupException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -28,7 +32,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Shows what can be restored for each configured cluster, and what needs attention.",
-      "Reads only the repositories. Exits with 3 if a backup is unreliable or unreadable."
+      "Works while the clusters are down. Exits with 3 if a backup is unreliable or unreadable."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -70,7 +74,10 @@ public final class StatusCommand implements Callable<Integer> {
     for (String name : only.map(List::of).orElseGet(() -> NamedCluster.names(file))) {
       NamedCluster cluster = NamedCluster.read(file, Optional.of(name), location.environment());
       try {
-        display.add(name, BackupStatus.of(cluster, clock), clock.instant());
+        display.add(
+            name, BackupStatus.of(cluster, clock), () -> thinning(cluster), clock.instant());
+      } catch (ForeignBackupException e) {
+        display.addFailure(name, "has no backup", String.valueOf(e.getMessage()), Hints.of(e));
       } catch (LodestoneException e) {
         display.addUnreadable(name, String.valueOf(e.getMessage()), Hints.of(e));
       } catch (IOException | UncheckedIOException e) {
@@ -80,5 +87,18 @@ public final class StatusCommand implements Callable<Integer> {
     }
     display.print(output);
     return display.hasProblem() ? ExitCodes.DAMAGE : ExitCodes.DONE;
+  }
+
+  private String thinning(NamedCluster cluster) {
+    if (cluster.expiresPredecessors()) {
+      return "The agent thins earlier lineages; 'lodestone backup drop' deletes the rest of one.";
+    }
+    return "To thin earlier lineages, set 'expire-predecessors: true', or run: lodestone backup expire"
+        + config.map(file -> " --config " + ShellWords.quote(file.toString())).orElse("")
+        + " --cluster "
+        + cluster.name()
+        + " --predecessors --keep "
+        + ShellWords.quote(
+            cluster.keep().map(RetentionPolicy::text).orElse(BackupSetup.DEFAULT_KEEP));
   }
 }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.Quantities;
 import io.lodestone.backup.status.BackupStatus;
+import io.lodestone.backup.status.Coverage;
 import io.lodestone.cli.hint.Hints;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
@@ -13,6 +14,8 @@ import io.lodestone.repository.BackupVerdict;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Collects what {@code status} prints: sentences for people, or fields for programs. */
@@ -27,7 +30,12 @@ final class StatusDisplay {
     this.onlyProblems = onlyProblems;
   }
 
-  void add(String name, BackupStatus status, Instant now) {
+  /**
+   * Adds a cluster.
+   *
+   * @param thinning says how its earlier lineages are thinned
+   */
+  void add(String name, BackupStatus status, Supplier<String> thinning, Instant now) {
     hasProblem |= !status.problems().isEmpty();
     if (onlyProblems && status.problems().isEmpty()) {
       return;
@@ -48,11 +56,41 @@ final class StatusDisplay {
     status.bytesPerDay().ifPresent(bytes -> json.put("bytesPerDay", bytes));
     addRemarks(json, "problem", status.problems());
     addRemarks(json, "warning", status.warnings());
+    addCoverage(json, new CoverageDisplay(status.coverage(), now), "  ");
+    ArrayNode predecessors = json.putArray("predecessors");
+    status.earlier().forEach(one -> addEarlier(predecessors.addObject(), one, now));
+    if (status.earlier().stream().anyMatch(one -> one.keptBecause().isEmpty())) {
+      lines.add("  " + thinning.get());
+    }
+  }
+
+  private void addCoverage(ObjectNode json, CoverageDisplay coverage, String indent) {
+    coverage.addTo(json);
+    coverage.gapLines().forEach(line -> lines.add(indent + line));
+  }
+
+  private void addEarlier(ObjectNode json, BackupStatus.Earlier earlier, Instant now) {
+    Coverage coverage = earlier.coverage();
+    json.put("lineage", coverage.lineage().toString()).put("storedBytes", coverage.storedBytes());
+    earlier.proved().ifPresent(proof -> json.put("provedAt", proof.at().toString()));
+    earlier.keptBecause().ifPresent(reason -> json.put("keptBecause", reason));
+    lines.add(
+        "  earlier lineage "
+            + coverage.lineage()
+            + ": "
+            + summary(coverage, earlier.proved(), now)
+            + earlier.keptBecause().map(reason -> ". Nothing expires, since " + reason).orElse("")
+            + ".");
+    addCoverage(json, new CoverageDisplay(coverage, now), "    ");
   }
 
   void addUnreadable(String name, String reason, String hint) {
+    addFailure(name, "its backup cannot be read", reason, hint);
+  }
+
+  void addFailure(String name, String summary, String reason, String hint) {
     hasProblem = true;
-    lines.add(name + ": its backup cannot be read.");
+    lines.add(name + ": " + summary + ".");
     ObjectNode json = clusters.addObject().put("name", name).put("ok", false);
     addRemarks(json, "problem", List.of(new BackupStatus.Remark(reason, hint, List.of())));
     addRemarks(json, "warning", List.of());
@@ -67,23 +105,18 @@ final class StatusDisplay {
     }
   }
 
-  private static String sentence(BackupStatus status, Instant now) {
-    BackupVerdict verdict = status.verdict();
-    return verdict
-            .restorable()
-            .map(
-                end ->
-                    "can be restored from "
-                        + Quantities.age(status.oldest().orElse(end.at()), now)
-                        + " to "
-                        + Quantities.age(end.at(), now))
-            .orElse("cannot be restored")
-        + verdict
-            .proved()
+  private static String summary(
+      Coverage coverage, Optional<BackupVerdict.Proof> proved, Instant now) {
+    return new CoverageDisplay(coverage, now).sentence()
+        + proved
             .map(proof -> ". Proved " + Quantities.age(proof.at(), now))
             .orElse(". Never proved")
         + ". Takes "
-        + new Report.Size(status.storedBytes())
+        + new Report.Size(coverage.storedBytes());
+  }
+
+  private static String sentence(BackupStatus status, Instant now) {
+    return summary(status.coverage(), status.verdict().proved(), now)
         + status.bytesPerDay().stream()
             .mapToObj(bytes -> ", growing by " + new Report.Size(bytes) + " a day")
             .collect(Collectors.joining())

@@ -71,6 +71,9 @@ public record EtcdBackupSpec(
             "Whether each new base is compared with the backup before it. Default: true.")
         Optional<Boolean> compareSnapshots,
     @JsonPropertyDescription(
+            "Whether keep also thins the lineages from before a restore. Default: false.")
+        Optional<Boolean> expirePredecessors,
+    @JsonPropertyDescription(
             "By default, the revision before a mass deletion is kept for seven days and"
                 + " named in the operator's log. Set this to never to turn that off.")
         @Pattern("^never$")

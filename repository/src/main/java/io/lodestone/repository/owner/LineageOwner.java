@@ -56,6 +56,14 @@ public record LineageOwner(List<ConfiguredCluster> aliases, List<ConfiguredClust
         && aliases.stream().noneMatch(cluster::hasNameOf);
   }
 
+  /** Whether both are named, and have neither a name nor an endpoint in common. */
+  public boolean isOtherClusterThan(LineageOwner other) {
+    return other.name().isPresent()
+        && other.aliases.stream()
+            .filter(alias -> alias.name().isPresent())
+            .allMatch(alias -> fit(alias) == Fit.FOREIGN);
+  }
+
   Fit fit(ConfiguredCluster cluster) {
     if (hasRefused(cluster)) {
       return Fit.FOREIGN;

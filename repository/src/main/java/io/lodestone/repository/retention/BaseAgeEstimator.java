@@ -1,5 +1,6 @@
 package io.lodestone.repository.retention;
 
+import com.google.common.collect.Comparators;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
 import java.io.IOException;
@@ -109,6 +110,22 @@ final class BaseAgeEstimator {
             .findFirst();
     Duration usual = habit.orElse(Duration.ZERO).multipliedBy(HABIT);
     return usual.compareTo(SHORT) > 0 ? usual : SHORT;
+  }
+
+  /**
+   * The time from which the ages of an earlier log count back: now, less the gaps that are not
+   * believed yet.
+   *
+   * @param earlierEnd the end of that log
+   * @param now as in the constructor
+   */
+  Instant presentFor(Instant earlierEnd, Instant now) {
+    Duration passed = Duration.between(begins.get(0), now);
+    Instant begin = ranges.get(0).base().state().at();
+    boolean doubtful =
+        Duration.between(earlierEnd, begin).compareTo(SHORT) > 0
+            && passed.compareTo(UNTIL_BELIEVED) < 0;
+    return Comparators.min(now, (doubtful ? earlierEnd : begin).plus(passed));
   }
 
   /** The ranges that are needed to restore any point from {@code time} on. */

@@ -1,5 +1,6 @@
 package io.lodestone.repository.retention;
 
+import com.google.common.collect.Comparators;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.repository.ExpiryPlan;
 import io.lodestone.repository.ExpiryPlan.Kept;
@@ -52,7 +53,25 @@ public final class ExpiryPlanner {
     this.recoveryPoints = RecoveryPointIndex.read(log);
   }
 
+  /** Plans for a lineage that has ended, as if it and its successor were one log. */
+  ExpiryPlan planBefore(RecoveryPointIndex successor, RetentionPolicy policy, Instant now)
+      throws IOException {
+    Instant present = endOrNow(successor, now);
+    Instant from =
+        new BaseAgeEstimator(successor, present).presentFor(endOrNow(recoveryPoints, now), present);
+    int bases = Math.max(0, policy.bases() - successor.recoverable().size());
+    return plan(new RetentionPolicy(policy.anyPoint(), policy.rules(), bases), now, from);
+  }
+
+  private static Instant endOrNow(RecoveryPointIndex index, Instant now) {
+    return Comparators.min(index.newest().orElseThrow(index::empty).end().at(), now);
+  }
+
   public ExpiryPlan plan(RetentionPolicy policy, Instant now) throws IOException {
+    return plan(policy, now, endOrNow(recoveryPoints, now));
+  }
+
+  private ExpiryPlan plan(RetentionPolicy policy, Instant now, Instant from) throws IOException {
     RecoverableRange newest = recoveryPoints.newest().orElseThrow(recoveryPoints::empty);
     Optional<Damage> atEnd = recoveryPoints.damageAtEnd();
     if (atEnd.isPresent()) {
@@ -64,10 +83,9 @@ public final class ExpiryPlanner {
               "take a new base, which starts a new lineage")
           .remediedBy(RepositoryRemedy.TAKE_BASE);
     }
-    Instant end = newest.end().at();
-    Instant from = end.isBefore(now) ? end : now;
+
     keep(newest, recoveryPoints.lastSeq());
-    BaseAgeEstimator clock = new BaseAgeEstimator(recoveryPoints, from);
+    BaseAgeEstimator clock = new BaseAgeEstimator(recoveryPoints, endOrNow(recoveryPoints, now));
     for (RecoverableRange range : clock.since(from.minus(policy.anyPoint()))) {
       keep(range, range.lastSeq());
     }
