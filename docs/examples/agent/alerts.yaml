@@ -39,7 +39,7 @@ groups:
         annotations:
           summary: "No agent backs {{ $labels.cluster }} up"
       - alert: EtcdBackupNotRestorable
-        expr: max by (cluster, kind) (lodestone_agent_backup_finding{kind=~"newest_damaged|drill_failed|snapshot_differs|history_damaged"}) > 0
+        expr: max by (cluster, kind) (lodestone_agent_backup_finding{kind=~"newest_damaged|member_diverged|drill_failed|snapshot_differs|history_damaged"}) > 0
         for: 2m
         labels: {severity: critical}
         annotations:

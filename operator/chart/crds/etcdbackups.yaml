@@ -98,6 +98,10 @@ spec:
                 required:
                 - address
                 type: object
+              expirePredecessors:
+                description: 'Whether keep also thins the lineages from before a restore.
+                  Default: false.'
+                type: boolean
               flushInterval:
                 description: 'How long changes may be buffered before they are stored.
                   Default: 1s.'

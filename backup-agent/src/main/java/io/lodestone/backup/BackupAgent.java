@@ -354,6 +354,8 @@ public final class BackupAgent {
     WriterAdmission admission =
         new WriterAdmission(opener, ownership(), ownerConfirmed || connection.isKine());
     try (RepositoryWriter writer = admission.open(timeout, stopCondition);
+        MemberRecorder memberList =
+            new MemberRecorder(connection, repository, writing.clock(), writer::lineage);
         BackupMonitor audits = newMonitor(stopCondition);
         MemberGuard members = newGuard(writer.lineage(), audits);
         SnapshotComparisonScheduler comparing =
@@ -363,6 +365,9 @@ public final class BackupAgent {
       monitor = Optional.of(audits);
       comparisons = Optional.of(comparing);
       audits.start();
+      if (prefix.isEmpty()) {
+        memberList.start();
+      }
       if (stopCondition == StopCondition.FOLLOW && writer.resumeFrom().end().isPresent()) {
         comparing.compareSoon(writer.lineage());
       }
@@ -380,6 +385,9 @@ public final class BackupAgent {
         requests.ifPresent(BaseRequestListener::close);
       }
       if (stopCondition != StopCondition.FOLLOW && !mustEnd(writer)) {
+        if (prefix.isEmpty()) {
+          memberList.finish();
+        }
         comparing.finish(this::isStopped);
         audits.finish();
       }

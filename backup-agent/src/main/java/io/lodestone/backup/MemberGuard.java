@@ -42,7 +42,7 @@ final class MemberGuard implements AutoCloseable {
   private final Runnable onChange;
   private final ScheduledThreadPoolExecutor thread =
       new ScheduledThreadPoolExecutor(
-          1, Threads.daemons("agent-members"), new ThreadPoolExecutor.DiscardPolicy());
+          1, Threads.daemons("agent-member-hashes"), new ThreadPoolExecutor.DiscardPolicy());
   private final AtomicBoolean queued = new AtomicBoolean();
 
   /** Orders the updates of the stored findings. It is not held during a comparison. */

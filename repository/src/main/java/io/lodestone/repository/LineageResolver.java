@@ -190,6 +190,16 @@ public final class LineageResolver {
           "the backup has no " + incident,
           "specify a time or a revision; the history of a missing key shows when it was deleted");
     }
+    for (RecoveryMoment other :
+        found.subList(Math.max(0, found.size() - MOST_DESCRIBED), found.size() - 1)) {
+      warnings.accept(
+          "another candidate is revision "
+              + other.revision()
+              + " of "
+              + other.at().truncatedTo(ChronoUnit.SECONDS)
+              + ", "
+              + other.description());
+    }
     return Iterables.getLast(found);
   }
 

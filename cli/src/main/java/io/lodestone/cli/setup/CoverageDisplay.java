@@ -2,7 +2,6 @@ package io.lodestone.cli.setup;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.lodestone.api.Quantities;
 import io.lodestone.backup.status.Coverage;
@@ -22,7 +21,7 @@ record CoverageDisplay(Coverage coverage, Instant now) {
     if (ranges.isEmpty()) {
       return "cannot be restored";
     }
-    Range newest = Iterables.getLast(ranges);
+    Range newest = ranges.get(ranges.size() - 1);
     String unbroken = "can be restored from " + age(newest.from()) + " to " + age(newest.to());
     return ranges.size() == 1
         ? unbroken
