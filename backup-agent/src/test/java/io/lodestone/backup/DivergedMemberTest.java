@@ -56,8 +56,7 @@ final class DivergedMemberTest {
   @BeforeEach
   void start() throws Exception {
     etcd =
-        EtcdCluster.of(
-                EtcdRelease.of(System.getProperty("lodestone.etcd", "3.5")), folder.resolve("etcd"))
+        EtcdCluster.of(EtcdRelease.of(EtcdRelease.testedMinors().get(0)), folder.resolve("etcd"))
             .members(3)
             .start();
     cluster = EtcdConnection.open(ClientOptions.of(etcd.endpoints().toArray(String[]::new)));

@@ -72,6 +72,33 @@ final class NamedClusterCommandsTest {
   }
 
   @Test
+  void drillsWithEtcdBinaryOfSettingsAndSaysSo() throws Exception {
+    assertThat(init("--etcd-binary", folder.resolve("missing").toString()).err())
+        .contains("not an executable etcd");
+    init("--etcd-binary", etcd.release().etcd().toString()).succeeded();
+    String withEtcd = "with stock etcd " + etcd.release().version();
+    assertThat(run("status").out()).contains(withEtcd);
+
+    String plainDrill =
+        "restore drill --repository "
+            + backups()
+            + " --keyset "
+            + folder.resolve("etc/prod.keyset.json");
+    run(plainDrill).succeeded();
+    assertThat(run("status").out()).contains("without stock etcd");
+    run("restore drill").succeeded();
+    assertThat(run("backup describe").out()).contains(withEtcd);
+
+    run(plainDrill).succeeded();
+    Files.writeString(
+        settings(), Files.readString(settings()).replace("daily at 05:00", "every 2s"));
+    try (AgentDaemon agent = AgentDaemon.start(new AgentConfigFile(settings(), Map.of()))) {
+      assertThat(agent.statusAddress()).isEmpty();
+      await().atMost(PATIENCE).until(() -> run("status -o json").out().contains("provedWithEtcd"));
+    }
+  }
+
+  @Test
   void aMassDeletionIsReportedWithTheCommandThatUndoesIt() throws Exception {
     Path told = folder.resolve("told");
     Path program = Files.writeString(folder.resolve("tell"), "#!/bin/sh\ncat >>" + told + "\n");

@@ -16,6 +16,7 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.SourceHash;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.format.ThisHost;
+import io.lodestone.repository.notes.MemberChecks;
 import io.lodestone.repository.objects.RefusedStoreException;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RowScan;
@@ -28,6 +29,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -92,6 +94,13 @@ final class StandbyDrill implements AutoCloseable {
 
   private void drill(Repository backups, Lineage lineage, EngineView view, Instant stateAt)
       throws IOException {
+    Optional<MemberChecks.Doubt> doubt =
+        backups.memberChecks(lineage).doubt(OptionalLong.of(view.revision()));
+    if (doubt.isPresent()) {
+      upstream.drilled(
+          Optional.of("revision " + view.revision() + " cannot be proved: " + doubt.get().text()));
+      return;
+    }
     Optional<String> difference;
     try (Cursor rows = view.stored().from(ColumnFamily.REVISIONS, ByteString.EMPTY)) {
       difference =

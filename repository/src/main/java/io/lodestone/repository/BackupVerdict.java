@@ -61,8 +61,19 @@ public record BackupVerdict(
    *
    * @param stateAt when that revision was the cluster's newest; empty if that was not recorded
    * @param at when that check ran
+   * @param etcdVersion the stock etcd that served the restored data, if any
    */
-  public record Proof(long revision, Optional<Instant> stateAt, Instant at) {}
+  public record Proof(
+      long revision, Optional<Instant> stateAt, Instant at, Optional<String> etcdVersion) {
+    public Proof(long revision, Optional<Instant> stateAt, Instant at) {
+      this(revision, stateAt, at, Optional.empty());
+    }
+
+    /** Which kind of drill passed, for example {@code with stock etcd 3.5.30}. */
+    public String drillKind() {
+      return etcdVersion.map(version -> "with stock etcd " + version).orElse("without stock etcd");
+    }
+  }
 
   /** Something that a person has to know, and what to do about it. */
   public record Finding(Kind kind, String text, String hint, @JsonIgnore List<Remedy> remedies) {
@@ -129,7 +140,9 @@ public record BackupVerdict(
                 proof ->
                     "; proved up to revision "
                         + proof.revision()
-                        + proof.stateAt().map(BackupVerdict::time).orElse(""))
+                        + proof.stateAt().map(BackupVerdict::time).orElse("")
+                        + " "
+                        + proof.drillKind())
             .orElse("; never proved by a drill")
         + matchedSnapshot
             .map(

@@ -6,6 +6,7 @@ import io.lodestone.backup.files.FileSelection;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.repository.RetentionPolicy;
 import io.lodestone.repository.WriterSettings;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
@@ -27,6 +28,7 @@ import java.util.Optional;
  * @param deletions what counts as a mass deletion; empty if none is looked for
  * @param movesTo the destination of a migration, which is backed up once the clients use it
  * @param expiresPredecessors whether {@code keep} also applies to the cluster's earlier lineages
+ * @param etcdBinary the stock etcd that drills start on the restored data
  */
 public record ClusterSettings(
     String name,
@@ -46,12 +48,13 @@ public record ClusterSettings(
     NotifySettings notifications,
     Optional<DeletionPolicy> deletions,
     Optional<ClientOptions> movesTo,
-    boolean expiresPredecessors) {
+    boolean expiresPredecessors,
+    Optional<Path> etcdBinary) {
   public ClusterSettings {
     schedules = Map.copyOf(schedules);
   }
 
-  /** Settings that leave earlier lineages alone. */
+  /** Settings that leave earlier lineages alone, and drill without stock etcd. */
   public ClusterSettings(
       String name,
       ClientOptions source,
@@ -88,7 +91,8 @@ public record ClusterSettings(
         notifications,
         deletions,
         movesTo,
-        false);
+        false,
+        Optional.empty());
   }
 
   /** The settings once the clients have moved: the source is now where they may move back to. */
@@ -111,6 +115,7 @@ public record ClusterSettings(
         notifications,
         deletions,
         Optional.of(source),
-        expiresPredecessors);
+        expiresPredecessors,
+        etcdBinary);
   }
 }

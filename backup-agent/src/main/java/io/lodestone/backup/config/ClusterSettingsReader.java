@@ -100,6 +100,7 @@ final class ClusterSettingsReader {
           "earlier lineages cannot expire without a retention policy",
           "write keep: any point for 48 h, daily for 30 d");
     }
+    Optional<Path> etcdBinary = group.value("etcd-binary", FilePaths::parse);
     checkRetention(group, schedules);
     checkCopy(group, schedules);
     checkPrefix(group, schedules);
@@ -125,7 +126,8 @@ final class ClusterSettingsReader {
                 notifications,
                 deletions,
                 movesTo,
-                expiresPredecessors));
+                expiresPredecessors,
+                etcdBinary));
   }
 
   Optional<ClientOptions> source(SettingsGroup group) {

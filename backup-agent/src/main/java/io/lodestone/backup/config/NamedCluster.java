@@ -8,6 +8,7 @@ import io.lodestone.repository.RetentionPolicy;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.owner.ConfiguredCluster;
 import io.lodestone.settings.Booleans;
+import io.lodestone.settings.FilePaths;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.settings.SettingsErrors;
 import io.lodestone.settings.SettingsGroup;
@@ -142,6 +143,11 @@ public final class NamedCluster {
   /** Reads the repository's address, credentials and keys. */
   public RepositorySettings repository() {
     return checked(new ClusterSettingsReader(secrets).repository(group)).orElseThrow();
+  }
+
+  /** The stock etcd for drills. */
+  public Optional<Path> etcdBinary() {
+    return checked(group.value("etcd-binary", FilePaths::parse));
   }
 
   /** The retention policy; empty if nothing expires. */

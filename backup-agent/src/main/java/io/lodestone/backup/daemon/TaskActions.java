@@ -285,6 +285,7 @@ final class TaskActions {
       haveHash(connection, repository, newest);
       DrillReport report =
           new RepositoryDrill(repository, workDirectory, Optional.empty(), rows -> {})
+              .withEtcd(plan.etcdBinary())
               .run(newest)
               .report();
       if (!report.proved()) {
@@ -330,6 +331,14 @@ final class TaskActions {
   }
 
   private static LodestoneException unproved(DrillReport report) {
+    if (!report.violations().isEmpty()) {
+      return new LodestoneException(
+          "the drill of revision "
+              + report.transfer().revision()
+              + " failed: "
+              + String.join("; ", report.violations()),
+          "take a new base, then repeat the drill");
+    }
     String what =
         "the data restored at revision "
             + report.transfer().revision()

@@ -24,6 +24,7 @@ import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.restore.drill.DrillReport;
 import io.lodestone.restore.drill.RepositoryDrill;
+import io.lodestone.restore.drill.StockEtcd;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.revisions.files.PrivateFiles;
 import io.lodestone.settings.FilePaths;
@@ -76,6 +77,8 @@ public final class BackupSetup {
   private Optional<String> keyset = Optional.empty();
   private boolean encrypts = true;
   private boolean keepsFiles;
+  private Optional<Path> etcdBinary = Optional.empty();
+  private boolean searchesForEtcd = true;
   private RetentionPolicy keep = RetentionPolicy.parse(DEFAULT_KEEP);
   private Optional<Path> command = Optional.empty();
   private Consumer<String> steps = step -> LOG.atInfo().log(step);
@@ -153,6 +156,20 @@ public final class BackupSetup {
     return this;
   }
 
+  /** Has drills start this etcd on the restored data. By default, the setup looks for one. */
+  @CanIgnoreReturnValue
+  public BackupSetup drillingWith(Path etcd) {
+    etcdBinary = Optional.of(etcd.toAbsolutePath());
+    return this;
+  }
+
+  /** Does not look for an etcd program. */
+  @CanIgnoreReturnValue
+  public BackupSetup withoutEtcdSearch() {
+    searchesForEtcd = false;
+    return this;
+  }
+
   /** Sets the retention. The default is {@link #DEFAULT_KEEP}. */
   @CanIgnoreReturnValue
   public BackupSetup keeping(RetentionPolicy policy) {
@@ -185,6 +202,7 @@ public final class BackupSetup {
   public Result run() throws IOException, InterruptedException {
     requireNoSettings(file);
     ClientOptions source = withAllMembers();
+    Optional<Path> etcd = etcdForDrills();
     PrivateFiles.createDirectories(DurableFiles.parent(file));
     Optional<String> keys = keysFor(hasBackups());
     SettingsDraft draft =
@@ -198,7 +216,8 @@ public final class BackupSetup {
             keepsFiles && keys.isPresent(),
             keep,
             urls,
-            command);
+            command,
+            etcd);
     for (Map.Entry<Path, String> secret : draft.secrets().entrySet()) {
       DurableFiles.replace(secret.getKey(), secret.getValue() + "\n", OWNER_ONLY);
     }
@@ -221,6 +240,31 @@ public final class BackupSetup {
           file + " already contains settings",
           "add another cluster to that file, or use a different file");
     }
+  }
+
+  /** A program that was named has to work. One that was merely found is left out if it does not. */
+  private Optional<Path> etcdForDrills() throws IOException, InterruptedException {
+    Optional<Path> program = searchesForEtcd ? etcdBinary.or(StockEtcd::find) : etcdBinary;
+    if (program.isPresent()) {
+      try {
+        steps.accept(
+            "drills will start etcd "
+                + StockEtcd.versionOf(program.get())
+                + " from "
+                + program.get());
+        return program;
+      } catch (IOException | InvalidConfigException e) {
+        if (etcdBinary.isPresent()) {
+          throw e;
+        }
+        steps.accept("warning: " + e.getMessage());
+      }
+    }
+    if (searchesForEtcd) {
+      steps.accept(
+          "found no etcd program, so drills run only their own checks; set etcd-binary to add one");
+    }
+    return Optional.empty();
   }
 
   /** Adds the other members that answer to the same certificates, so that one may fail. */
@@ -305,8 +349,14 @@ public final class BackupSetup {
       reportMembers(opened, backup.lineage());
       DrillReport drill =
           new RepositoryDrill(opened, config.spoolDirectory(), Optional.empty(), rows -> {})
+              .withEtcd(settings.etcdBinary())
               .run(backup.lineage())
               .report();
+      if (!drill.violations().isEmpty()) {
+        throw new CorruptDataException(
+            "the drill failed: " + String.join("; ", drill.violations()),
+            "if its etcd program is not the release that the members run, name that one, or none");
+      }
       if (!drill.proved()) {
         throw new CorruptDataException(
             "the data restored by the drill differs from what was backed up",
@@ -314,6 +364,7 @@ public final class BackupSetup {
       }
       steps.accept(
           "restored it in a drill"
+              + drill.etcdVersion().map(version -> " with etcd " + version).orElse("")
               + (drill.captured().isPresent() ? ", and its hash equals the cluster's" : ""));
       return new Result(settings, keys, backup.lineage(), drill.transfer().revision());
     }

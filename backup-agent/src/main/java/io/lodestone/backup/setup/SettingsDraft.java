@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
  * @param keyset the address of the keys; empty for a backup that is not encrypted
  * @param urls of the receivers of notifications, by their names in the settings
  * @param command the program that gets notifications
+ * @param etcdBinary the stock etcd for drills
  */
 record SettingsDraft(
     Path file,
@@ -33,7 +34,8 @@ record SettingsDraft(
     boolean keepsFiles,
     RetentionPolicy keep,
     Map<String, String> urls,
-    Optional<Path> command) {
+    Optional<Path> command,
+    Optional<Path> etcdBinary) {
   private static final Path LARGE_TEMPORARY = Path.of("/var/tmp");
 
   /** Where a secret of a cluster is kept, beside its settings. */
@@ -78,6 +80,7 @@ record SettingsDraft(
       lines.add("    keep-files: auto");
     }
     lines.add("    keep: " + keep.text());
+    etcdBinary.ifPresent(program -> lines.add("    etcd-binary: " + quoted(program.toString())));
     lines.add("    schedules:    # in UTC");
     lines.add("      base: daily at 02:30");
     lines.add("      compact: every 10m");

@@ -13,6 +13,7 @@ import io.lodestone.repository.Mark;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryDescription.LineageDescription;
 import io.lodestone.repository.RepositoryDescription.Range;
+import io.lodestone.repository.deletions.DeletionReports;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.owner.ForeignBackupException;
 import io.lodestone.repository.owner.LineageOwner;
@@ -24,6 +25,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -138,8 +140,13 @@ public record BackupStatus(
     if (verdict.proved().filter(proof -> proof.at().plus(OLD_PROOF).isAfter(now)).isEmpty()) {
       warnings.add(remark("no drill has proved it in the last week", "schedule a drill"));
     }
-    for (Mark mark : repository.marks(lineage)) {
-      mark.until().filter(now::isBefore).ifPresent(until -> warnings.add(deletion(mark, until)));
+    List<Mark> marks = repository.marks(lineage);
+    Map<Long, String> deleted =
+        marks.isEmpty() ? Map.of() : new DeletionReports(repository, lineage).descriptions();
+    for (Mark mark : marks) {
+      mark.until()
+          .filter(now::isBefore)
+          .ifPresent(until -> warnings.add(deletion(mark, until, deleted)));
     }
     LineageOwner owner = repository.owner(lineage);
     if (!isKnown(cluster, owner)) {
@@ -173,9 +180,11 @@ public record BackupStatus(
     return earlier;
   }
 
-  private static Remark deletion(Mark mark, Instant until) {
+  private static Remark deletion(Mark mark, Instant until, Map<Long, String> deleted) {
     return remark(
-        "many keys were deleted at " + mark.markedAt().truncatedTo(ChronoUnit.SECONDS),
+        "many keys were deleted at "
+            + mark.markedAt().truncatedTo(ChronoUnit.SECONDS)
+            + (deleted.containsKey(mark.revision()) ? ": " + deleted.get(mark.revision()) : ""),
         "revision "
             + mark.revision()
             + " has them, and is kept until "

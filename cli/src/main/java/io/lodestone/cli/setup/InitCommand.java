@@ -101,6 +101,14 @@ public final class InitCommand implements Callable<Integer> {
   private boolean plain;
 
   @Option(
+      names = "--etcd-binary",
+      paramLabel = "FILE|none",
+      description =
+          "the etcd program that drills start on the restored data; default: one found on"
+              + " the PATH")
+  private Optional<Path> etcdBinary = Optional.empty();
+
+  @Option(
       names = "--webhook",
       paramLabel = "URL",
       description = "post problems to this URL, as JSON")
@@ -211,6 +219,11 @@ public final class InitCommand implements Callable<Integer> {
     BackupSetup setup = BackupSetup.of(source, address, file).named(name).reportingTo(this::say);
     local.ifPresent(any -> setup.keepingFiles());
     keyset.ifPresent(setup::withKeyset);
+    if (etcdBinary.equals(Optional.of(Path.of("none")))) {
+      setup.withoutEtcdSearch();
+    } else {
+      etcdBinary.ifPresent(setup::drillingWith);
+    }
     if (plain) {
       setup.withoutEncryption();
     }

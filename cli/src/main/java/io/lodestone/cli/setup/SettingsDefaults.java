@@ -170,6 +170,9 @@ public final class SettingsDefaults {
         named.prefix().ifPresent(prefix -> options.put("--prefix", prefix));
       }
     }
+    if (has(command, "--etcd-binary")) {
+      named.etcdBinary().ifPresent(program -> options.put("--etcd-binary", program.toString()));
+    }
     options.keySet().removeIf(option -> given.containsKey(option) || !has(command, option));
     return arguments(options);
   }

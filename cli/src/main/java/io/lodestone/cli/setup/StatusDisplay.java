@@ -51,7 +51,7 @@ final class StatusDisplay {
             end ->
                 json.put("restorableTo", end.at().toString())
                     .put("restorableRevision", end.revision()));
-    verdict.proved().ifPresent(proof -> json.put("provedAt", proof.at().toString()));
+    verdict.proved().ifPresent(proof -> addProof(json, proof));
     json.put("storedBytes", status.storedBytes());
     status.bytesPerDay().ifPresent(bytes -> json.put("bytesPerDay", bytes));
     addRemarks(json, "problem", status.problems());
@@ -64,6 +64,11 @@ final class StatusDisplay {
     }
   }
 
+  private static void addProof(ObjectNode json, BackupVerdict.Proof proof) {
+    json.put("provedAt", proof.at().toString());
+    proof.etcdVersion().ifPresent(version -> json.put("provedWithEtcd", version));
+  }
+
   private void addCoverage(ObjectNode json, CoverageDisplay coverage, String indent) {
     coverage.addTo(json);
     coverage.gapLines().forEach(line -> lines.add(indent + line));
@@ -72,7 +77,7 @@ final class StatusDisplay {
   private void addEarlier(ObjectNode json, BackupStatus.Earlier earlier, Instant now) {
     Coverage coverage = earlier.coverage();
     json.put("lineage", coverage.lineage().toString()).put("storedBytes", coverage.storedBytes());
-    earlier.proved().ifPresent(proof -> json.put("provedAt", proof.at().toString()));
+    earlier.proved().ifPresent(proof -> addProof(json, proof));
     earlier.keptBecause().ifPresent(reason -> json.put("keptBecause", reason));
     lines.add(
         "  earlier lineage "
@@ -109,7 +114,7 @@ final class StatusDisplay {
       Coverage coverage, Optional<BackupVerdict.Proof> proved, Instant now) {
     return new CoverageDisplay(coverage, now).sentence()
         + proved
-            .map(proof -> ". Proved " + Quantities.age(proof.at(), now))
+            .map(proof -> ". Proved " + Quantities.age(proof.at(), now) + " " + proof.drillKind())
             .orElse(". Never proved")
         + ". Takes "
         + new Report.Size(coverage.storedBytes());

@@ -59,9 +59,15 @@ record DrillAction(Cluster cluster, Lineage lineage, Path spoolDirectory) implem
                 spoolDirectory,
                 Optional.empty(),
                 rows -> progress.accept(Formats.count(rows, "row") + " restored"))
+            .withEtcd(cluster.backupConfig().etcdBinary())
             .run(lineage)
             .report();
     String revision = "revision " + Formats.number(report.transfer().revision());
+    if (!report.violations().isEmpty()) {
+      throw new LodestoneException(
+          "the drill of " + revision + " failed: " + String.join("; ", report.violations()),
+          "take a new base, then repeat the drill");
+    }
     if (!report.proved()) {
       throw new LodestoneException(
           "the data restored at " + revision + " does not match what was backed up",
@@ -69,6 +75,7 @@ record DrillAction(Cluster cluster, Lineage lineage, Path spoolDirectory) implem
     }
     return "The drill passed at "
         + revision
+        + report.etcdVersion().map(version -> " with stock etcd " + version).orElse("")
         + (report.agreesWithSource()
             ? ", and the data matches the cluster's own hash."
             : ". The backup has no hash of the cluster to compare with.");

@@ -42,6 +42,7 @@ public record ClusterConfig(
    * @param prefix present if only the keys below it are backed up
    * @param archives applies settings if the address names a snapshot, and no repository
    * @param clusterName the name in the agent's settings, if the console has read those
+   * @param etcdBinary the stock etcd that drills start
    */
   public record BackupConfig(
       RepositorySettings repository,
@@ -49,14 +50,15 @@ public record ClusterConfig(
       Optional<ByteString> prefix,
       Optional<RetentionPolicy> keep,
       UnaryOperator<SnapshotArchive> archives,
-      Optional<String> clusterName) {
+      Optional<String> clusterName,
+      Optional<Path> etcdBinary) {
     public BackupConfig(
         RepositorySettings repository,
         Optional<String> keyset,
         Optional<ByteString> prefix,
         Optional<RetentionPolicy> keep,
         UnaryOperator<SnapshotArchive> archives) {
-      this(repository, keyset, prefix, keep, archives, Optional.empty());
+      this(repository, keyset, prefix, keep, archives, Optional.empty(), Optional.empty());
     }
 
     public BackupConfig(

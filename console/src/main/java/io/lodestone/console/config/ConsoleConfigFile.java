@@ -129,7 +129,8 @@ public final class ConsoleConfigFile {
         settings.prefix(),
         settings.keep(),
         UnaryOperator.identity(),
-        Optional.of(settings.name()));
+        Optional.of(settings.name()),
+        settings.etcdBinary());
   }
 
   private ClusterConfig cluster(

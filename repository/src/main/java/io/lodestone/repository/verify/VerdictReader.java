@@ -258,7 +258,8 @@ public final class VerdictReader {
                     drill
                         .filter(last -> last.revision() == proof.revision())
                         .flatMap(Drill::stateAt),
-                    proof.provedAt()));
+                    proof.provedAt(),
+                    proof.etcdVersion()));
   }
 
   private void add(Kind kind, String text, String hint, Remedy... remedies) {
