@@ -1,13 +1,9 @@
 package io.lodestone.bench;
 
-import io.lodestone.sandbox.AzuriteServer;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.sandbox.FreePorts;
-import io.lodestone.sandbox.GarageServer;
-import io.lodestone.sandbox.S3Product;
-import io.lodestone.sandbox.S3Server;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URI;
@@ -20,7 +16,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -50,61 +45,6 @@ public final class AgentMemoryBench {
     this.out = out;
   }
 
-  /** A server for the agent's objects, where the repository is not somewhere else already. */
-  private record Place(String repository, Map<String, String> environment, Runnable stop)
-      implements AutoCloseable {
-    static Place of(String kind, Path folder) throws IOException, InterruptedException {
-      Path own = folder.resolve("objects");
-      return switch (kind) {
-        case "s3", "minio" -> minio(kind, Files.createDirectories(own));
-        case "garage" -> garage(Files.createDirectories(own));
-        case "azurite" -> azurite(Files.createDirectories(own));
-        default -> new Place(kind, Map.of(), () -> {});
-      };
-    }
-
-    private static Place minio(String client, Path folder)
-        throws IOException, InterruptedException {
-      S3Server server = S3Server.start(S3Product.MINIO, folder);
-      String host = URI.create(server.endpoint()).getAuthority();
-      return new Place(
-          client.equals("s3")
-              ? "s3://" + server.bucket() + "/bench?endpoint=" + server.endpoint()
-              : "minio://" + host + "/" + server.bucket() + "/bench?tls=false",
-          keys(server.accessKey(), server.secretKey()),
-          server::close);
-    }
-
-    private static Place garage(Path folder) throws IOException, InterruptedException {
-      GarageServer server = GarageServer.start(folder);
-      return new Place(
-          server.address("bench") + "&conditional-writes=false",
-          keys(GarageServer.ACCESS_KEY, GarageServer.SECRET_KEY),
-          server::close);
-    }
-
-    private static Place azurite(Path folder) throws IOException, InterruptedException {
-      AzuriteServer server = AzuriteServer.start(folder);
-      return new Place(
-          server.address("bench"),
-          Map.of(
-              "AZURE_STORAGE_ACCOUNT",
-              AzuriteServer.ACCOUNT,
-              "AZURE_STORAGE_KEY",
-              AzuriteServer.KEYS.get(0)),
-          server::close);
-    }
-
-    private static Map<String, String> keys(String access, String secret) {
-      return Map.of("AWS_ACCESS_KEY_ID", access, "AWS_SECRET_ACCESS_KEY", secret);
-    }
-
-    @Override
-    public void close() {
-      stop.run();
-    }
-  }
-
   public static void main(String[] arguments) throws Exception {
     Path home = Path.of(System.getProperty("lodestone.home", ".")).toAbsolutePath().normalize();
     Path folder =
@@ -118,13 +58,14 @@ public final class AgentMemoryBench {
     Files.createDirectories(folder);
     AgentMemoryBench bench = new AgentMemoryBench(folder, System.out);
     boolean kept;
-    try (Place place = Place.of(repository, folder)) {
+    try (BenchRepository place = BenchRepository.of(repository, folder)) {
       kept = bench.run(home.resolve("lodestone"), place, keys, events);
     }
     System.exit(kept ? 0 : 1);
   }
 
-  private boolean run(Path lodestone, Place place, int keys, int events) throws Exception {
+  private boolean run(Path lodestone, BenchRepository place, int keys, int events)
+      throws Exception {
     EtcdCluster.Plan plan =
         EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("source"))
             .flags("--quota-backend-bytes=17179869184");

@@ -22,7 +22,6 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -41,7 +40,6 @@ public final class FlakyHttpProxy implements AutoCloseable {
 
   private final ServerSocket listening = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
-  private final ConcurrentMap<String, Duration> slowest = new ConcurrentHashMap<>();
 
   @GuardedBy("this")
   private final Random random;
@@ -151,20 +149,6 @@ public final class FlakyHttpProxy implements AutoCloseable {
     return new EnumMap<>(happened);
   }
 
-  /**
-   * The time of the slowest request with this method since {@link #forgetTimes}, from the last byte
-   * of the request to that of the response. Requests that met a fault do not count. Zero if there
-   * was none.
-   */
-  public Duration slowest(String method) {
-    return slowest.getOrDefault(method, Duration.ZERO);
-  }
-
-  /** Starts the measurements from zero. */
-  public void forgetTimes() {
-    slowest.clear();
-  }
-
   private void accept() {
     while (!listening.isClosed()) {
       try {
@@ -198,13 +182,11 @@ public final class FlakyHttpProxy implements AutoCloseable {
   }
 
   private void serve(Request request, Socket client) throws IOException {
-    long begun = System.nanoTime();
+
     byte[] sent = request.forServer();
     byte[] answer = ask(request, sent);
     observer.accept(new Exchange(request.method(), request.uri(), sent.length, answer.length));
     client.getOutputStream().write(answer);
-    Duration took = Duration.ofNanos(System.nanoTime() - begun);
-    slowest.merge(request.method(), took, (one, other) -> one.compareTo(other) < 0 ? other : one);
   }
 
   private synchronized Optional<Fault> draw() {
