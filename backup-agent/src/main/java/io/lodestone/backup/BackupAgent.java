@@ -553,7 +553,8 @@ public final class BackupAgent {
         hashScheduler,
         () -> mustEnd(writer),
         this::isBaseWanted,
-        chore(writer));
+        chore(writer),
+        System::nanoTime);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.lodestone.backup;
 
+import com.google.common.collect.Comparators;
 import io.lodestone.repository.RepositoryWriter;
 import io.lodestone.repository.ResumePosition;
 import io.lodestone.revisions.RevisionRecord;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,8 +41,9 @@ final class BackupSession {
   private final BooleanSupplier stop;
   private final BooleanSupplier baseWanted;
   private final Chore chore;
-  private long flushStartNanos = System.nanoTime();
-  private long flushEndNanos = flushStartNanos;
+  private final LongSupplier nanoClock;
+  private long flushStartNanos;
+  private long flushEndNanos;
 
   private Phase phase = Phase.FOLLOWING;
   private Position position = Position.START;
@@ -109,7 +112,8 @@ final class BackupSession {
       SourceHashScheduler hashScheduler,
       BooleanSupplier stop,
       BooleanSupplier baseWanted,
-      Chore chore) {
+      Chore chore,
+      LongSupplier nanoClock) {
     this.stream = stream;
     this.writer = writer;
     this.policy = policy;
@@ -118,6 +122,9 @@ final class BackupSession {
     this.stop = stop;
     this.baseWanted = baseWanted;
     this.chore = chore;
+    this.nanoClock = nanoClock;
+    this.flushStartNanos = nanoClock.getAsLong();
+    this.flushEndNanos = flushStartNanos;
     this.completeRevision = progress.durable();
     this.latest = writer.resumeFrom().end().map(ResumePosition.End::at).orElse(Instant.MIN);
   }
@@ -187,8 +194,13 @@ final class BackupSession {
     };
   }
 
+  /** Never waits past the moment at which changes are due. */
   private Duration untilNextPoll() {
-    return policy.interval().compareTo(LONGEST_WAIT) < 0 ? policy.interval() : LONGEST_WAIT;
+    Duration wait =
+        canFlush() && unflushed == Unflushed.CHANGES
+            ? policy.interval().minusNanos(nanoClock.getAsLong() - flushStartNanos)
+            : policy.interval();
+    return wait.isNegative() ? Duration.ZERO : Comparators.min(wait, LONGEST_WAIT);
   }
 
   private void take(StreamItem item) throws IOException, InterruptedException {
@@ -268,7 +280,7 @@ final class BackupSession {
 
   private boolean hasPassedSince(long nanos) {
     Duration timeout = unflushed == Unflushed.CHANGES ? policy.interval() : policy.idleInterval();
-    return System.nanoTime() - nanos >= timeout.toNanos();
+    return nanoClock.getAsLong() - nanos >= timeout.toNanos();
   }
 
   /**
@@ -276,7 +288,7 @@ final class BackupSession {
    * this one, so that a single revision waits no longer than the interval and one upload.
    */
   private void flush() throws IOException, InterruptedException {
-    long begun = System.nanoTime();
+    long begun = nanoClock.getAsLong();
     long durable = writer.commit();
     progress.lineage(writer.lineage());
     progress.durable(durable, completeAt, stream.waitingBytes());
@@ -285,7 +297,7 @@ final class BackupSession {
       progress.base(baseRevision);
     }
     flushStartNanos = begun;
-    flushEndNanos = System.nanoTime();
+    flushEndNanos = nanoClock.getAsLong();
     unflushedBytes = 0;
     unflushed = Unflushed.NOTHING;
   }

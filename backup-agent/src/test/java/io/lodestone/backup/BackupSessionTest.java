@@ -26,7 +26,6 @@ import io.lodestone.revisions.StreamItem.LeaseState;
 import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.revisions.StreamOrigin;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -34,8 +33,14 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -43,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When a session seals what a stream brings. */
 final class BackupSessionTest {
@@ -57,6 +63,11 @@ final class BackupSessionTest {
 
   private final List<Long> sealed = new ArrayList<>();
   private Instant unchangedAt = Instant.MIN;
+
+  /** Simulated time, which passes only in waits and uploads. */
+  private long nowNanos;
+
+  private final NavigableMap<Long, Long> storedAtNanos = new TreeMap<>();
 
   /** What comes after a quiet while, piece by piece; the last Complete is of revision 3. */
   static Stream<Arguments> patterns() {
@@ -125,6 +136,36 @@ final class BackupSessionTest {
     assertThat(sealed).hasSizeLessThan(10).last().isEqualTo(last);
   }
 
+  @ParameterizedTest(name = "writes up to {0} ms apart")
+  @ValueSource(ints = {2, 40, 200})
+  @Timeout(60)
+  void storesEachWriteWithinOneIntervalAndOneUpload(int maxPauseMillis) throws Exception {
+    Duration upload = INTERVAL.dividedBy(5);
+    Script script = new Script();
+    script.add(new BaseStart(new StreamOrigin(CLUSTER, 1, "3.5.30"), NOON, Reason.INITIAL));
+    script.add(Compaction.NEVER);
+    script.add(new Complete(1, NOON));
+    Random random = new Random(1);
+    long last = 120;
+    long writtenAt = TimeUnit.SECONDS.toNanos(1);
+    for (long main = 2; main <= last; main++) {
+      writtenAt += random.nextLong(TimeUnit.MILLISECONDS.toNanos(maxPauseMillis));
+      script.arrivals.put(put(main, 0), writtenAt);
+      script.add(put(main, 0));
+      script.add(new Complete(main, main == last ? NOON.plusSeconds(10) : NOON));
+    }
+
+    run(script, last, new SlowStore(new FileObjectStore(folder), upload));
+
+    for (long main = 2; main <= last; main++) {
+      assertThat(
+              Duration.ofNanos(
+                  storedAtNanos.ceilingEntry(main).getValue() - script.arrivals.get(put(main, 0))))
+          .as("revision %d", main)
+          .isLessThanOrEqualTo(INTERVAL.plus(upload));
+    }
+  }
+
   private void run(Script script, long last) throws Exception {
     run(script, last, new FileObjectStore(folder));
   }
@@ -136,6 +177,7 @@ final class BackupSessionTest {
           @Override
           public void durable(long revision, Instant at, long waitingBytes) {
             sealed.add(revision);
+            storedAtNanos.putIfAbsent(revision, nowNanos);
             script.sealedAt = at;
           }
 
@@ -165,7 +207,8 @@ final class BackupSessionTest {
               silent,
               () -> !script.sealedAt.isBefore(NOON.plusSeconds(10)),
               () -> false,
-              new BackupSession.Chore(() -> false, () -> {}))
+              new BackupSession.Chore(() -> false, () -> {}),
+              () -> nowNanos)
           .awaitBase()
           .run(StopCondition.FOLLOW, Long.MAX_VALUE);
       assertThat(writer.commit()).isEqualTo(last);
@@ -173,7 +216,7 @@ final class BackupSessionTest {
   }
 
   /** Every upload takes its time. */
-  private static final class SlowStore extends ForwardingStore {
+  private final class SlowStore extends ForwardingStore {
     private final Duration upload;
 
     SlowStore(ObjectStore store, Duration upload) {
@@ -183,19 +226,15 @@ final class BackupSessionTest {
 
     @Override
     public boolean create(String name, ByteString bytes) throws IOException {
-      try {
-        Thread.sleep(upload.toMillis());
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new InterruptedIOException();
-      }
+      nowNanos += upload.toNanos();
       return super.create(name, bytes);
     }
   }
 
   /** A stream that brings what it is told, and nothing for longer than the interval in between. */
-  private static final class Script implements RevisionStream {
+  private final class Script implements RevisionStream {
     private final Deque<Optional<StreamItem>> steps = new ArrayDeque<>();
+    private final Map<StreamItem, Long> arrivals = new HashMap<>();
     private Instant sealedAt = Instant.MIN;
 
     void add(StreamItem item) {
@@ -208,10 +247,16 @@ final class BackupSessionTest {
     }
 
     @Override
-    public Optional<StreamItem> poll(Duration maxWait) throws InterruptedException {
+    public Optional<StreamItem> poll(Duration maxWait) {
+      long arrival = steps.isEmpty() ? 0 : steps.element().map(arrivals::get).orElse(0L);
+      if (arrival > nowNanos + maxWait.toNanos()) {
+        nowNanos += maxWait.toNanos();
+        return Optional.empty();
+      }
+      nowNanos = Math.max(nowNanos, arrival);
       Optional<StreamItem> next = steps.isEmpty() ? Optional.empty() : steps.remove();
       if (next.isEmpty()) {
-        Thread.sleep(maxWait.toMillis());
+        nowNanos += maxWait.toNanos();
       }
       return next;
     }
