@@ -1,6 +1,16 @@
 package io.lodestone.cli;
 
+import io.lodestone.repository.Repository;
+import io.lodestone.restore.InitialCluster;
+import io.lodestone.restore.Restore;
+import io.lodestone.restore.RestoreSource;
+import io.lodestone.restore.RestoreTarget;
+import io.lodestone.restore.RevisionBump;
+import io.lodestone.revisions.files.ScratchDirectory;
+import io.lodestone.sandbox.EtcdCluster;
+import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.sandbox.Workload;
+import io.lodestone.testkit.production.Applications;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * -Dlodestone.days.store=garage} or {@code azurite} does.
  */
 @Tag("slow")
+@Tag("ci")
 @Tag("once")
 final class OperatorsDaysTest {
   private static final long FIRST_SEED = Long.getLong("lodestone.days.seed", 1);
@@ -68,7 +79,35 @@ final class OperatorsDaysTest {
         for (int i = 0; i < EVENTS; i += EVENTS_BETWEEN_CHECKS) {
           events.pass(Math.min(EVENTS_BETWEEN_CHECKS, EVENTS - i));
           promises.check();
+          assertApplicationsSurviveRestore(cluster, promises, day);
         }
+      }
+    }
+  }
+
+  private static void assertApplicationsSurviveRestore(
+      OperatedCluster cluster, OperatorsPromises promises, Path day) throws Exception {
+    Duration ttl = Duration.ofSeconds(20);
+    try (Applications applications = new Applications(cluster.channels().get(0), ttl);
+        ScratchDirectory scratch = ScratchDirectory.create(day, "applications");
+        Repository repository = cluster.repository()) {
+      applications.start();
+      applications.verify(OperatorsPromises.TIMEOUT);
+      applications.register(20);
+      long point = applications.write();
+      EtcdCluster.Plan plan = EtcdCluster.of(EtcdRelease.of("3.5"), scratch.path());
+      Restore.from(
+              RestoreSource.of(
+                  "the backup", repository.source(promises.awaitRestorable(point)).at(point)))
+          .withMissingLeaseTtl(ttl)
+          .into(
+              RestoreTarget.dataDirectories(
+                  scratch.path(), InitialCluster.parse("m1=" + plan.peerUrls().get("m1"))))
+          .withBump(RevisionBump.of(1_000_000))
+          .run();
+      try (EtcdCluster restored = plan.start();
+          Applications resumed = applications.resumeAt(restored.channel(0), point)) {
+        resumed.verify(OperatorsPromises.TIMEOUT);
       }
     }
   }

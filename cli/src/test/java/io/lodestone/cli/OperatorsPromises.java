@@ -228,7 +228,7 @@ final class OperatorsPromises {
   }
 
   /** Waits until the verdict calls a revision restorable, and returns its lineage. */
-  private Lineage awaitRestorable(long revision) {
+  Lineage awaitRestorable(long revision) {
     return await("revision " + revision + " is backed up")
         .atMost(TIMEOUT)
         .pollInterval(POLL)

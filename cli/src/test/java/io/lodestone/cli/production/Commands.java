@@ -21,7 +21,8 @@ record Commands(List<String> options) {
   }
 
   static Commands against(ProductionCluster cluster) {
-    return with("--endpoints=" + String.join(",", cluster.endpoints())).and(cluster.tlsFlags("--"));
+    return with("--endpoints=" + String.join(",", cluster.endpoints()), "--command-timeout=30s")
+        .and(cluster.tlsFlags("--"));
   }
 
   Commands and(List<String> more) {

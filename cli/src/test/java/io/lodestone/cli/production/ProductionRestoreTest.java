@@ -63,15 +63,16 @@ final class ProductionRestoreTest {
               folder.resolve("agent.log"),
               keys,
               Commands.against(cluster).arguments("backup run", "--repository=" + address))) {
-        awaitRevision(backup, applications.write());
+        awaitRevision(agent, backup, applications.write());
         applications.register(500);
         point = applications.write();
-        awaitRevision(backup, point);
+        awaitRevision(agent, backup, point);
         agent.kill();
       }
       cluster.destroy();
       Restore.from(backup)
           .at(point)
+          .withMissingLeaseTtl(Duration.ofSeconds(20))
           .into(
               RestoreTarget.dataDirectories(
                   cluster.dataRoot(), InitialCluster.parse(cluster.initialCluster())))
@@ -85,8 +86,9 @@ final class ProductionRestoreTest {
     }
   }
 
-  private static void awaitRevision(BackupRepository backup, long revision) {
+  private static void awaitRevision(ChildProcess agent, BackupRepository backup, long revision) {
     await()
+        .failFast(() -> assertThat(agent.isAlive()).as(agent.output()).isTrue())
         .atMost(Duration.ofMinutes(2))
         .ignoreExceptionsInstanceOf(LodestoneException.class)
         .until(() -> backup.locate(RecoveryTarget.NEWEST, warning -> {}).revision() >= revision);

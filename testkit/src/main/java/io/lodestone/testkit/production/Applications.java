@@ -94,9 +94,28 @@ public final class Applications implements AutoCloseable {
     contend(new AppClient(() -> cluster));
   }
 
+  /**
+   * Returns running copies of these clients, for a cluster that was restored to {@code revision}.
+   * They remember all that these have seen. Services that registered later are left out. Works
+   * after {@link #close} too, on any thread.
+   */
+  public Applications resumeAt(Channel restored, long revision) {
+    Applications copy = new Applications(restored, ttl);
+    copy.writing = false;
+    copy.lastWrite.set(lastWrite.get());
+    copy.registrations.copyFrom(registrations, revision);
+    copy.cache.copyFrom(cache);
+    copy.lock.copyHolders(lock, copy.client).forEach(copy::keepContending);
+    copy.start();
+    return copy;
+  }
+
   private void contend(AppClient through) {
-    Runnable contender = lock.newContender(through);
-    contender.run();
+    keepContending(lock.newContender(through));
+  }
+
+  private void keepContending(Runnable contender) {
+    attempt(contender);
     repeat(ttl.dividedBy(10), contender);
   }
 

@@ -1,6 +1,7 @@
 package io.lodestone.testkit.production;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,6 +30,20 @@ final class ContendedLock {
     return new Contender(client);
   }
 
+  /**
+   * Returns the steps of clients that have the same leases and beliefs as another lock's holders.
+   */
+  List<Runnable> copyHolders(ContendedLock other, AppClient client) {
+    List<Runnable> copies = new ArrayList<>();
+    for (Contender holder : other.trustedUntil.keySet()) {
+      Contender copy = new Contender(client);
+      copy.lease = holder.lease;
+      trustedUntil.put(copy, System.nanoTime());
+      copies.add(copy);
+    }
+    return copies;
+  }
+
   long holders() {
     long now = System.nanoTime();
     return trustedUntil.values().stream().filter(until -> until - now > 0).count();
@@ -36,7 +51,7 @@ final class ContendedLock {
 
   private final class Contender implements Runnable {
     private final AppClient client;
-    private long lease;
+    private volatile long lease;
 
     Contender(AppClient client) {
       this.client = client;

@@ -1,9 +1,11 @@
 package io.lodestone.testkit.production;
 
+import com.google.common.collect.Maps;
 import io.lodestone.api.mvccpb.KeyValue;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -18,7 +20,9 @@ final class Registrations {
 
   private final AppClient client;
   private final Consumer<String> violations;
-  private final Set<Long> live = ConcurrentHashMap.newKeySet();
+
+  /** The revision at which each live service registered, by its lease. */
+  private final Map<Long, Long> live = new ConcurrentHashMap<>();
 
   Registrations(AppClient client, Consumer<String> violations) {
     this.client = client;
@@ -27,8 +31,12 @@ final class Registrations {
 
   void registerLive(Duration ttl) {
     long lease = client.grant(ttl);
-    client.put(LIVE + lease, lease);
-    live.add(lease);
+    live.put(lease, client.put(LIVE + lease, lease));
+  }
+
+  /** Takes over the services that had registered up to a revision. */
+  void copyFrom(Registrations other, long revision) {
+    live.putAll(Maps.filterValues(other.live, registered -> registered <= revision));
   }
 
   void registerAndAbandon() {
@@ -37,14 +45,14 @@ final class Registrations {
   }
 
   void renew() {
-    if (!client.renew(List.copyOf(live)).isEmpty()) {
+    if (!client.renew(List.copyOf(live.keySet())).isEmpty()) {
       violations.accept("a lease was lost although its client renewed it");
     }
   }
 
   /** Checks that every live service has its key, and that every leased key has its lease. */
   void check() {
-    Set<Long> missing = new HashSet<>(live);
+    Set<Long> missing = new HashSet<>(live.keySet());
     Set<KeyValue> withoutLease = new HashSet<>();
     for (KeyValue key : client.list("").getKvsList()) {
       missing.remove(key.getLease());

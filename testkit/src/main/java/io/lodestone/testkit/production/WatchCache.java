@@ -36,6 +36,15 @@ final class WatchCache implements AutoCloseable {
     this.watched = client.route().get();
   }
 
+  /** Takes over another cache's keys and position. Call it before the first update. */
+  void copyFrom(WatchCache other) {
+    synchronized (other) {
+      keys.putAll(other.keys);
+      revision = other.revision;
+      mustList = other.mustList;
+    }
+  }
+
   /** Applies the events that have arrived, and reconnects if necessary. */
   synchronized void update() {
     for (WatchResponse next = responses.poll(); next != null; next = responses.poll()) {

@@ -1,0 +1,103 @@
+package io.lodestone.cli.production;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.lodestone.revisions.files.DurableFiles;
+import io.lodestone.sandbox.ChildProcess;
+import io.lodestone.sandbox.EtcdCluster;
+import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.testkit.production.PatroniNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.awaitility.core.ConditionTimeoutException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Follows the guide's recipe for restoring the etcd under Patroni to a point before a failover. */
+@Tag("slow")
+@Tag("once")
+@EnabledIf("io.lodestone.testkit.production.PatroniNode#isInstalled")
+final class PatroniRestoreTest {
+  @TempDir Path folder;
+
+  @Test
+  void keepsThePrimaryThatWasElectedAfterThePoint() throws Exception {
+    EtcdCluster.Plan plan = EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("etcd"));
+    String endpoint = plan.endpoints().get(0);
+    Commands backup = Commands.with("--repository=" + folder.resolve("repository"));
+    try (EtcdCluster etcd = plan.start();
+        ChildProcess agent =
+            backup.start(folder.resolve("agent.log"), "backup run", "--endpoints=" + endpoint);
+        PatroniNode former = new PatroniNode("former", folder);
+        PatroniNode current = new PatroniNode("current", folder)) {
+      former.start(endpoint);
+      awaitResult(former, "create table orders (id int)", "CREATE TABLE");
+      current.start(endpoint);
+      awaitResult(current, "select count(*) from orders", "0");
+      Commands beforeFailover = backup.and(List.of("--at=" + markAndBackUp(etcd, backup)));
+      former.stop();
+      awaitResult(current, "insert into orders values (1)", "INSERT 0 1");
+      former.start(endpoint);
+      awaitResult(former, "select count(*) from orders", "1");
+      long unused = markAndBackUp(etcd, backup);
+      agent.kill();
+      etcd.member(0).kill();
+      DurableFiles.deleteTree(plan.dataDir("m1"));
+
+      assertThat(beforeFailover.run("restore plan").err())
+          .contains(PatroniNode.LEADER_KEY + " (taken over)", "--drop-leased-keys");
+      assertThat(
+              beforeFailover.run("restore", "--output-file=" + folder.resolve("unsafe.db")).err())
+          .contains(PatroniNode.LEADER_KEY + " (taken over)");
+      former.stop();
+      beforeFailover.run(
+          "restore",
+          "--drop-leased-keys",
+          "--bump-revision=auto",
+          "--data-dir=" + folder.resolve("etcd"));
+      etcd.member(0).start();
+      etcd.awaitReady();
+      await()
+          .atMost(Duration.ofMinutes(2))
+          .untilAsserted(
+              () ->
+                  assertThat(etcd.etcdctl("get", PatroniNode.LEADER_KEY))
+                      .as(current.log())
+                      .contains("current"));
+      former.start(endpoint);
+
+      awaitResult(current, "insert into orders values (2)", "INSERT 0 1");
+      awaitResult(former, "select count(*), pg_is_in_recovery() from orders", "2|t");
+      assertThat(former.log()).doesNotContain("promoted self");
+    }
+  }
+
+  private static long markAndBackUp(EtcdCluster etcd, Commands backup) throws Exception {
+    long revision =
+        new ObjectMapper()
+            .readTree(etcd.etcdctl("put", "mark", "", "-w", "json"))
+            .at("/header/revision")
+            .asLong();
+    backup.awaitBackupOf(revision);
+    return revision;
+  }
+
+  private static void awaitResult(PatroniNode node, String statement, String expected)
+      throws IOException {
+    try {
+      await()
+          .atMost(Duration.ofMinutes(2))
+          .pollInterval(Duration.ofMillis(500))
+          .ignoreException(IOException.class)
+          .until(() -> node.sql(statement).equals(expected));
+    } catch (ConditionTimeoutException e) {
+      throw new AssertionError(statement + " does not return " + expected + ":\n" + node.log(), e);
+    }
+  }
+}
