@@ -65,6 +65,8 @@
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <!-- The tags of the execution slow-tests. -->
     <test.slow>slow</test.slow>
+    <!-- The same for tests-on-another-jdk. -->
+    <test.anotherJdk>!slow</test.anotherJdk>
     <test.tmpdir>${java.io.tmpdir}</test.tmpdir>
     <lint>all,-processing,-serial,-classfile,-options</lint>
 
@@ -459,6 +461,7 @@
                  has just made needs no verification; and one copy of RocksDB's library does for all processes of a module. -->
             <argLine>-Xmx512m -XX:+UseSerialGC ${test.jit} -XX:+EnableDynamicAgentLoading -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Djava.io.tmpdir=${test.tmpdir} -Dlodestone.native=${project.build.directory}/native</argLine>
             <environmentVariables>
+              <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
               <LODESTONE_WARM_UP>false</LODESTONE_WARM_UP>
               <!-- Go programs share the cores with many other processes. With these, etcd takes a quarter less processor time. -->
               <GOMAXPROCS>1</GOMAXPROCS>
@@ -618,6 +621,31 @@
       </build>
     </profile>
     <profile>
+      <!-- A plain build leaves out the slow tests, unless -Dtest names them. -->
+      <id>quick-tests</id>
+      <activation>
+        <property>
+          <name>!test</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <configuration>
+                  <excludedGroups>slow</excludedGroups>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- For scripts/build: makes the jars before the phases of the tests, so that nothing is downloaded or compiled for those. -->
       <id>program-only</id>
       <properties>
@@ -680,8 +708,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Runs the tests on another JDK too, with what this one has compiled; but for those of which once is enough, since they
-           take long, and either look at formats and answers that no JDK changes, or do on it what others do too. -->
+      <!-- Runs the tests on another JDK too, with what this one has compiled. -->
       <id>tests-on-another-jdk</id>
       <activation>
         <property>
@@ -702,7 +729,7 @@
                 </goals>
                 <configuration>
                   <jvm>${anotherJdk}/bin/java</jvm>
-                  <excludedGroups>once</excludedGroups>
+                  <groups>${test.anotherJdk}</groups>
                   <environmentVariables>
                     <JAVA_HOME>${anotherJdk}</JAVA_HOME>
                   </environmentVariables>

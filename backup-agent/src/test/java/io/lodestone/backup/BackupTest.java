@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
+@Tag("ci")
 final class BackupTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * exactly, at any revision; {@code -Dlodestone.restored=N} says at how many.
  */
 @Tag("slow")
+@Tag("ci")
 @Tag("once")
 final class BackupAndRestoreTest {
   private static final int WRITES = 3_000;

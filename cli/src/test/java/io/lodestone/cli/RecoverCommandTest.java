@@ -168,6 +168,7 @@ final class RecoverCommandTest {
   }
 
   @Test
+  @Tag("ci")
   void oneCommandRecoversAllHostsWheneverItIsKilledAndIsUndone() throws Exception {
     long seed = Long.getLong("lodestone.recover.seed", System.nanoTime());
     Random random = new Random(seed);

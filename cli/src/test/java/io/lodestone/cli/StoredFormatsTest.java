@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * the script that made them; each has the HashKV of what it must hold.
  */
 @Tag("slow")
+@Tag("ci")
 @Tag("once")
 @Timeout(180)
 final class StoredFormatsTest {

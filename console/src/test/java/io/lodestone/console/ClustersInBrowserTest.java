@@ -84,6 +84,7 @@ final class ClustersInBrowserTest {
   }
 
   @Test
+  @Tag("ci")
   void aClusterThatGoesAwayComesFirstAndIsReadFromItsBackupUntilItIsBack(@TempDir Path folder)
       throws Exception {
     try (Stage stage = new Stage(folder)) {

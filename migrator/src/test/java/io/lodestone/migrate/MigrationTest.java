@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.base.Stopwatch;
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Whole moves between stock clusters, under load. */
 @Tag("slow")
+@Tag("ci")
 @Tag("once")
 final class MigrationTest {
   private static final boolean ALL = Boolean.getBoolean("lodestone.migrate.allPairs");
@@ -91,15 +93,17 @@ final class MigrationTest {
           await().atMost(Move.TIMEOUT).until(() -> workload.writes() >= target);
           // At the head it might pass by what a busy machine has not read yet.
           move.old.compact(move.old.revision() - 100);
+          Stopwatch cutover = Stopwatch.createStarted();
           move.migration(false).cutOver();
           run.join();
+          assertThat(move.report().writersWaitedMillis().orElseThrow())
+              .isBetween(1L, cutover.elapsed().toMillis());
         }
       }
       assertThat(remainingSeconds(move, held)).as("released").isBetween(900L, 1000L);
       MigrationReport report = move.report();
       assertThat(report.state().outcome()).isEqualTo(Optional.of(MigrationOutcome.DONE));
       assertThat(report.proof()).isEqualTo(Optional.of("HASH_KV"));
-      assertThat(report.writersWaitedMillis().orElseThrow()).isBetween(1L, 60_000L);
     }
   }
 

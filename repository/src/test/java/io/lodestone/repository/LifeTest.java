@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Whatever happens, what is promised can be restored, from both.
  */
 @Tag("slow")
+@Tag("ci")
 final class LifeTest {
   private static final int LIVES = Integer.getInteger("lodestone.lives", 3);
   private static final int STRETCHES = Integer.getInteger("lodestone.life.stretches", 6);

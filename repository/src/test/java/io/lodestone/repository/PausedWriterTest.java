@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
  * that moment.
  */
 @Tag("slow")
+@Tag("ci")
 @Tag("once")
 final class PausedWriterTest {
   private static final int LIVES = Integer.getInteger("lodestone.pauses.lives", 10);

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a running agent says and does when its backup is harmed, or its cluster is. */
 @Tag("slow")
+@Tag("ci")
 @Tag("once")
 final class AgentDamageTest {
 

@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  * place of systemctl; {@code RecoverCommandTest} has the real one.
  */
 @Tag("slow")
+@Tag("ci")
 @Tag("once")
 final class RecoveryTest {
   private static final Keyset KEYSET = Keyset.generate();

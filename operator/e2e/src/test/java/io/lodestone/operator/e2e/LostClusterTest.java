@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class LostClusterTest {
   @Test
+  @Tag("ci")
   void itComesBackAsItWasTenSecondsBeforeABadDelete(TestNamespace here) {
     here.declareEtcd("etcd", 3);
     here.declareEtcd("spare", 1);
