@@ -297,9 +297,8 @@ public final class BackupAgent {
   }
 
   private Ownership ownership() {
-    List<String> endpoints = connection.endpoints().stream().map(String::valueOf).toList();
     return repository.ownership(
-        new ConfiguredCluster(clusterName, holder.host(), endpoints), connection::range);
+        ConfiguredCluster.here(clusterName, connection.endpoints()), connection::range);
   }
 
   private void baseTaken(Lineage lineage, StopCondition stopCondition) {

@@ -233,7 +233,7 @@ final class ClusterWorker {
                 () -> current.ifPresent(Backup::requestWriterCheck))) {
       Repository repository = Repository.openOrCreate(store, plan.repository().cipher());
       Optional<TakeoverTimeout> takeover =
-          awaitTurn(lease, new StandbyCheck(plan, holder, connection, repository));
+          awaitTurn(lease, new StandbyCheck(plan, connection, repository));
       if (takeover.isPresent()) {
         avoidNamesOfTheCopy(repository, Lineage.history(connection.clusterId(), plan.prefix()));
         write(connection, repository, lease, takeover.get());
@@ -307,7 +307,7 @@ final class ClusterWorker {
       throws IOException, InterruptedException {
 
     String waitingFor = "";
-    StandbyCheck standby = new StandbyCheck(plan, holder, connection, repository);
+    StandbyCheck standby = new StandbyCheck(plan, connection, repository);
     while (!isStopped()) {
       boolean waited = takeover.equals(TakeoverTimeout.FORCED) || !waitingFor.isEmpty();
       Backup backup =

@@ -33,19 +33,12 @@ final class StandbyCheck {
   private final Stopwatch sinceProbe = Stopwatch.createUnstarted();
   private Optional<Instant> lastWrite = Optional.empty();
 
-  StandbyCheck(
-      ClusterSettings plan,
-      WriterIdentity agent,
-      EtcdConnection connection,
-      Repository repository) {
+  StandbyCheck(ClusterSettings plan, EtcdConnection connection, Repository repository) {
+
     this.connection = connection;
     this.repository = repository;
     this.history = Lineage.history(connection.clusterId(), plan.prefix());
-    this.cluster =
-        new ConfiguredCluster(
-            Optional.of(plan.name()),
-            agent.host(),
-            connection.endpoints().stream().map(String::valueOf).toList());
+    this.cluster = ConfiguredCluster.here(Optional.of(plan.name()), connection.endpoints());
     this.ownership = repository.ownership(cluster, connection::range);
   }
 

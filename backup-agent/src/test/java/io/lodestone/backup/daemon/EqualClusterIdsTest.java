@@ -16,6 +16,7 @@ import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryCopySettings;
 import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.format.ThisHost;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.repository.owner.ConfiguredCluster;
@@ -129,7 +130,12 @@ final class EqualClusterIdsTest {
     shop.etcdctl("put", "later", "1");
     shop.etcdctl("compact", "4");
 
-    backup(shop).named("store").identity(new WriterIdentity("second", "elsewhere", 1)).run();
+    Path owner = folder.resolve("repository/lineages/" + lineage + "/owner.json");
+    Files.writeString(
+        owner, Files.readString(owner).replace('"' + ThisHost.name() + '"', "\"elsewhere\""));
+    assertThat(repository.owner(lineage).describe()).contains("on elsewhere");
+
+    backup(shop).named("store").run();
 
     assertThat(repository.lineages()).containsExactly(lineage);
     assertThat(repository.resolver(CLOCK).describe(lineage)).contains("cluster store");

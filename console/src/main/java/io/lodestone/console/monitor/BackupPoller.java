@@ -198,7 +198,8 @@ final class BackupPoller {
             .filter(seen -> !members.isDown())
             .flatMap(seen -> recoveryPoint(seen, tail.get(), verdict)),
         verdict.has(BackupVerdict.Kind.NEWEST_DAMAGED) ? ranges : upTo(tail.get(), ranges),
-        refresh ? opened.lastProof(lineage.get()) : health.proof(),
+        (refresh ? opened.lastProof(lineage.get()) : health.proof())
+            .filter(proof -> verdict.proved().isPresent()),
         Optional.of(verdict),
         refresh
             ? new InspectionHistory(opened).newest(lineage.get(), 1).stream().findFirst()
