@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.ImmutableList;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.etcdserverpb.RangeResponse;
 import io.lodestone.repository.chain.LineageObjectNames;
+import io.lodestone.repository.divergence.Divergence;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.StoredObject;
+import io.lodestone.repository.owner.ConfiguredCluster;
 import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.revisions.StreamItem.Reason;
 import java.io.IOException;
@@ -262,5 +265,71 @@ final class LineageResolverTest {
 
     assertThat(resolver.toRestore(RecoveryTarget.of(CLOCK.instant())).until()).hasValue(21);
     assertThat(warnings).singleElement().asString().contains("ends at 2026-01-01T00:00:21Z");
+  }
+
+  @Test
+  void refusesOnlyLineageIfItIsOfAnotherCluster() throws Exception {
+    assertThat(resolver.ofCluster(1).current()).isEqualTo(first);
+    assertThatThrownBy(() -> resolver.ofCluster(2).current())
+        .hasMessageContaining("no backup of this cluster");
+    assertThat(resolver.ofCluster(2).lineages()).isEmpty();
+  }
+
+  @Test
+  void ignoresLineageWithoutBase() throws Exception {
+    empty(2).backUp(store, List.of());
+
+    assertThat(restored(RecoveryTarget.NEWEST)).isEqualTo(first);
+  }
+
+  @Test
+  void restoresPointBeforeTheLatestLoss() throws Exception {
+    SimulatedCluster second = empty(1);
+    Lineage lostLast = backUp(second, Reason.DIVERGED, 9, "old");
+    backUp(new SimulatedCluster(1, 3, second.now().plusSeconds(60)), Reason.DIVERGED, 2, "old");
+
+    RepositorySource point =
+        resolver.toRestore(RecoveryTarget.beforeLast(RecoveryTarget.Incident.LOSS));
+
+    assertThat(point.lineage()).isEqualTo(lostLast);
+    assertThat(point.until()).hasValue(10);
+    assertThat(warnings).anyMatch(warning -> warning.contains("another candidate is revision 21"));
+  }
+
+  @Test
+  void choosesOnlyLineagesOfTheNamedCluster() throws Exception {
+    Lineage other = backUp(new SimulatedCluster(2, 2, START), Reason.INITIAL, 40, "other");
+    recordOwner(first, "shop");
+    recordOwner(other, "mill");
+
+    assertThat(resolver.naming(Optional.of("cluster:shop")).current()).isEqualTo(first);
+    assertThat(resolver.naming(Optional.of("cluster:mill")).current()).isEqualTo(other);
+    assertThatThrownBy(resolver.naming(Optional.of("cluster:farm"))::current)
+        .isInstanceOf(LineageChoiceException.class);
+  }
+
+  private void recordOwner(Lineage lineage, String name) throws IOException {
+    repository
+        .ownership(
+            ConfiguredCluster.here(Optional.of(name), List.of(name + ":2379")),
+            request -> RangeResponse.getDefaultInstance())
+        .record(lineage);
+  }
+
+  @Test
+  void restoresDataOfDivergedMemberOnlyByName() throws Exception {
+    repository
+        .memberChecks(first)
+        .update(known -> known.diverged(List.of(), Divergence.Stage.NEEDS_BASE, CLOCK.instant()));
+
+    assertThatThrownBy(() -> restored(RecoveryTarget.NEWEST))
+        .isInstanceOf(LineageChoiceException.class);
+    assertThat(
+            resolver
+                .naming(Optional.of(first.toString()))
+                .toRestore(RecoveryTarget.NEWEST)
+                .lineage())
+        .isEqualTo(first);
+    assertThat(warnings).hasSize(1);
   }
 }

@@ -13,6 +13,7 @@ import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.revisions.StreamOrder;
 import io.lodestone.revisions.StreamOrigin;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -51,6 +52,14 @@ final class SimulatedCluster {
 
   Instant now() {
     return now;
+  }
+
+  long revision() {
+    return revision;
+  }
+
+  void moveClock(Duration by) {
+    now = now.plus(by);
   }
 
   /** Makes so many revisions. */
