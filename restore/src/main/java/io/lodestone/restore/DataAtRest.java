@@ -1,5 +1,6 @@
 package io.lodestone.restore;
 
+import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.revisions.RevisionLimitStream;
 import io.lodestone.revisions.RevisionSource;
@@ -42,5 +43,12 @@ final class DataAtRest extends RestoreSource {
         until.isPresent() ? new RevisionLimitStream(all, until.getAsLong()) : all,
         listener,
         () -> {});
+  }
+
+  @Override
+  RecordedMembers members(RecoveryTarget point, RestoreListener listener)
+      throws IOException, InterruptedException {
+    RecordedMembers rows = super.members(point, listener);
+    return source.get() instanceof SnapshotFileSource file ? rows.withVoters(file.voters()) : rows;
   }
 }

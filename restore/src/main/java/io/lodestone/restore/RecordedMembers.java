@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -76,6 +77,27 @@ public record RecordedMembers(List<MemberList.Entry> members, boolean reliable) 
     return lineage.notes().newest(MemberList.SERIES, MemberList.class, 1).stream().findFirst();
   }
 
+  /** Takes the roles from Raft's configuration, unless that is unknown or has other members. */
+  RecordedMembers withVoters(List<Long> voters) {
+    Set<String> ids = voters.stream().map(Long::toHexString).collect(Collectors.toSet());
+    if (ids.isEmpty() || !members.stream().map(MemberList.Entry::id).toList().containsAll(ids)) {
+      return this;
+    }
+    List<MemberList.Entry> corrected =
+        members.stream()
+            .map(
+                row ->
+                    new MemberList.Entry(
+                        row.id(),
+                        row.name(),
+                        row.peerUrls(),
+                        row.clientUrls(),
+                        !ids.contains(row.id())))
+            .toList();
+    return new RecordedMembers(
+        corrected, corrected.stream().allMatch(row -> row.learner() || isNamed(row)));
+  }
+
   /** Returns whether another list has the same members, whatever their names and roles. */
   public boolean hasSameIds(List<MemberList.Entry> others) {
     return members.stream()
@@ -103,15 +125,13 @@ public record RecordedMembers(List<MemberList.Entry> members, boolean reliable) 
           .remediedBy(RestoreRemedy.NAME_MEMBERS);
     }
     for (MemberList.Entry member : members) {
-      if (member.learner() || !isNamed(member)) {
+      if (!member.learner() && !isNamed(member)) {
         warnings.accept(
             "skipping member "
                 + member.id()
                 + " at "
                 + member.peerUrls()
-                + (isNamed(member)
-                    ? ", which is a learner"
-                    : ", which was added but never started"));
+                + ", which was added but never started");
       }
     }
     return namedVoters();

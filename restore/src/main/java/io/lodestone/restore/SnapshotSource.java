@@ -39,6 +39,14 @@ final class SnapshotSource extends RestoreSource {
   }
 
   @Override
+  RecordedMembers members(RecoveryTarget point, RestoreListener listener)
+      throws IOException, InterruptedException {
+    try (UnpackedSnapshot snapshot = archive.unpack()) {
+      return of(snapshot).members(point, listener);
+    }
+  }
+
+  @Override
   PreparedRestore prepare(Restore restore) throws IOException {
     UnpackedSnapshot snapshot = archive.unpack();
     return new PreparedRestore(restore.withSource(of(snapshot)), snapshot::close);

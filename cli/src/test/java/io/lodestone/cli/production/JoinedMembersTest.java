@@ -16,14 +16,21 @@ import io.lodestone.restore.recover.Recovery;
 import io.lodestone.restore.recover.RecoverySource;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.sandbox.JavaProgram;
 import io.lodestone.sandbox.ProgramRunner;
+import io.lodestone.server.DataDirectorySink;
 import io.lodestone.testkit.production.ProductionCluster;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.OutputStreamWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -155,6 +162,58 @@ final class JoinedMembersTest {
     assertThat(cluster.etcdctl("member", "list").lines())
         .hasSize(3)
         .allMatch(line -> line.endsWith("false"));
+  }
+
+  /** Serves a recovery for the machine in the folder that its argument names. */
+  static final class RemoteHost {
+    public static void main(String[] arguments) throws Exception {
+      Recovery.serve(
+          new Machine(Path.of(arguments[0]), "remote", Optional.empty()),
+          DataDirectorySink::new,
+          new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)),
+          new OutputStreamWriter(System.out, StandardCharsets.UTF_8));
+    }
+
+    private RemoteHost() {}
+  }
+
+  @Test
+  void refusesHostsThatLeaveOutRunningMajority() throws Exception {
+    cluster.member(0).kill();
+    List<String> serve =
+        new ArrayList<>(JavaProgram.command(RemoteHost.class, List.of("-Xmx128m")));
+    serve.add(machineOf(0).root().toString());
+
+    try (Recovery recovery = Recovery.from(fromSnapshot()).onHosts(Map.of("remote", serve))) {
+      assertThatThrownBy(recovery::plan).hasMessageContaining("a quorum");
+    }
+  }
+
+  @Test
+  void acceptsQuorumOfMembersRecoveredByTheSamePlan() throws Exception {
+    cluster.destroy();
+    List<MemberSpec> members = InitialCluster.parse(cluster.initialCluster()).members();
+    for (int i = 0; i < 2; i++) {
+      Machine machine = machineOf(i);
+      try (Recovery recovery =
+          Recovery.from(fromSnapshot())
+              .on(machine)
+              .withMembers(members)
+              .awaitingQuorum(Duration.ZERO)) {
+        assertThatThrownBy(recovery::run).hasMessageContaining("no quorum yet");
+      }
+      Files.createDirectories(cluster.dataRoot());
+      Files.move(machine.resolve("/data"), cluster.member(i).dataDir());
+      cluster.member(i).start();
+    }
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .ignoreExceptions()
+        .until(() -> cluster.etcdctl("get", "none").isEmpty());
+
+    try (Recovery last = Recovery.from(fromSnapshot()).on(machineOf(2)).withMembers(members)) {
+      assertThat(last.plan().elsewhere()).containsExactly("m1", "m2");
+    }
   }
 
   @Test

@@ -57,7 +57,9 @@ record OldCluster(RecordedMembers recorded, List<PeerStatus> running) {
         : running.stream()
             .map(PeerStatus::members)
             .filter(recorded::hasSameIds)
-            .filter(live -> live.stream().noneMatch(member -> member.name().isBlank()))
+            .filter(
+                live ->
+                    live.stream().noneMatch(member -> !member.learner() && member.name().isBlank()))
             .map(live -> new RecordedMembers(live, true))
             .findFirst()
             .orElse(recorded);

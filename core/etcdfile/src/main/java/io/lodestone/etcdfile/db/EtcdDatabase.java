@@ -1,10 +1,13 @@
 package io.lodestone.etcdfile.db;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.util.JsonFormat;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.Revision;
 import io.lodestone.api.UnsupportedFormatException;
+import io.lodestone.api.raftpb.ConfState;
 import io.lodestone.etcdfile.bolt.BoltBucket;
 import io.lodestone.etcdfile.bolt.BoltCursor;
 import io.lodestone.etcdfile.bolt.BoltFile;
@@ -174,6 +177,19 @@ public final class EtcdDatabase implements AutoCloseable {
    */
   public Optional<String> clusterVersion() throws IOException {
     return get(EtcdBucket.CLUSTER, EtcdBucket.CLUSTER_VERSION).map(ByteString::toStringUtf8);
+  }
+
+  /** The ids of Raft's voters, which are current even if member rows are not; none before 3.5. */
+  public List<Long> voters() throws IOException {
+    ConfState.Builder state = ConfState.newBuilder();
+    String json =
+        get(EtcdBucket.META, EtcdBucket.CONF_STATE).map(ByteString::toStringUtf8).orElse("{}");
+    try {
+      JsonFormat.parser().ignoringUnknownFields().merge(json, state);
+    } catch (InvalidProtocolBufferException e) {
+      return List.of(); // No restore needs this row, so a damaged one counts as absent.
+    }
+    return state.getVotersList();
   }
 
   /** Leases, auth, users, roles, alarms and members, in this order. */

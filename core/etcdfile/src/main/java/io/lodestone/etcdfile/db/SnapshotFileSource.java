@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -58,6 +59,13 @@ public final class SnapshotFileSource implements RevisionSource {
   /** Returns this source under another name in errors, such as the archive that it came from. */
   public SnapshotFileSource named(String shown) {
     return new SnapshotFileSource(path, shown, verified, first);
+  }
+
+  /** Returns {@link EtcdDatabase#voters}. */
+  public List<Long> voters() throws IOException {
+    try (EtcdDatabase database = EtcdDatabase.open(path, name)) {
+      return database.voters();
+    }
   }
 
   @Override
