@@ -1,5 +1,7 @@
 package io.lodestone.client;
 
+import com.google.common.collect.Iterables;
+import com.google.common.util.concurrent.Futures;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.etcdserverpb.LeaseGrpc;
 import io.lodestone.api.etcdserverpb.LeaseLeasesRequest;
@@ -29,6 +31,8 @@ import java.util.Set;
  */
 final class LeaseTracker {
   private static final int CALLS_PER_POLL = 200;
+  private static final int CALLS_AT_ONCE = 100;
+  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration NEW_LEASES_BUDGET = Duration.ofSeconds(1);
 
   private final EtcdConnection connection;
@@ -40,6 +44,9 @@ final class LeaseTracker {
    */
   private final Map<LeaseId, Long> reported = new LinkedHashMap<>();
 
+  /** The changes that no poll has returned yet. A poll that fails leaves them for the next. */
+  private final List<SideState> changes = new ArrayList<>();
+
   private int callsLeft;
 
   LeaseTracker(EtcdConnection connection, Duration refresh) {
@@ -50,6 +57,7 @@ final class LeaseTracker {
   /** Starts again with the leases of a base, whose remaining TTLs are still to be requested. */
   void restart(Collection<LeaseId> leases) {
     reported.clear();
+    changes.clear();
     long longAgo = System.nanoTime() - refreshNanos;
     leases.forEach(lease -> reported.put(lease, longAgo));
   }
@@ -57,19 +65,38 @@ final class LeaseTracker {
   /** The changes since the last poll: removed leases, then new ones, then refreshed TTLs. */
   List<SideState> poll(Endpoint member) {
     callsLeft = CALLS_PER_POLL;
-    List<SideState> changes = new ArrayList<>();
+
     Set<LeaseId> live = live(member);
-    dropRemoved(live, changes);
+    dropRemoved(live);
     live.removeAll(reported.keySet());
     long deadline = System.nanoTime() + NEW_LEASES_BUDGET.toNanos();
-    for (LeaseId lease : live) {
-      if (callsLeft <= 0 && System.nanoTime() - deadline > 0) {
+    for (List<LeaseId> batch : Iterables.partition(live, CALLS_AT_ONCE)) {
+      if (System.nanoTime() - deadline > 0) {
         break;
       }
-      ask(lease).ifPresent(changes::add);
+      askAtOnce(member, batch);
     }
     stale().forEach(lease -> ask(lease).ifPresent(changes::add));
-    return changes;
+    List<SideState> found = List.copyOf(changes);
+    changes.clear();
+    return found;
+  }
+
+  /**
+   * One request after the other would never catch up with clients that grant leases in parallel.
+   */
+  private void askAtOnce(Endpoint member, List<LeaseId> leases) {
+    LeaseGrpc.LeaseFutureStub stub =
+        LeaseGrpc.newFutureStub(connection.channel(member)).withDeadlineAfter(CALL_TIMEOUT);
+    List<LeaseTimeToLiveResponse> answers =
+        Futures.getUnchecked(
+            Futures.successfulAsList(
+                leases.stream().map(lease -> stub.leaseTimeToLive(request(lease))).toList()));
+    for (int i = 0; i < leases.size(); i++) {
+      LeaseId lease = leases.get(i);
+      // A call that failed is repeated with the connection's logins and retries.
+      (answers.get(i) == null ? ask(lease) : report(lease, answers.get(i))).ifPresent(changes::add);
+    }
   }
 
   private Set<LeaseId> live(Endpoint member) {
@@ -81,7 +108,7 @@ final class LeaseTracker {
     return live;
   }
 
-  private void dropRemoved(Set<LeaseId> live, List<SideState> changes) {
+  private void dropRemoved(Set<LeaseId> live) {
     for (Iterator<LeaseId> each = reported.keySet().iterator(); each.hasNext(); ) {
       LeaseId lease = each.next();
       if (!live.contains(lease)) {
@@ -105,11 +132,15 @@ final class LeaseTracker {
    * finds it removed.
    */
   private Optional<LeaseState> ask(LeaseId lease) {
+    return report(lease, connection.read(LeaseGrpc.getLeaseTimeToLiveMethod(), request(lease)));
+  }
+
+  private static LeaseTimeToLiveRequest request(LeaseId lease) {
+    return LeaseTimeToLiveRequest.newBuilder().setID(lease.value()).build();
+  }
+
+  private Optional<LeaseState> report(LeaseId lease, LeaseTimeToLiveResponse answer) {
     callsLeft--;
-    LeaseTimeToLiveResponse answer =
-        connection.read(
-            LeaseGrpc.getLeaseTimeToLiveMethod(),
-            LeaseTimeToLiveRequest.newBuilder().setID(lease.value()).build());
     if (answer.getTTL() < 0) {
       return Optional.empty();
     }
