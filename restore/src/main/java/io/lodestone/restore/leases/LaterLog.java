@@ -50,7 +50,8 @@ public final class LaterLog implements LeaseLookup {
   @Override
   public Map<LeaseId, LeaseState> find(Set<LeaseId> wanted) throws InterruptedException {
     Map<LeaseId, LeaseState> found = new HashMap<>();
-    try (RevisionStream later = lineage.openAfter(revision)) {
+    // From the revision before, to include entries that have leases but no newer revision.
+    try (RevisionStream later = lineage.openAfter(revision - 1)) {
       Instant limit = Instant.MAX;
       boolean inBase = false;
       while (found.size() < wanted.size()) {
@@ -58,7 +59,7 @@ public final class LaterLog implements LeaseLookup {
         inBase |= item instanceof BaseStart;
         if (item instanceof LeaseState lease && wanted.contains(lease.id())) {
           found.putIfAbsent(lease.id(), lease);
-        } else if (item instanceof Complete mark) {
+        } else if (item instanceof Complete mark && mark.revision() >= revision) {
           if (mark.at().isAfter(limit)) {
             break;
           }
