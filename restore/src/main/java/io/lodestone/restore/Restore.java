@@ -17,6 +17,7 @@ import io.lodestone.revisions.StreamItem.End;
 import io.lodestone.revisions.leases.HolderChanges;
 import io.lodestone.revisions.leases.LeaseRepairStream;
 import io.lodestone.revisions.leases.LeaseRules;
+import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -67,6 +68,9 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class Restore {
+  /** etcd grants no longer lease. */
+  private static final long MAX_TTL_SECONDS = 9_000_000_000L;
+
   private final RestoreSource source;
   private final RecoveryTarget point;
   private final RestoreListener listener;
@@ -109,6 +113,11 @@ public final class Restore {
    * Sets the TTL of leases that keys need and that the source never recorded. The default is 60 s.
    */
   public Restore withMissingLeaseTtl(Duration ttl) {
+    if (ttl.toSeconds() < 1 || ttl.toSeconds() > MAX_TTL_SECONDS) {
+      throw new InvalidConfigException(
+          "the TTL for missing leases must be from 1 to " + MAX_TTL_SECONDS + " seconds",
+          "use the longest TTL that your applications give their locks");
+    }
     return new Restore(source, point, listener, new LeaseRules(ttl, leaseRules.dropLeasedKeys()));
   }
 

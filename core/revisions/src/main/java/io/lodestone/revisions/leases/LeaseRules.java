@@ -2,7 +2,6 @@ package io.lodestone.revisions.leases;
 
 import io.lodestone.api.LeaseId;
 import io.lodestone.revisions.StreamItem.LeaseState;
-import io.lodestone.settings.InvalidConfigException;
 import java.time.Duration;
 
 /**
@@ -14,17 +13,6 @@ import java.time.Duration;
 public record LeaseRules(Duration missingTtl, boolean dropLeasedKeys) {
   /** 60 s is the TTL that etcd's client gives the sessions behind locks and elections. */
   public static final LeaseRules DEFAULT = new LeaseRules(Duration.ofSeconds(60), false);
-
-  /** etcd grants no longer lease. */
-  private static final long MAX_TTL_SECONDS = 9_000_000_000L;
-
-  public LeaseRules {
-    if (missingTtl.toSeconds() < 1 || missingTtl.toSeconds() > MAX_TTL_SECONDS) {
-      throw new InvalidConfigException(
-          "the TTL for missing leases must be from 1 to " + MAX_TTL_SECONDS + " seconds",
-          "use the longest TTL that your applications give their locks");
-    }
-  }
 
   /** Returns the lease that replaces one which was never recorded. Its holder can renew it. */
   public LeaseState substituteFor(LeaseId id) {
