@@ -41,7 +41,7 @@
     @template.part.timeline(backup = backup)
     <dl class="card facts">
       <div><dt>Stored</dt><dd>${Formats.bytes((double) backup.storedBytes())} <span class="muted">in ${Formats.count(backup.objects(), "object")}</span></dd></div>
-      <div><dt>Last drill</dt><dd>@if(backup.proof().isPresent())@template.part.time(frame = frame, at = backup.proof().get().provedAt()) <span class="muted">at revision ${Formats.number(backup.proof().get().revision())}${backup.verdict().flatMap(known -> known.proved()).map(passed -> ", " + passed.drillKind()).orElse("")}</span>@else never @endif</dd></div>
+      <div><dt>Last drill</dt><dd>@if(backup.proof().isPresent())@template.part.time(frame = frame, at = backup.proof().get().provedAt()) <span class="muted">at revision ${Formats.number(backup.proof().get().revision())}${backup.backupVerdict().proved().map(passed -> ", " + passed.drillKind()).orElse("")}</span>@else never @endif</dd></div>
       <div><dt>Last matched a snapshot</dt><dd>@if(backup.backupVerdict().matchedSnapshot().isPresent())@template.part.time(frame = frame, at = backup.backupVerdict().matchedSnapshot().get().at()) <span class="muted">at revision ${Formats.number(backup.backupVerdict().matchedSnapshot().get().revision())}</span>@else not compared yet @endif</dd></div>
       <div><dt>Written by</dt><dd><bdi>${backup.writer().orElse("no agent")}</bdi></dd></div>
       <div class="full"><dt>Repository</dt><dd class="data">${page.repository().get()}</dd></div>
