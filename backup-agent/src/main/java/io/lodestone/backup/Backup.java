@@ -76,6 +76,8 @@ public final class Backup {
   private boolean sameCluster;
   private boolean retries = true;
   private boolean servesRequests;
+private boolean spoolsDuringOutages;
+private double baseBytesPerSecond = Double.POSITIVE_INFINITY;
   private boolean comparesSnapshots = true;
   private FileSelection files = FileSelection.NONE;
 
@@ -251,6 +253,19 @@ public final class Backup {
   }
 
   /**
+ * Once the backup writes, it waits out every failure of the store, also a refusal or a full disk, and spools
+ * the changes meanwhile. This overrides {@link #withoutRetries}. By default it waits only for a store that is unreachable.
+ */
+@CanIgnoreReturnValue
+public Backup spoolDuringOutages() {spoolsDuringOutages = true; return this;}
+
+/** Limits the average upload rate of the bases that are made while the log continues. */
+@CanIgnoreReturnValue
+public Backup baseUploadRate(double bytesPerSecond) {
+ if (!(bytesPerSecond > 0)) {throw new IllegalArgumentException("an upload rate of " + bytesPerSecond);}
+ baseBytesPerSecond = bytesPerSecond; return this;}
+
+/**
    * Does not compare a new snapshot with the base and the log before it. That saves reading all
    * three from the repository, and leaves a cluster that is too large to hash without a proof.
    */
@@ -326,7 +341,7 @@ public final class Backup {
 
   /**
    * Requests a new base from a continuous backup that has begun to write. The future completes when
-   * the base is durable, and fails if the run ends first.
+   * the base is durable, and fails if the base does or the run ends first. The log continues meanwhile, except for a prefix and for kine.
    */
   public CompletableFuture<Boolean> requestBase() {
     return begun().requestBase();
@@ -334,7 +349,7 @@ public final class Backup {
 
   /**
    * Like {@link #requestBase}, but makes the base from the repository alone. The result is false if
-   * there was nothing new to include. No changes are flushed meanwhile.
+   * there was nothing new to include. 
    *
    * @param spoolDirectory holds rows that do not fit into memory
    */
@@ -372,7 +387,7 @@ public final class Backup {
     ContentCipher cipher =
         keyset.isPresent() ? Keysets.open(keyset.get(), System::getenv) : ContentCipher.NONE;
     try (EtcdConnection cluster = EtcdConnection.open(addresses.cluster());
-        ObjectStore store = ObjectStores.open(addresses.repository())) {
+        ObjectStore store = ObjectStores.openReconnecting(addresses.repository(), Optional.empty())) {
       return runKeepingFiles(cluster, Repository.openOrCreate(store, cipher));
     }
   }
@@ -409,6 +424,9 @@ public final class Backup {
             writing,
             listener);
     wired.identify(name, sameCluster);
+wired.limitBases(baseBytesPerSecond);
+if (spoolsDuringOutages) {wired.spoolDuringOutages();}
+if (prefix.isEmpty() && stopCondition == StopCondition.FOLLOW) {wired.takeSnapshotsFrom(withoutIgnoredLease(snapshots(cluster)));}
     wired.avoidDivergedMembers(this::filteredSource);
     if (comparesSnapshots && prefix.isEmpty()) {
       wired.compareSnapshotsIn(follow.spoolDirectory());
@@ -424,7 +442,10 @@ public final class Backup {
   }
 
   private RevisionSource filteredSource(EtcdConnection cluster) {
-    RevisionSource all = new DeferredSource(() -> source(cluster));
+    return withoutIgnoredLease(new DeferredSource(() -> source(cluster)));
+}
+
+private RevisionSource withoutIgnoredLease(RevisionSource all) {
     return ignoredLease.isPresent() ? new LeaseFilteringSource(all, ignoredLease.get()) : all;
   }
 
@@ -439,8 +460,15 @@ public final class Backup {
           ? KineSource.snapshots(cluster, follow, clock)
           : KineSource.following(cluster, follow, clock);
     }
-    return stopCondition == StopCondition.BASE
-        ? new ClusterSnapshotSource(cluster, SnapshotFileSource::new, follow, clock)
-        : new EtcdClusterSource(cluster, SnapshotFileSource::new, follow, clock);
+    EtcdClusterSource changes = new EtcdClusterSource(cluster, SnapshotFileSource::new, follow, clock);
+return switch (stopCondition) {
+ case BASE -> snapshots(cluster);
+ case CATCH_UP -> changes;
+ case FOLLOW -> changes.reportingAuthChangesTo(() -> begun().authChanged());
+};
+}
+
+private RevisionSource snapshots(EtcdConnection cluster) {
+return new ClusterSnapshotSource(cluster, SnapshotFileSource::new, follow, clock);
   }
 }

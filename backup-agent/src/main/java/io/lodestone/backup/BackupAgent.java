@@ -1,5 +1,6 @@
 package io.lodestone.backup;
 
+import java.util.function.Predicate;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
@@ -71,9 +72,14 @@ public final class BackupAgent {
   private final WriterSettings writing;
   private final AgentListener listener;
   private final CountDownLatch stopped = new CountDownLatch(1);
-  private final CoalescedRequest<Boolean> base = new CoalescedRequest<>();
-  private final CoalescedRequest<Boolean> synthesis = new CoalescedRequest<>();
-  private volatile Path synthesisDirectory = Path.of("");
+private final BaseQueue requested = new BaseQueue();
+private volatile Optional<RevisionSource> snapshots = Optional.empty();
+private volatile double baseBytesPerSecond = Double.POSITIVE_INFINITY;
+private volatile Predicate<Exception> outlasts = failure -> false;
+
+/** Whether the present stream may read every member. Confined to the agent's thread. */
+private boolean readsAllMembers;
+
   private volatile Optional<BackupMonitor> monitor = Optional.empty();
   private volatile Optional<SnapshotComparisonScheduler> comparisons = Optional.empty();
   private volatile Optional<Path> comparisonDirectory = Optional.empty();
@@ -149,7 +155,8 @@ public final class BackupAgent {
    * the thread only to give up at once: an interrupt closes the files that are being written.
    */
   public BackupReport run(StopCondition stopCondition) throws IOException, InterruptedException {
-    try {
+    outlasts = outlasts.or(UnreachableStoreException.class::isInstance);
+try {
       return runWithRetries(stopCondition);
     } finally {
       end();
@@ -217,8 +224,7 @@ public final class BackupAgent {
   }
 
   private void refuseRequests() {
-    base.refuse(endedBefore());
-    synthesis.refuse(endedBefore());
+    requested.refuse(endedBefore());
   }
 
   private static LodestoneException endedBefore() {
@@ -237,23 +243,21 @@ public final class BackupAgent {
    * The future completes when the base is durable, and fails if the run ends first.
    */
   public CompletableFuture<Boolean> requestBase() {
-    return asked(base);
+    return asked(requested.requestSnapshot(Reason.REQUESTED));
   }
 
   /**
    * Like {@link #requestBase}, but the new base is made from the previous one and the backup log
    * after it. The future completes when the base is durable: with false if there was nothing new to
-   * include, exceptionally if the run ends first. No changes are flushed meanwhile.
+   * include, exceptionally if the run ends first. 
    *
    * @param spoolDirectory holds rows that do not fit into memory
    */
   public CompletableFuture<Boolean> requestSynthesis(Path spoolDirectory) {
-    synthesisDirectory = spoolDirectory;
-    return asked(synthesis);
+    return asked(requested.requestSynthesis(spoolDirectory));
   }
 
-  private CompletableFuture<Boolean> asked(CoalescedRequest<Boolean> request) {
-    CompletableFuture<Boolean> answer = request.ask();
+  private CompletableFuture<Boolean> asked(CompletableFuture<Boolean> answer) {
     if (ended) {
       refuseRequests();
     }
@@ -278,7 +282,18 @@ public final class BackupAgent {
     sources = Optional.of(sourceOf);
   }
 
-  void requestMemberComparison() {
+  /** Makes the agent take snapshots while the log continues. Call it before a run. */
+void takeSnapshotsFrom(RevisionSource source) {snapshots = Optional.of(source);}
+
+void limitBases(double bytesPerSecond) {baseBytesPerSecond = bytesPerSecond;}
+
+/** Makes the agent wait out every failure of the store once it writes. Call it before a run. */
+void spoolDuringOutages() {outlasts = failure -> true;}
+
+/** Queues a snapshot, since only that has the new users and roles. May be called from any thread. */
+void authChanged() {CompletableFuture<Boolean> unused = requested.requestSnapshot(Reason.AUTH_CHANGED);}
+
+void requestMemberComparison() {
     guard.ifPresent(MemberGuard::compareSoon);
   }
 
@@ -307,7 +322,7 @@ public final class BackupAgent {
       requestMemberComparison();
     }
     Notes.tryWrite("the owner", LOG::warn, () -> ownership().record(lineage));
-    base.grant(true);
+    
     monitor.ifPresent(running -> running.watch(lineage));
     comparisons.ifPresent(scheduler -> scheduler.compareSoon(lineage));
   }
@@ -323,18 +338,8 @@ public final class BackupAgent {
   /** Work on the backup log other than appending changes. */
   private BackupSession.Chore chore(RepositoryWriter writer) {
     return new BackupSession.Chore(
-        () -> doubted || synthesis.isAsked(),
-        () -> {
-          if (doubted) {
-            doubted = false;
-            writer.checkNotFenced();
-            listener.confirmedAsWriter();
-          }
-          if (synthesis.isAsked()) {
-            synthesis.grant(writer.synthesizeBase(synthesisDirectory));
-          }
-        });
-  }
+() -> doubted, () -> {doubted = false; writer.checkNotFenced(); listener.confirmedAsWriter();});
+}
 
   private boolean isStopped() {
     return stopped.getCount() == 0;
@@ -423,7 +428,12 @@ public final class BackupAgent {
 
   private void write(RepositoryWriter writer, StopCondition stopCondition, BackupProgress progress)
       throws IOException, InterruptedException {
-    try (SourceHashScheduler hashScheduler = testimonies(writer.lineage())) {
+    try (SourceHashScheduler hashScheduler = testimonies(writer.lineage());
+BackgroundBases bases = new BackgroundBases(writer, requested, this::backgroundSnapshots, baseBytesPerSecond, (job, failure) -> baseFailed(writer.lineage(), job, failure))) {
+writer.retryWith(new OutageRetry(outlasts, () -> mustEnd(writer), stopped, failure -> {
+ listener.storeFailed(FailureText.reason(failure));
+ bases.refuse(failure);
+}));
       Optional<ResumePosition.End> end = writer.resumeFrom().end();
       long revision = end.map(ResumePosition.End::revision).orElse(0L);
       LOG.atInfo()
@@ -434,7 +444,13 @@ public final class BackupAgent {
       end.ifPresent(known -> monitor.orElseThrow().watch(writer.lineage()));
       BackupSession session;
       Start start = start(stopCondition, writer);
-      Optional<Reason> firstBase = start.base();
+      readsAllMembers = start.members().equals(connection);
+Optional<Reason> firstBase = start.base();
+if (firstBase.equals(Optional.of(Reason.AUTH_CHANGED)) && backgroundSnapshots().isPresent()) {
+ authChanged();
+ firstBase = Optional.empty();
+}
+firstBase.ifPresent(reason -> bases.yieldToStream());
       long target =
           stopCondition == StopCondition.CATCH_UP
               ? reasons(start.members()).head()
@@ -444,12 +460,13 @@ public final class BackupAgent {
               ? sourceOf(start.members()).openAtBase(firstBase.get())
               : sourceOf(start.members())
                   .openAfter(revision, end.orElseThrow().leases().keySet())) {
-        session = session(stream, writer, progress, hashScheduler);
+        session = session(stream, writer, progress, hashScheduler, bases);
         (firstBase.isPresent() ? session.awaitBase() : session).run(stopCondition, target);
       }
       while (isBaseDue(session, stopCondition) && !mustEnd(writer)) {
-        try (RevisionStream stream = openNextBase(writer.lineage(), progress.durable())) {
-          session = session(stream, writer, progress, hashScheduler).awaitBase();
+        Reason wanted = bases.yieldToStream();
+try (RevisionStream stream = openNextBase(writer.lineage(), progress.durable(), wanted)) {
+          session = session(stream, writer, progress, hashScheduler, bases).awaitBase();
           session.run(stopCondition, target);
         }
       }
@@ -493,15 +510,15 @@ public final class BackupAgent {
         : reasons(from).toBeginWith(stopCondition, writer.lineage(), end.get());
   }
 
-  private RevisionStream openNextBase(Lineage lineage, long revision)
+  private RevisionStream openNextBase(Lineage lineage, long revision, Reason wanted)
       throws IOException, InterruptedException {
     MemberGuard members = guard.orElseThrow();
     EtcdConnection trusted = members.connectForStream();
-    return sourceOf(trusted)
-        .openAtBase(
-            members.isRepairing()
+    readsAllMembers = trusted.equals(connection);
+Reason reason = members.isRepairing()
                 ? reasons(trusted).ofRepair(revision)
-                : reasons(trusted).ofRequested(lineage, revision));
+                : reasons(trusted).ofRequested(lineage, revision);
+return sourceOf(trusted).openAtBase(reason == Reason.REQUESTED ? wanted : reason);
   }
 
   private RevisionSource sourceOf(EtcdConnection members) {
@@ -512,8 +529,20 @@ public final class BackupAgent {
     return new BaseReasons(from, repository, prefix);
   }
 
-  private boolean isBaseWanted() {
-    return base.isAsked() || guard.orElseThrow().needsNewStream();
+  /** Empty while a snapshot needs a new stream, because the members have to be chosen again. */
+private Optional<RevisionSource> backgroundSnapshots() {
+ return snapshots.filter(source -> readsAllMembers && !guard.orElseThrow().hasFindings() && !connection.isKine());
+}
+
+private void baseFailed(Lineage lineage, BaseQueue.Job job, Exception failure) {
+ if (job.synthesisDirectory().isEmpty()) {listener.baseFailed(FailureText.reason(failure));}
+ if (failure instanceof LodestoneException known) {
+   Damage.of(known).ifPresent(damage -> repository.recordDamageIfNeeded(lineage, damage));
+   requestAudit();
+ }
+}
+
+private boolean isBaseWanted() { return (requested.isSnapshotDue() && backgroundSnapshots().isEmpty()) || guard.orElseThrow().needsNewStream();
   }
 
   private boolean isBaseDue(BackupSession before, StopCondition stopCondition) {
@@ -543,7 +572,7 @@ public final class BackupAgent {
       RevisionStream stream,
       RepositoryWriter writer,
       BackupProgress progress,
-      SourceHashScheduler hashScheduler) {
+      SourceHashScheduler hashScheduler, BackgroundBases bases) {
     return new BackupSession(
         stream,
         writer,
@@ -552,37 +581,8 @@ public final class BackupAgent {
         hashScheduler,
         () -> mustEnd(writer),
         this::isBaseWanted,
-        chore(writer),
+        chore(writer), bases,
         System::nanoTime);
   }
 
-  /**
-   * A request to another thread. If it is made several times before that thread carries it out, it
-   * is carried out once, and every caller gets the result. Thread-safe.
-   *
-   * @param <T> the type of the result
-   */
-  private static final class CoalescedRequest<T> {
-    private final AtomicReference<Optional<CompletableFuture<T>>> asked =
-        new AtomicReference<>(Optional.empty());
-
-    /** Returns a future that completes once the request is granted or refused. */
-    CompletableFuture<T> ask() {
-      return asked
-          .updateAndGet(before -> before.or(() -> Optional.of(new CompletableFuture<>())))
-          .orElseThrow();
-    }
-
-    boolean isAsked() {
-      return asked.get().isPresent();
-    }
-
-    void grant(T result) {
-      asked.getAndSet(Optional.empty()).ifPresent(waiting -> waiting.complete(result));
-    }
-
-    void refuse(RuntimeException reason) {
-      asked.getAndSet(Optional.empty()).ifPresent(waiting -> waiting.completeExceptionally(reason));
-    }
-  }
 }

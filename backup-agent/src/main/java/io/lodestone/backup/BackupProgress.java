@@ -73,7 +73,11 @@ final class BackupProgress {
     listener.durable(revision, at, waitingBytes);
   }
 
-  void unchanged(Instant at) {
+  void awaitingBase() {listener.awaitingBase();}
+
+void storing() {listener.storing();}
+
+void unchanged(Instant at) {
     listener.unchanged(at);
   }
 

@@ -20,8 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Stores the revisions of one {@link RevisionStream} in the repository, and commits as often as
  * {@link FlushPolicy} says. The session ends if its {@link StopCondition} is met, if the agent is
- * stopped, or if a new base (full snapshot) is needed. For the new base, {@link BackupAgent} starts
- * another session.
+ * stopped, or if the stream must begin again with a base (full snapshot). For that, {@link BackupAgent} starts another session. All other bases come from {@link BackgroundBases}.
  */
 final class BackupSession {
   private static final Logger LOG = LoggerFactory.getLogger(BackupSession.class);
@@ -41,6 +40,7 @@ final class BackupSession {
   private final BooleanSupplier stop;
   private final BooleanSupplier baseWanted;
   private final Chore chore;
+private final BackgroundBases bases;
   private final LongSupplier nanoClock;
   private long flushStartNanos;
   private long flushEndNanos;
@@ -112,8 +112,7 @@ final class BackupSession {
       SourceHashScheduler hashScheduler,
       BooleanSupplier stop,
       BooleanSupplier baseWanted,
-      Chore chore,
-      LongSupplier nanoClock) {
+      Chore chore, BackgroundBases bases, LongSupplier nanoClock) {
     this.stream = stream;
     this.writer = writer;
     this.policy = policy;
@@ -122,6 +121,7 @@ final class BackupSession {
     this.stop = stop;
     this.baseWanted = baseWanted;
     this.chore = chore;
+this.bases = bases;
     this.nanoClock = nanoClock;
     this.flushStartNanos = nanoClock.getAsLong();
     this.flushEndNanos = flushStartNanos;
@@ -131,6 +131,7 @@ final class BackupSession {
 
   /** Expects the stream to begin with a base, and flushes nothing before the end of that base. */
   BackupSession awaitBase() {
+progress.awaitingBase();
     phase = Phase.CAPTURING_BASE;
     return this;
   }
@@ -155,11 +156,23 @@ final class BackupSession {
         flushPending();
         chore.work().run();
       }
+if (position == Position.BETWEEN_REVISIONS && bases.hasWork() && !mustRestart()) {
+ advanceBase();
+}
     }
     flushPending();
   }
 
-  private void flushPending() throws IOException, InterruptedException {
+  private void advanceBase() throws IOException, InterruptedException {
+flushPending();
+if (bases.step()) {
+ unflushed = Unflushed.BASE;
+ baseRevision = completeRevision;
+ flush();
+}
+}
+
+private void flushPending() throws IOException, InterruptedException {
     if (canFlush()) {
       flush();
     }
@@ -214,6 +227,8 @@ final class BackupSession {
       incompleteBytes += record.value().size();
       progress.captured(record);
     } else if (item instanceof BaseStart start) {
+bases.cancel();
+progress.awaitingBase();
       phase = Phase.CAPTURING_BASE;
       LOG.atInfo()
           .addKeyValue("reason", start.reason())
@@ -289,12 +304,14 @@ final class BackupSession {
    */
   private void flush() throws IOException, InterruptedException {
     long begun = nanoClock.getAsLong();
-    long durable = writer.commit();
+    progress.storing();
+long durable = writer.commit();
     progress.lineage(writer.lineage());
     progress.durable(durable, completeAt, stream.waitingBytes());
     hashScheduler.durable(writer.lineage(), durable, unflushed == Unflushed.BASE);
     if (unflushed == Unflushed.BASE) {
       progress.base(baseRevision);
+bases.committed();
     }
     flushStartNanos = begun;
     flushEndNanos = nanoClock.getAsLong();

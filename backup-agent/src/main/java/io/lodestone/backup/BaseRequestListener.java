@@ -1,5 +1,7 @@
 package io.lodestone.backup;
 
+import java.util.Objects;
+import io.lodestone.api.FailureText;
 import com.google.protobuf.ByteString;
 import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
@@ -35,6 +37,8 @@ final class BaseRequestListener implements AutoCloseable {
 
   // Confined to that thread.
   private boolean announced;
+private Optional<String> failure = Optional.empty();
+private boolean failureRecorded;
   private Optional<ByteString> served = Optional.empty();
 
   /** Starts to listen for a backup that has begun to write. */
@@ -58,21 +62,31 @@ final class BaseRequestListener implements AutoCloseable {
       // One that cannot be deleted must not cause a base every few seconds.
       if (request.isPresent() && !request.equals(served)) {
         LOG.atInfo().addKeyValue("lineage", lineage).log("taking a base on request");
-        boolean unused = backup.requestBase().get();
+        failure = takeBase();
+failureRecorded = false;
         served = request;
       }
-      if (request.isPresent()) {
-        requests.answered(request.get());
-      }
+      if (request.isPresent() && failure.isEmpty()) { requests.answered(request.get()); }
+else if (request.isPresent() && !failureRecorded) {requests.failed(request.get(), failure.orElseThrow()); failureRecorded = true;}
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    } catch (IOException | ExecutionException | RuntimeException e) {
+    } catch (IOException | RuntimeException e) {
       // The backup itself reports a repository or a cluster that fails.
       LOG.atDebug().setCause(e).addKeyValue("lineage", lineage).log("cannot serve requests now");
     }
   }
 
-  @Override
+  /** Returns why the base has failed. The agent repeats it by itself, with pauses. */
+private Optional<String> takeBase() throws InterruptedException {
+ try {
+  boolean unused = backup.requestBase().get();
+  return Optional.empty();
+ } catch (ExecutionException e) {
+  return Optional.of(FailureText.reason(Objects.requireNonNullElse(e.getCause(), e)));
+ }
+}
+
+@Override
   public void close() {
     thread.shutdownNow();
   }

@@ -194,7 +194,8 @@ final class BackupSessionTest {
                 WriterIdentity.here("agent"),
                 TakeoverTimeout.FORCED,
                 WriterSettings.DEFAULT);
-        SourceHashScheduler silent =
+        BackgroundBases bases = new BackgroundBases(writer, new BaseQueue(), Optional::empty, 1, (job, e) -> {});
+SourceHashScheduler silent =
             new SourceHashScheduler(
                 new SourceHashRecorder(unused, repository, Clock.systemUTC(), 0),
                 Optional.empty(),
@@ -207,8 +208,7 @@ final class BackupSessionTest {
               silent,
               () -> !script.sealedAt.isBefore(NOON.plusSeconds(10)),
               () -> false,
-              new BackupSession.Chore(() -> false, () -> {}),
-              () -> nowNanos)
+              new BackupSession.Chore(() -> false, () -> {}), bases, () -> nowNanos)
           .awaitBase()
           .run(StopCondition.FOLLOW, Long.MAX_VALUE);
       assertThat(writer.commit()).isEqualTo(last);

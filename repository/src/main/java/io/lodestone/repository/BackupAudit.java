@@ -108,11 +108,7 @@ public final class BackupAudit {
   /** The damage of the last recorded round that was not repaired since. */
   private static List<Damage> stillThere(EntryLog log, Optional<Audit> last) throws IOException {
     Set<Long> seqs = new HashSet<>();
-    last.ifPresent(
-        audit ->
-            audit
-                .damage()
-                .forEach(one -> log.names().seqNeeding(one.object()).ifPresent(seqs::add)));
+for (Damage one : last.map(Audit::damage).orElse(List.of())) {log.seqNeeding(one.object()).ifPresent(seqs::add);}
     return PresenceCheck.confirm(log, seqs);
   }
 

@@ -45,6 +45,11 @@ public final class EntryBuilder implements AutoCloseable {
   private final List<Future<PartUploader.Stored>> parts = new ArrayList<>();
   private final List<String> stored = new ArrayList<>();
 
+/** Finished frames that are in no part yet. */
+private CompressedFrames held = CompressedFrames.NONE;
+
+private int firstNumber = 1;
+
   public EntryBuilder(
       LineageObjectNames names,
       String set,
@@ -71,22 +76,26 @@ public final class EntryBuilder implements AutoCloseable {
     }
     if (frames.bytes() >= settings.partBytes()
         || keys.records() == KeyIndexWriter.MAX_PART_RECORDS) {
-      uploadPart(frames.take());
+      uploadPart(held.concat(frames.take()));
     }
   }
 
   private void uploadPart(CompressedFrames piece) throws IOException, InterruptedException {
-    int number = parts.size() + 1;
-    PartHeader header =
-        new PartHeader(names.lineage(), set, number, FrameStatistics.of(piece), Optional.empty());
-    parts.add(upload(names.part(set, number), () -> SealedObject.part(cipher, header, piece)));
+int number = parts.size() + firstNumber;
+held = CompressedFrames.NONE;
+parts.add(uploadNumbered(number, piece));
     keys.endPart(number);
     if (keys.isFull()) {
       uploadKeys();
     }
   }
 
-  private void uploadKeys() throws IOException, InterruptedException {
+  private Future<PartUploader.Stored> uploadNumbered(int number, CompressedFrames piece) throws IOException, InterruptedException {
+PartHeader header = new PartHeader(names.lineage(), set, number, FrameStatistics.of(piece), Optional.empty());
+return upload(names.part(set, number), () -> SealedObject.part(cipher, header, piece));
+}
+
+private void uploadKeys() throws IOException, InterruptedException {
     Optional<KeyIndex> index = keys.take(names.lineage(), set);
     if (index.isPresent()) {
       KeyIndexHeader header = index.get().header();
@@ -105,22 +114,43 @@ public final class EntryBuilder implements AutoCloseable {
 
   /** Ends the content. When this returns, all its parts and their key indexes are durable. */
   public Content finish() throws IOException, InterruptedException {
-    CompressedFrames rest = frames.take();
-    frames.close();
-    if (rest.bytes().size() > MAX_INLINE_BYTES) {
-      uploadPart(rest);
-      rest = CompressedFrames.NONE;
-    }
-    uploadKeys();
-    uploader.await();
-    return new Content(rest, references());
-  }
+Content content = flush();
+frames.close();
+return content;
+}
+
+/** Returns the content so far, whose parts and key indexes are durable. More may be added. */
+Content flush() throws IOException, InterruptedException {
+ held = held.concat(frames.take());
+ if (held.bytes().size() > MAX_INLINE_BYTES) {uploadPart(held);}
+ if (!parts.isEmpty()) {uploadKeys();}
+ uploader.await();
+ return new Content(held, references());
+}
+
+/** Keeps the first part free for {@link #finishAfter}. Call it before anything is added. */
+void reserveFirstPart() {
+ keys.endPart(firstNumber++);
+}
+
+/** Ends the content, and puts {@code head}, which has no records, before all of it. */
+Content finishAfter(List<? extends StreamItem> head) throws IOException, InterruptedException {
+ Content rest = flush();
+ head.forEach(frames::add);
+ CompressedFrames first = frames.take();
+ if (rest.parts().isEmpty() && first.bytes().size() + held.bytes().size() <= MAX_INLINE_BYTES) {
+   held = first.concat(held);
+ } else {
+   parts.add(0, uploadNumbered(--firstNumber, first));
+ }
+ return finish();
+}
 
   private List<PartReference> references() throws IOException, InterruptedException {
     List<PartReference> references = new ArrayList<>();
     for (Future<PartUploader.Stored> upload : parts) {
       PartUploader.Stored part = PartUploader.result(upload);
-      references.add(new PartReference(set, references.size() + 1, part.bytes(), part.hash()));
+      references.add(new PartReference(set, references.size() + firstNumber, part.bytes(), part.hash()));
     }
     return List.copyOf(references);
   }

@@ -348,7 +348,15 @@ public final class Repository implements AutoCloseable {
         "the damage", warnings, () -> new CheckResults(log(lineage)).addDamage(List.of(found)));
   }
 
-  /**
+  /** Like {@link #recordDamage}, unless no entry needs the object, such as a part of a draft. */
+public void recordDamageIfNeeded(Lineage lineage, Damage found) {
+ EntryLog log = log(lineage);
+ Notes.tryWrite("the damage", warnings, () -> {
+   if (log.seqNeeding(found.object()).isPresent() && found.isCurrent(log)) {recordDamage(lineage, found);}
+ });
+}
+
+/**
    * Records how a lineage relates to the others, unless that is recorded or it has no base yet.
    * Reads its oldest base if there are others. Returns whether the record exists now.
    *

@@ -1,5 +1,10 @@
 package io.lodestone.repository;
 
+import io.lodestone.revisions.StreamItem.LeaseState;
+import io.lodestone.revisions.StreamItem.LeaseGone;
+import io.lodestone.repository.chain.BaseSet;
+import io.lodestone.repository.write.StoreRetry;import static com.google.common.base.Preconditions.checkState;
+
 import io.lodestone.api.LodestoneException;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.FencedLogWriter.Facts;
@@ -112,7 +117,16 @@ public final class RepositoryWriter implements RevisionSink {
   /** Whether {@link #segment} has the beginning of a large revision, and nothing else. */
   private boolean inLargeRevision;
 
-  private boolean broken;
+  /** The only draft that can still be published. */
+private Optional<BaseDraft> draft = Optional.empty();
+
+private final DraftLeases draftLeases = new DraftLeases();
+
+/** The compact revision of the last published draft, which the stream may not have reported yet. */
+private long draftCompaction = Long.MIN_VALUE;
+
+private StoreRetry retry = StoreRetry.NEVER;
+private boolean broken;
   private boolean fenced;
   private boolean closed;
 
@@ -198,12 +212,10 @@ public final class RepositoryWriter implements RevisionSink {
       return;
     } else if (base.isPresent()) {
       acceptBaseItem(base.get(), item);
-    } else {
-      acceptChange(item);
-    }
+    } else if (!(item instanceof Compaction late && late.scheduled() <= draftCompaction)) { acceptChange(item); }
   }
 
-  private void beginBase(BaseStart start) throws IOException, InterruptedException {
+  private void requireOwnCluster(BaseStart start) {
     long cluster = start.origin().clusterId();
     if (cluster != 0 && Lineage.history(cluster, start.prefix()) != lineage.clusterId()) {
       throw new LodestoneException(
@@ -211,7 +223,14 @@ public final class RepositoryWriter implements RevisionSink {
               Locale.ROOT, "the base comes from cluster %x, but is for %s", cluster, lineage),
           "open a writer for that cluster: each cluster has its own lineages");
     }
-    discardUnfinished();
+    }
+
+private void beginBase(BaseStart start) throws IOException, InterruptedException {
+requireOwnCluster(start);
+draft = Optional.empty();
+draftLeases.clear();
+draftCompaction = Long.MIN_VALUE;
+discardUnfinished();
     discardBase();
     finishSegment();
     if (start.reason() == Reason.DIVERGED && state.hasBase()) {
@@ -369,7 +388,11 @@ public final class RepositoryWriter implements RevisionSink {
               mark.at(),
               state.compactScheduled(),
               state.compactFinished());
-    } else if (item instanceof Compaction compaction) {
+    } else if (item instanceof LeaseState lease) {
+draftLeases.reported(lease.id());
+} else if (item instanceof LeaseGone gone && draft.filter(open -> !open.isClosed()).isPresent()) {
+draftLeases.goneDuringDraft(gone.id());
+} else if (item instanceof Compaction compaction) {
       state =
           new LogState(
               state.baseSeq(),
@@ -420,16 +443,67 @@ public final class RepositoryWriter implements RevisionSink {
     }
     while (!steps.isEmpty()) {
       CommitOperation next = steps.element();
-      unlessFenced(() -> perform(next));
+      // A claim that has failed cannot be repeated by the same writer.
+StoreRetry policy = next instanceof CommitOperation.Create ? StoreRetry.NEVER : retry;
+unlessFenced(() -> policy.run(() -> perform(next)));
       steps.remove();
     }
-    return logWriter.state().revision();
+    draft.ifPresent(open -> open.logGrew(logEnd()));
+return logWriter.state().revision();
   }
+
+private BaseDraft.LogEnd logEnd() {return new BaseDraft.LogEnd(logWriter.last().seq(), logWriter.state());}
+
+/** Makes this writer repeat failed requests, so that its caller can keep the stream open. */
+public void retryWith(StoreRetry policy) {
+ retry = policy;
+ uploader.retryWith(policy);
+}
+
+/**
+ * Begins a base that another thread uploads while this writer continues. Sends no request. A later draft,
+ * or a base in the stream, makes it obsolete.
+ *
+ * @param bytesPerSecond the average upload rate; infinite for no limit
+ */
+public BaseDraft beginDraft(double bytesPerSecond) {
+ checkUsable();
+ checkState(state.hasBase() && base.isEmpty() && steps.isEmpty(), "a draft must follow a commit of a log with a base");
+ BaseSet set = new BaseSet(state.baseSeq(), logWriter.place().epoch(), random.nextLong());
+ draft = Optional.of(new BaseDraft(logWriter.log().reopened(), set, logEnd(), settings, bytesPerSecond));
+ draftLeases.beginDraft();
+ return draft.get();
+}
+
+/** Whether {@link #publish} would take this filled draft after a commit. */
+public boolean canPublish(BaseDraft filled) {
+ return draft.equals(Optional.of(filled)) && !filled.isClosed() && !inLargeRevision && filled.isPassedBy(state);
+}
+
+/**
+ * Completes a draft directly after a commit; the next commit appends it. If this fails, only the
+ * draft is lost, and the writer can continue.
+ */
+public void publish(BaseDraft filled) throws IOException, InterruptedException {
+ checkUsable();
+ checkState(canPublish(filled) && segment.isEmpty() && unfinished.isEmpty() && steps.isEmpty(), "the draft cannot follow the log's end");
+ draft = Optional.empty();
+ requireOwnCluster(filled.start());
+ List<LeaseState> live = filled.snapshotLeases().map(ofSnapshot -> draftLeases.merge(leases.live(), ofSnapshot))
+     .orElseGet(() -> List.copyOf(new TreeMap<>(leases.live()).values()));
+ CommitOperation.Append append = filled.finish(live);
+ steps.add(append);
+ state = append.facts().state();
+ draftCompaction = state.compactScheduled();
+ leases.clear();
+ live.forEach(leases::take);
+ leases.atBase(nextSeq++);
+}
 
   /** Fails with a {@link FencedException} if another writer has taken over. */
   public void checkNotFenced() throws IOException {
     checkUsable();
-    unlessFenced(logWriter::checkNotFenced);
+    unlessFenced(() -> retry.run(logWriter::checkNotFenced));
   }
 
   /** Appends to the log, and checks that no other writer has taken over. */

@@ -29,6 +29,7 @@ import java.util.Optional;
  * @param movesTo the destination of a migration, which is backed up once the clients use it
  * @param expiresPredecessors whether {@code keep} also applies to the cluster's earlier lineages
  * @param etcdBinary the stock etcd that drills start on the restored data
+ * @param baseUploadBytesPerSecond the limit for bases that are made while the log continues; empty for {@code uploadBytesPerSecond}
  */
 public record ClusterSettings(
     String name,
@@ -49,7 +50,7 @@ public record ClusterSettings(
     Optional<DeletionPolicy> deletions,
     Optional<ClientOptions> movesTo,
     boolean expiresPredecessors,
-    Optional<Path> etcdBinary) {
+    Optional<Path> etcdBinary, Optional<Double> baseUploadBytesPerSecond) {
   public ClusterSettings {
     schedules = Map.copyOf(schedules);
   }
@@ -91,8 +92,7 @@ public record ClusterSettings(
         notifications,
         deletions,
         movesTo,
-        false,
-        Optional.empty());
+        false, Optional.empty(), Optional.empty());
   }
 
   /** The settings once the clients have moved: the source is now where they may move back to. */
@@ -115,7 +115,6 @@ public record ClusterSettings(
         notifications,
         deletions,
         Optional.of(source),
-        expiresPredecessors,
-        etcdBinary);
+        expiresPredecessors, etcdBinary, baseUploadBytesPerSecond);
   }
 }

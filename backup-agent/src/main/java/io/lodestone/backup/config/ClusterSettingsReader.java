@@ -66,7 +66,8 @@ final class ClusterSettingsReader {
     FlushPolicy seal = flushPolicy(group);
     Optional<Double> uploadRate =
         group.value("upload-rate", text -> (double) SettingValues.size(text));
-    Map<ScheduledTask, Schedule> schedules = schedules(group);
+    Optional<Double> baseUploadRate = group.value("base-upload-rate", text -> (double) SettingValues.size(text));
+Map<ScheduledTask, Schedule> schedules = schedules(group);
     Optional<RetentionPolicy> keep =
         group.values("keep", RetentionPolicy::parse).stream().reduce(RetentionPolicy::and);
     long quotaBytes = group.value("quota-bytes", SettingValues::size).orElse(QUOTA_BYTES);
@@ -127,7 +128,7 @@ final class ClusterSettingsReader {
                 deletions,
                 movesTo,
                 expiresPredecessors,
-                etcdBinary));
+                etcdBinary, baseUploadRate));
   }
 
   Optional<ClientOptions> source(SettingsGroup group) {

@@ -1,5 +1,6 @@
 package io.lodestone.backup.daemon;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.AgentListener;
@@ -221,8 +222,7 @@ final class ClusterWorker {
   private void takePart() throws IOException, InterruptedException {
     ClientOptions source = plan.source();
     Duration quick = min(source.callTimeout(), LEASE_TIMEOUT);
-    try (ObjectStore store = door.open();
-        EtcdConnection connection = EtcdConnection.open(source);
+    try (ObjectStore store = door.openForLog(); EtcdConnection connection = EtcdConnection.open(source);
         EtcdConnection forLease = EtcdConnection.open(source.withTimeouts(quick, quick));
         AgentLease lease =
             new AgentLease(
@@ -319,9 +319,10 @@ final class ClusterWorker {
               .following(follow)
               .clock(clock)
               .ignoreLease(lease.id())
-              .serveBaseRequests()
+              .serveBaseRequests().spoolDuringOutages()
               .withoutRetries();
       plan.prefix().ifPresent(backup::prefix);
+plan.baseUploadBytesPerSecond().or(plan::uploadBytesPerSecond).ifPresent(backup::baseUploadRate);
       if (!plan.comparesSnapshots()) {
         backup.withoutSnapshotComparison();
       }
@@ -369,6 +370,7 @@ final class ClusterWorker {
     private final Repository repository;
     private final AgentLease lease;
     private final boolean waited;
+private final AtomicBoolean storeFailing = new AtomicBoolean();
 
     /** The lineage, while it has no base and so nothing for the tasks to do. */
     private Optional<Lineage> withoutBase = Optional.empty();
@@ -412,7 +414,21 @@ final class ClusterWorker {
       lease.keepAlive();
     }
 
-    private void keepSchedules(Lineage lineage) {
+    @Override public void awaitingBase() {metrics.awaitingBase();}
+
+@Override public void storing() {metrics.storing();}
+
+@Override public void storeFailed(String reason) {
+ storeFailing.set(true);
+ lease.suspend();
+ metrics.storeFailed(reason);
+}
+
+@Override public void base(long revision) {metrics.base(revision);}
+
+@Override public void baseFailed(String reason) {metrics.baseFailed(reason);}
+
+private void keepSchedules(Lineage lineage) {
       tasks.begin(lineage.clusterId(), current.orElseThrow());
 
       plan.schedules()
@@ -481,7 +497,11 @@ final class ClusterWorker {
     @Override
     public void durable(long revision, Instant at, long waitingBytes) {
       backoff.reset();
-      metrics.durable(revision, at, waitingBytes);
+      if (storeFailing.getAndSet(false)) {
+ LOG.atInfo().addKeyValue("cluster", plan.name()).log("the repository takes writes again");
+ lease.keepAlive();
+}
+metrics.durable(revision, at, waitingBytes);
       alarm.ifPresent(one -> one.durable(revision, at, waitingBytes));
       withoutBase.ifPresent(this::keepSchedules);
       withoutBase = Optional.empty();

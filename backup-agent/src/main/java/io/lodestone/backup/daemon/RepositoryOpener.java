@@ -1,5 +1,8 @@
 package io.lodestone.backup.daemon;
 
+import io.lodestone.repository.objects.ObjectStores;
+import java.util.function.Predicate;
+import io.lodestone.repository.chain.BaseSet;
 import com.google.common.util.concurrent.RateLimiter;
 import com.google.protobuf.ByteString;
 import io.lodestone.backup.config.ClusterSettings;
@@ -12,7 +15,7 @@ import java.util.Optional;
 
 /**
  * Opens the repository of one cluster, for its backup and for its scheduled tasks. All of them
- * count into the same metrics and share one upload limit. Thread-safe.
+ * count into the same metrics. The log has an upload limit of its own, so it never waits for a task. Thread-safe.
  */
 final class RepositoryOpener {
   private final ClusterSettings plan;
@@ -28,15 +31,24 @@ final class RepositoryOpener {
   /** Opens the store without connecting to it yet. The caller closes it. */
   ObjectStore open() {
     ObjectStore metered = new MeteredStore(plan.repository().open(), metrics);
-    return rate.isPresent() ? new RateLimitedStore(metered, rate.get()) : metered;
+    return rate.isPresent() ? new RateLimitedStore(metered, rate.get(), name -> true) : metered;
   }
 
-  /** Like {@link #open}, for the second repository, which has a rate limit of its own. */
+  /** Like {@link #open}, for the writer of the log, which must not wait for a dead connection. */
+ObjectStore openForLog() {
+ return withOwnLimit(new MeteredStore(ObjectStores.openReconnecting(plan.repository().address(), plan.repository().credentials()), metrics),
+// A draft limits its own rate.
+name -> BaseSet.of(name).isEmpty());
+}
+
+/** Like {@link #open}, for the second repository, which has a rate limit of its own. */
   ObjectStore openCopy() {
-    ObjectStore copy = plan.copyTo().orElseThrow().open();
+    return withOwnLimit(plan.copyTo().orElseThrow().open(), name -> true);
+}
+
+private ObjectStore withOwnLimit(ObjectStore store, Predicate<String> limited) {
     return plan.uploadBytesPerSecond().isPresent()
-        ? new RateLimitedStore(copy, RateLimiter.create(plan.uploadBytesPerSecond().get()))
-        : copy;
+        ? new RateLimitedStore(store, RateLimiter.create(plan.uploadBytesPerSecond().get()), limited) : store;
   }
 
   /**
@@ -45,18 +57,20 @@ final class RepositoryOpener {
    */
   private static final class RateLimitedStore extends ForwardingStore {
     private final RateLimiter bytes;
+private final Predicate<String> limited;
 
     /**
      * @param bytes the limit per second; may be shared by several stores
      */
-    RateLimitedStore(ObjectStore store, RateLimiter bytes) {
+    RateLimitedStore(ObjectStore store, RateLimiter bytes, Predicate<String> limited) {
       super(store);
       this.bytes = bytes;
+this.limited = limited;
     }
 
     @Override
     public boolean create(String name, ByteString content) throws IOException {
-      double unused = bytes.acquire(Math.max(1, content.size()));
+      if (limited.test(name)) {double unused = bytes.acquire(Math.max(1, content.size()));}
       return super.create(name, content);
     }
   }

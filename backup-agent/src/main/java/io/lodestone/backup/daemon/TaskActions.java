@@ -129,7 +129,7 @@ final class TaskActions {
     } catch (ExecutionException e) {
       throw new LodestoneException(
           "no base was created: " + e.getCause().getMessage(),
-          "the agent's log says why it stopped writing",
+          e.getCause() instanceof LodestoneException known ? known.hint() : "the agent's log has the details",
           e.getCause());
     }
   }

@@ -21,7 +21,10 @@ import java.util.concurrent.atomic.LongAdder;
  * backup. Tasks and stored objects are counted from any thread. Thread-safe.
  */
 public final class ClusterMetrics implements AgentListener {
-  private final Clock clock;
+  /** A healthy stream reports its position every second. */
+private static final Duration STALL = Duration.ofSeconds(15);
+
+private final Clock clock;
   private final Map<ScheduledTask, TaskFacts> tasks = new ConcurrentHashMap<>();
   private final Map<ScheduledTask, String> failedTasks = new ConcurrentHashMap<>();
   private final LongAdder tasksDone = new LongAdder();
@@ -39,7 +42,12 @@ public final class ClusterMetrics implements AgentListener {
   private volatile Log log = Log.NONE;
   private volatile Optional<BackupVerdict> verdict = Optional.empty();
 
-  private record Role(ClusterState state, String reason) {}
+  private volatile long progressNanos = System.nanoTime();
+private volatile boolean storing;
+private volatile boolean inlineBase;
+private volatile Optional<String> storeFailure = Optional.empty();
+
+private record Role(ClusterState state, String reason) {}
 
   /** The progress of the backup log that this agent writes. */
   private record Log(long captured, long durable, Optional<Instant> at, long waitingBytes) {
@@ -63,6 +71,7 @@ public final class ClusterMetrics implements AgentListener {
     this.lineage = Optional.of(lineage);
     log = new Log(revision, revision, Optional.empty(), 0);
     role = new Role(ClusterState.WRITING, "");
+madeProgress();
   }
 
   @Override
@@ -73,6 +82,7 @@ public final class ClusterMetrics implements AgentListener {
 
   @Override
   public void complete(long revision) {
+progressNanos = System.nanoTime();
     Log before = log;
     log = new Log(revision, before.durable, before.at, before.waitingBytes);
   }
@@ -80,7 +90,40 @@ public final class ClusterMetrics implements AgentListener {
   @Override
   public void durable(long revision, Instant at, long waitingBytes) {
     log = new Log(Math.max(revision, log.captured), revision, Optional.of(at), waitingBytes);
-  }
+madeProgress();
+}
+
+private void madeProgress() {
+ progressNanos = System.nanoTime();
+ storing = false;
+inlineBase = false;
+ storeFailure = Optional.empty();
+}
+
+@Override public void storing() {storing = true;}
+
+@Override public void storeFailed(String reason) {
+ failures.increment();
+ storeFailure = Optional.of(reason);
+}
+
+@Override public void base(long revision) {failedTasks.remove(ScheduledTask.BASE);}
+
+@Override public void baseFailed(String reason) {failedTasks.put(ScheduledTask.BASE, reason);}
+
+/** An agent that holds the log counts as failing while it can store or read nothing. */
+private Role currentRole() {
+ Role held = role;
+ return held.state == ClusterState.WRITING ? storeFailure.or(this::stall).map(why -> new Role(ClusterState.FAILING, why)).orElse(held) : held;
+}
+
+private Optional<String> stall() {
+ Duration silence = Duration.ofNanos(System.nanoTime() - progressNanos);
+ if (log.durable == 0 || inlineBase || verdict.flatMap(BackupVerdict::problem).isPresent() || silence.compareTo(STALL) < 0) {return Optional.empty();}
+ return Optional.of((storing ? "a write to the repository has had no answer" : "nothing has been read from the cluster") + " for more than " + STALL.toSeconds() + " s");
+}
+
+@Override public void awaitingBase() {inlineBase = true;}
 
   @Override
   public void unchanged(Instant at) {
@@ -210,12 +253,12 @@ public final class ClusterMetrics implements AgentListener {
   }
 
   public ClusterState state() {
-    return role.state;
+    return currentRole().state;
   }
 
   /** Why the agent fails, or which agent it waits for; may be empty. */
   public String reason() {
-    return role.reason;
+    return currentRole().reason;
   }
 
   /**

@@ -85,6 +85,7 @@ final class ClusterStatePoller implements Runnable {
   private long authEpoch = -1;
 
   private long nextAuthPoll = System.nanoTime();
+private volatile Optional<Runnable> authListener = Optional.empty();
 
   ClusterStatePoller(
       EtcdConnection connection, PolledClusterState polled, FollowOptions options, Clock clock) {
@@ -98,7 +99,10 @@ final class ClusterStatePoller implements Runnable {
     this.member = connection.endpoints().get(0);
   }
 
-  void watchMember(Endpoint endpoint) {
+  /** Reports changes of users and roles to {@code listener}, instead of to the watcher. */
+void reportAuthChangesTo(Runnable listener) {authListener = Optional.of(listener);}
+
+void watchMember(Endpoint endpoint) {
     member = endpoint;
   }
 
@@ -181,11 +185,17 @@ final class ClusterStatePoller implements Runnable {
       before = fingerprint;
       epoch = authEpoch;
     }
-    boolean changed = before.isPresent() && !before.get().equals(auth.read());
-    if (changed && !options.ownAuthChanges().getAsBoolean()) {
-      polled.authChanged(epoch);
-    }
-  }
+Optional<String> now = before.map(known -> auth.read());
+if (now.equals(before) || options.ownAuthChanges().getAsBoolean()) {return;}
+if (authListener.isEmpty()) {
+ polled.authChanged(epoch);
+ return;
+}
+synchronized (lock) {
+ fingerprint = epoch == authEpoch ? now : fingerprint;
+}
+authListener.get().run();
+}
 
   private void attempt(Topic topic, Poll look) throws InterruptedException {
     if (forbidden.contains(topic) || stopped.getCount() == 0) {

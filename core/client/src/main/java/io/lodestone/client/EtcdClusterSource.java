@@ -37,17 +37,31 @@ public final class EtcdClusterSource implements RevisionSource {
   private final SnapshotDecoder decoder;
   private final FollowOptions options;
   private final Clock clock;
+private final Optional<Runnable> authListener;
 
   /**
    * @param connection the caller closes it, after the streams
    */
   public EtcdClusterSource(
       EtcdConnection connection, SnapshotDecoder decoder, FollowOptions options, Clock clock) {
-    this.connection = connection;
+    this(connection, decoder, options, clock, Optional.empty());
+}
+
+private EtcdClusterSource(EtcdConnection connection, SnapshotDecoder decoder, FollowOptions options, Clock clock, Optional<Runnable> authListener) {
+this.authListener = authListener;
+this.connection = connection;
     this.decoder = decoder;
     this.options = options;
     this.clock = clock;
   }
+
+/**
+ * The same source for a reader that takes its own snapshot when users or roles change. Its streams
+ * then call {@code listener}, on one of their threads, and continue without a base.
+ */
+public EtcdClusterSource reportingAuthChangesTo(Runnable listener) {
+ return new EtcdClusterSource(connection, decoder, options, clock, Optional.of(listener));
+}
 
   /** Fails at once if the cluster cannot be reached or denies access. */
   @Override
@@ -79,7 +93,8 @@ public final class EtcdClusterSource implements RevisionSource {
     Spool spool = new Spool(directory, options.memoryBytes(), options.diskBytes());
     PolledClusterState polled = new PolledClusterState();
     ClusterStatePoller side = new ClusterStatePoller(connection, polled, options, clock);
-    if (base.isEmpty()) {
+    authListener.ifPresent(side::reportAuthChangesTo);
+if (base.isEmpty()) {
       side.followLeases(polled.epoch(), List.copyOf(leases));
     }
     ResumingWatcher watcher =

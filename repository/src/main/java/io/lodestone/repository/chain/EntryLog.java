@@ -306,7 +306,13 @@ public sealed class EntryLog permits MirroredLog, PatchedLog {
     }
   }
 
-  /** The names of the key indexes of a set, ascending. */
+  /** An entry that cannot be read without this object; empty if no restore needs the object. */
+public OptionalLong seqNeeding(String object) throws IOException {
+  Optional<BaseSet> set = BaseSet.of(object);
+  return set.isPresent() && !names.isKeyIndex(object) ? set.get().findEntry(this) : names.seqNeeding(object);
+}
+
+/** The names of the key indexes of a set, ascending. */
   public Iterator<String> keyIndexes(String set) throws IOException {
     Iterator<StoredObject> listed = store.list(names.keyIndexes(set), "");
     return Iterators.filter(Iterators.transform(listed, StoredObject::name), names::isKeyIndex);

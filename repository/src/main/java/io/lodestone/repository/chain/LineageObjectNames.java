@@ -118,14 +118,9 @@ public record LineageObjectNames(String lineage) {
     return digits(seq) + "-" + hex(random);
   }
 
-  /** The entry for which a set was written; for a span, its last entry. */
-  static long seqOfSet(String set) {
-    return Long.parseLong(set.substring(0, set.indexOf('-')));
-  }
-
   /**
    * An entry that cannot be read without the object of this name. Empty for objects that no restore
-   * needs, such as key indexes.
+   * needs, such as key indexes, and for a {@link BaseSet}, which only {@link EntryLog#seqNeeding} resolves.
    */
   public OptionalLong seqNeeding(String name) {
     return Stream.of(entries(), spans(), parts())
@@ -225,7 +220,7 @@ public record LineageObjectNames(String lineage) {
     return HexFormat.of().toHexDigits(random);
   }
 
-  private static String digits(long seq) {
+  static String digits(long seq) {
     return padded(seq, 20);
   }
 

@@ -1,5 +1,6 @@
 package io.lodestone.repository.chain;
 
+import java.util.OptionalLong;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.EntryHeader.Kind;
@@ -90,8 +91,9 @@ public final class MirroredLog extends EntryLog {
 
   private boolean isOwn(PartReference part) {
     try {
-      return reopened()
-          .readableHeader(LineageObjectNames.seqOfSet(part.set()))
+      EntryLog own = reopened();
+OptionalLong seq = own.seqNeeding(names().part(part.set(), part.number()));
+return seq.isPresent() && own.readableHeader(seq.getAsLong())
           .filter(header -> header.parts().contains(part))
           .isPresent();
     } catch (IOException e) {

@@ -79,7 +79,7 @@ public final class KeyHistory {
         }
         Damage damage = Damage.orRethrow(e);
         warn(List.of(damage));
-        long damaged = Math.max(seq, log.names().seqNeeding(damage.object()).orElse(seq));
+        long damaged = Math.max(seq, log.seqNeeding(damage.object()).orElse(seq));
         long after = log.spanOver(damaged).map(SpanName::lastSeq).orElse(damaged) + 1;
         seq =
             log.firstReadable(after, query.toSeq())

@@ -33,7 +33,7 @@ public final class BallotStore extends ForwardingStore {
 
   /** A set of parts has a random name, so whoever stores one of them stores the same bytes. */
   private static final Pattern PART =
-      Pattern.compile("lineages/[^/]+/parts/[0-9]{20}-[0-9a-f]{16}/[^/]+");
+      Pattern.compile("lineages/[^/]+/parts/([0-9]{20}|base-[0-9]{20}-[0-9]+)-[0-9a-f]{16}/[^/]+");
 
   /** A span can be taken back and made again with other bytes, which then replace entries. */
   private static final Pattern SPAN = Pattern.compile("lineages/[^/]+/spans/[^/]+");

@@ -140,7 +140,7 @@ public final class RecoveryPointIndex {
   public RecoveryPointIndex without(List<Damage> known) throws IOException {
     NavigableMap<Long, Damage> bySeq = new TreeMap<>();
     for (Damage one : Iterables.concat(damage, known)) {
-      log.names().seqNeeding(one.object()).ifPresent(seq -> bySeq.putIfAbsent(seq, one));
+      log.seqNeeding(one.object()).ifPresent(seq -> bySeq.putIfAbsent(seq, one));
     }
     List<RecoverableRange> intact = new ArrayList<>();
     for (RecoverableRange range : recoverable) {
@@ -334,7 +334,10 @@ public final class RecoveryPointIndex {
   /** The last revision that was complete at a time, and the recorded times around that. */
   record Found(long revision, Instant from, Instant to) {}
 
-  /** The state within a range at a time between its base and its end. */
+  /** The last revision that was complete at a time between the base and the end of a range. */
+public long revisionWithin(RecoverableRange range, Instant time) throws IOException {return around(range, time).revision();}
+
+/** The state within a range at a time between its base and its end. */
   Found around(RecoverableRange range, Instant time) throws IOException {
     long seq = firstEntry(range.base().seq(), range.lastSeq(), h -> h.state().at().isAfter(time));
     EntryHeader header = readable(seq, range.lastSeq());

@@ -207,7 +207,7 @@ public final class Expiry {
 
   private void delete(Stale stale) throws IOException {
     Iterator<StoredObject> going =
-        new SpannedObjects(log, stale.firstSeq(), stale.lastSeq()).iterator();
+        new SpannedObjects(log, stale.firstSeq(), stale.lastSeq()).withBases();
     while (going.hasNext()) {
       delete(going.next());
     }

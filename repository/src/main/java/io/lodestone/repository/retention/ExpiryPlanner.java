@@ -172,7 +172,7 @@ public final class ExpiryPlanner {
   private Stale measured(long first, long last) throws IOException {
     long objects = 0;
     long bytes = 0;
-    Iterator<StoredObject> going = new SpannedObjects(log, first, last).iterator();
+    Iterator<StoredObject> going = new SpannedObjects(log, first, last).withBases();
     while (going.hasNext()) {
       objects++;
       bytes += going.next().sizeBytes();

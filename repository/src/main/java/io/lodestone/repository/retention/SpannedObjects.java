@@ -1,5 +1,8 @@
 package io.lodestone.repository.retention;
 
+import io.lodestone.repository.format.EntryHeader;
+import io.lodestone.repository.format.BaseHeaderFields;
+import io.lodestone.repository.chain.BaseSet;
 import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Iterators;
 import io.lodestone.repository.chain.EntryLog;
@@ -43,11 +46,24 @@ final class SpannedObjects {
         List.of(numbered(names.entries()), spans, numbered(names.parts())).iterator());
   }
 
-  /** The objects below a directory whose names begin with a number in [first, last]. */
-  private Iterator<StoredObject> numbered(String directory) throws IOException {
-    String end = LineageObjectNames.upperBound(directory, last);
+  /**
+ * The same for entries that expire, which may include bases. A {@link BaseSet} is named after the
+ * base before its own, so these run from the last base before the entries up to, but without, the last one among them.
+ */
+Iterator<StoredObject> withBases() throws IOException {
+  long lastBase = log.readableHeader(last + 1).flatMap(EntryHeader::base).map(BaseHeaderFields::previousBaseSeq).orElse(0L);
+  if (lastBase < first) {return iterator();}
+  long baseBefore = first == 1 ? first : log.readableHeader(first - 1).map(header -> header.state().baseSeq()).filter(seq -> seq > 0).orElse(first);
+  return Iterators.concat(iterator(), numbered(BaseSet.directory(log.names()), baseBefore, lastBase - 1));
+}
+
+private Iterator<StoredObject> numbered(String directory) throws IOException {return numbered(directory, first, last);}
+
+/** The objects below a directory whose names begin with a number in [from, to]. */
+private Iterator<StoredObject> numbered(String directory, long from, long to) throws IOException {
+    String end = LineageObjectNames.upperBound(directory, to);
     Iterator<StoredObject> listed =
-        log.store().list(directory, LineageObjectNames.upperBound(directory, first - 1));
+        log.store().list(directory, LineageObjectNames.upperBound(directory, from - 1));
     return new AbstractIterator<>() {
       @Override
       protected StoredObject computeNext() {

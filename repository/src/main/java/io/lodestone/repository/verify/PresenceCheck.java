@@ -1,5 +1,7 @@
 package io.lodestone.repository.verify;
 
+import java.util.HashSet;
+import io.lodestone.repository.chain.BaseSet;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.lodestone.api.LodestoneException;
@@ -218,9 +220,15 @@ public final class PresenceCheck {
       EntryLog log, long from, Map<Long, Map<String, Long>> partsBySeq) throws IOException {
     Map<String, Long> wanting = new HashMap<>();
     partsBySeq.values().forEach(wanting::putAll);
-    if (!wanting.isEmpty()) {
+    Set<BaseSet> baseSets = new HashSet<>();
+List<String> numbered = new ArrayList<>();
+for (String name : wanting.keySet()) {BaseSet.of(name).ifPresentOrElse(baseSets::add, () -> numbered.add(name));}
+for (BaseSet set : baseSets) {
+ log.store().list(log.names().parts() + set.id() + "/", "").forEachRemaining(part -> wanting.remove(part.name(), part.sizeBytes()));
+}
+if (!numbered.isEmpty()) {
       String directory = log.names().parts();
-      String last = Collections.max(wanting.keySet());
+      String last = Collections.max(numbered);
       Iterator<StoredObject> listed =
           log.store().list(directory, LineageObjectNames.upperBound(directory, from - 1));
       for (String name = ""; name.compareTo(last) < 0 && listed.hasNext(); ) {

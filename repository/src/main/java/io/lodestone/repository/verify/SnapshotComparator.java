@@ -1,5 +1,6 @@
 package io.lodestone.repository.verify;
 
+import java.time.Instant;
 import io.lodestone.repository.SnapshotComparison;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.format.EntryHeader;
@@ -48,13 +49,13 @@ public final class SnapshotComparator {
     SnapshotComparisons results = new SnapshotComparisons(log);
     long done = results.read().lastBaseSeq();
     AtomicInteger seen = new AtomicInteger();
-    List<RecoverableRange> ranges =
+    RecoveryPointIndex index =
         RecoveryPointIndex.read(
-                log, range -> seen.incrementAndGet() >= NEWEST_RANGES || range.base().seq() <= done)
-            .recoverable();
+                log, range -> seen.incrementAndGet() >= NEWEST_RANGES || range.base().seq() <= done);
+List<RecoverableRange> ranges = index.recoverable();
     for (int i = ranges.size() - 1; i > 0 && ranges.get(i).base().seq() > done; i--) {
       if (canCompare(ranges.get(i - 1), ranges.get(i).base())) {
-        SnapshotComparison result = compare(ranges.get(i - 1), ranges.get(i).base());
+        SnapshotComparison result = compare(index, ranges.get(i - 1), ranges.get(i).base());
         results.add(result);
         return Optional.of(result);
       }
@@ -70,15 +71,21 @@ public final class SnapshotComparator {
     return before.cutBy().isEmpty()
         && before.silentFrom().isEmpty()
         && before.prefix().isEmpty()
-        && !snapshot.state().at().equals(before.end().at())
+        && (!snapshot.state().at().equals(before.end().at()) || isRolledForward(before, snapshot))
         && compactRevision(before, snapshot) <= before.end().revision();
   }
 
-  private static long compactRevision(RecoverableRange before, EntryHeader snapshot) {
+  /** Whether the snapshot was taken within the range, and got its later rows from that log. */
+private static boolean isRolledForward(RecoverableRange before, EntryHeader snapshot) {
+ Instant captured = snapshot.base().orElseThrow().capturedAt();
+ return snapshot.state().at().equals(before.end().at()) && captured.isBefore(before.end().at()) && captured.isAfter(before.base().state().at());
+}
+
+private static long compactRevision(RecoverableRange before, EntryHeader snapshot) {
     return Math.max(before.base().state().compactScheduled(), snapshot.state().compactScheduled());
   }
 
-  private SnapshotComparison compare(RecoverableRange before, EntryHeader snapshot)
+  private SnapshotComparison compare(RecoveryPointIndex index, RecoverableRange before, EntryHeader snapshot)
       throws IOException {
     long revision = before.end().revision();
     try (ScratchDirectory scratch = ScratchDirectory.create(spoolDirectory, "comparison");
@@ -90,7 +97,12 @@ public final class SnapshotComparator {
       Optional<String> difference =
           new HistoryComparison(compactRevision(before, snapshot), liveRows)
               .findDifference(() -> nextRow(logged, revision), () -> nextRow(witnessed, revision));
-      return new SnapshotComparison(
+      if (difference.isEmpty() && isRolledForward(before, snapshot)) {
+ // The rows that were copied from the log prove nothing about it.
+ Instant captured = snapshot.base().orElseThrow().capturedAt();
+ return new SnapshotComparison(snapshot.seq(), before.firstRevision(), index.revisionWithin(before, captured), captured, clock.instant(), difference);
+}
+return new SnapshotComparison(
           snapshot.seq(),
           before.firstRevision(),
           revision,

@@ -1,5 +1,6 @@
 package io.lodestone.repository.verify;
 
+import java.util.TreeMap;
 import com.google.common.collect.RangeSet;
 import io.lodestone.api.Remedy;
 import io.lodestone.repository.BackupVerdict;
@@ -127,10 +128,11 @@ public final class VerdictReader {
     return newest.map(range -> new Point(range.end().revision(), range.end().at()));
   }
 
-  private Damage newestOf(List<Damage> damage) {
-    return Collections.max(
-        damage, Comparator.comparingLong(one -> log.names().seqNeeding(one.object()).orElse(0)));
-  }
+private Damage newestOf(List<Damage> damage) throws IOException {
+TreeMap<Long, Damage> bySeq = new TreeMap<>();
+for (Damage one : damage) {bySeq.putIfAbsent(log.seqNeeding(one.object()).orElse(0), one);}
+return bySeq.lastEntry().getValue();
+}
 
   private void judgeDrill(Drill drill) {
     drill

@@ -1,5 +1,6 @@
 package io.lodestone.repository.write;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import com.google.common.base.Suppliers;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.chain.IdempotentCreate;
@@ -27,6 +28,7 @@ public final class PartUploader implements AutoCloseable {
   private final ExecutorService executor;
   private final Object sealingLock = new Object();
   private final Deque<Future<Stored>> underWay = new ArrayDeque<>();
+private volatile StoreRetry retry = StoreRetry.NEVER;
 
   /**
    * @param uploads the most uploads that are in progress at a time; a small heap lowers it
@@ -38,7 +40,12 @@ public final class PartUploader implements AutoCloseable {
     this.executor = Executors.newFixedThreadPool(uploads, Threads.daemons("repository-parts"));
   }
 
-  /** The size and the hash of an object that is durable. */
+  /** Repeats failed uploads as {@code policy} says, until this uploader is closed. */
+public void retryWith(StoreRetry policy) {
+ retry = (failure, attempt) -> !executor.isShutdown() && policy.awaitRetry(failure, attempt);
+}
+
+/** The size and the hash of an object that is durable. */
   public record Stored(long bytes, Sha256 hash) {}
 
   /**
@@ -72,7 +79,9 @@ public final class PartUploader implements AutoCloseable {
   }
 
   private Stored create(String name, SealedObject part) throws IOException {
-    if (!IdempotentCreate.create(store, name, part.bytes())) {
+    AtomicBoolean created = new AtomicBoolean();
+retry.run(() -> created.set(IdempotentCreate.create(store, name, part.bytes())));
+if (!created.get()) {
       throw new IOException("object " + name + " already exists with different contents");
     }
     return new Stored(part.bytes().size(), part.hash());

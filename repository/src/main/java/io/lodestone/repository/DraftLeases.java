@@ -1,0 +1,46 @@
+package io.lodestone.repository;
+
+import java.util.HashSet;
+import io.lodestone.revisions.StreamItem.LeaseState;
+import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
+import java.util.Map;
+import io.lodestone.api.LeaseId;
+import java.util.List;
+import java.util.Set;
+/**
+ * Works out the leases of a {@link BaseDraft} at the end of the log. The log's leases are polled, so
+ * a snapshot may have some that the log has not seen yet. Confined to the writer's thread.
+ */
+@NullMarked
+final class DraftLeases {
+  /** Known only from the last snapshot. The log will not report their end. */
+  private final Set<LeaseId> unreported = new HashSet<>();
+
+  private final Set<LeaseId> goneSinceSnapshot = new HashSet<>();
+
+  void beginDraft() {goneSinceSnapshot.clear();}
+
+  /** Forgets everything, since the stream begins again with a base of its own. */
+  void clear() {
+    unreported.clear();
+    goneSinceSnapshot.clear();
+  }
+
+  void reported(LeaseId lease) {unreported.remove(lease);}
+
+  void goneDuringDraft(LeaseId lease) {goneSinceSnapshot.add(lease);}
+
+  /** The leases that the log has reported, and those of the snapshot that are not known to be gone. */
+  List<LeaseState> merge(Map<LeaseId, LeaseState> logged, List<LeaseState> ofSnapshot) {
+    Map<LeaseId, LeaseState> merged = new TreeMap<>(logged);
+    merged.keySet().removeAll(unreported);
+    unreported.retainAll(logged.keySet());
+    for (LeaseState lease : ofSnapshot) {
+      if (!goneSinceSnapshot.contains(lease.id()) && merged.putIfAbsent(lease.id(), lease) == null) {
+        unreported.add(lease.id());
+      }
+    }
+    return List.copyOf(merged.values());
+  }
+}
