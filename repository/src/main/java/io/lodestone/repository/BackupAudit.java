@@ -1,5 +1,7 @@
 package io.lodestone.repository;
 
+import io.lodestone.repository.chain.ReadAhead;
+import com.google.common.collect.Lists;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.LineageObjectNames;
@@ -35,7 +37,9 @@ public final class BackupAudit {
   /** Every so many rounds also check the ranges before the newest. */
   private static final int ROUNDS_PER_HISTORY = 30;
 
-  private final EntryLog opened;
+  private static final int RANGES_AT_A_TIME = 8;
+
+private final EntryLog opened;
   private final Lineage lineage;
   private final Clock clock;
   private final PresenceCheck presence = new PresenceCheck();
@@ -117,11 +121,11 @@ for (Damage one : last.map(Audit::damage).orElse(List.of())) {log.seqNeeding(one
     RecoveryPointIndex all = RecoveryPointIndex.read(log);
     List<Damage> damage = new ArrayList<>(all.damage());
     long newestBase = newest.newest().map(range -> range.base().seq()).orElse(Long.MAX_VALUE);
-    for (RecoverableRange range : all.recoverable()) {
-      if (range.base().seq() < newestBase) {
-        damage.addAll(PresenceCheck.checkOlder(log, range));
-      }
-    }
+List<RecoverableRange> older = all.recoverable().stream().filter(range -> range.base().seq() < newestBase).toList();
+// Each check holds a page of a listing.
+for (List<RecoverableRange> some : Lists.partition(older, RANGES_AT_A_TIME)) {
+ReadAhead.all(log, some, range -> PresenceCheck.checkOlder(log, range)).forEach(damage::addAll);
+}
     return damage;
   }
 

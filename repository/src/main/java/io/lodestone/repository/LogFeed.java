@@ -1,5 +1,6 @@
 package io.lodestone.repository;
 
+import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.chain.ChainLink;
 import io.lodestone.repository.chain.Damage;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.NullMarked;
 public final class LogFeed implements AutoCloseable {
   private final LineageReader reader;
   private EntryLog log;
+private ReadAhead<OpenedObject<EntryHeader>> entries;
   private long lastSeq;
   private Optional<EntryHeader> last = Optional.empty();
 
@@ -42,12 +44,14 @@ public final class LogFeed implements AutoCloseable {
   LogFeed(LineageReader reader) {
     this.reader = reader;
     this.log = reader.log();
+this.entries = ReadAhead.entries(log);
   }
 
   /** Continues after {@code revision}. */
   public void seek(long revision) throws IOException {
     close();
     log = reader.log();
+entries = ReadAhead.entries(log);
     RecoveryPointIndex index =
         RecoveryPointIndex.read(log, range -> range.base().state().revision() < revision);
     if (index.newest().isEmpty()) {
@@ -127,7 +131,7 @@ public final class LogFeed implements AutoCloseable {
 
   /** Returns a step only for a gap, which it does not pass. */
   private Optional<LogStep> openEntry() throws IOException {
-    OpenedObject<EntryHeader> entry = log.read(next);
+    OpenedObject<EntryHeader> entry = entries.forward(next, lastSeq);
     EntryHeader header = entry.header();
     if (header.firstSeq() == next && previous.isPresent()) {
       EntryLog.checkLink(entry, previous.get());

@@ -63,7 +63,7 @@ public final class RepositorySource implements RevisionSource {
   }
 
   /**
-   * The same source, of which {@code objects} objects are read and checked ahead; 0 for none. Each
+   * The same source, of which {@code objects} parts are read and checked ahead; 0 for none. Each
    * is read on a thread of its own and held in memory, and usually has up to 8 MiB.
    */
   public RepositorySource readingAhead(int objects) {
@@ -171,11 +171,16 @@ public final class RepositorySource implements RevisionSource {
   }
 
   private RecoveryPointIndex index() throws IOException {
-    RecoveryPointIndex all = RecoveryPointIndex.read(log());
+    RecoveryPointIndex all = RecoveryPointIndex.read(log(), this::isBestRange);
     return reader.covering(all, until.isPresent() ? until.getAsLong() : reader.newestRevision(all));
   }
 
-  /**
+  /** Whether no older range is needed to reach the end of this source. */
+private boolean isBestRange(RecoverableRange range) {
+ return until.isEmpty() || (range.covers(until.getAsLong()) && range.base().state().revision() <= until.getAsLong());
+}
+
+/**
    * Opens a stream from the newest base or, if this source is cut, from the best base for that
    * revision.
    */

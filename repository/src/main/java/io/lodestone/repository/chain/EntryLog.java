@@ -243,7 +243,10 @@ public sealed class EntryLog permits MirroredLog, PatchedLog {
     return spans().all().stream().mapToLong(SpanName::firstSeq).reduce(seq, Math::min);
   }
 
-  /** All present spans, ascending, also those that interrupted compactions have left over. */
+  /** The spans of the last listing, ascending. */
+public List<SpanName> knownSpans() throws IOException {return spans().all();}
+
+/** All present spans, ascending, also those that interrupted compactions have left over. */
   public List<SpanName> allSpans() throws IOException {
     return relist().all();
   }

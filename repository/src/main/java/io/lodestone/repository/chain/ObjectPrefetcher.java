@@ -21,17 +21,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * Reads the next objects of a backup log in advance. Each one is read on a thread of its own, which
- * also checks the object's hash. If entries were merged meanwhile, some of these objects are not
- * needed after all and are discarded. Confined to one reader.
+ * Reads the next parts of an entry in advance. Each one is read on a thread of its own, which also checks its hash. Entries are left to {@link ReadAhead}. Confined to one reader.
  */
 public final class ObjectPrefetcher implements AutoCloseable {
   private final EntryLog log;
   private final int count;
   private final ExecutorService executor;
-  private final Deque<Reading> entries = new ArrayDeque<>();
-
-  private record Reading(long seq, Future<OpenedObject<EntryHeader>> object) {}
 
   private record PartReading(ObjectBuffer buffer, Future<OpenedObject<PartHeader>> object) {}
 
@@ -43,37 +38,6 @@ public final class ObjectPrefetcher implements AutoCloseable {
     this.log = log;
     this.count = PartMemory.fitting(count);
     this.executor = Executors.newFixedThreadPool(this.count, Threads.daemons("repository-ahead"));
-  }
-
-  /**
-   * Returns entry {@code seq}, or its replacement, and begins to read those after it.
-   *
-   * @param last the last entry that will be requested
-   */
-  public OpenedObject<EntryHeader> entry(long seq, long last) throws IOException {
-    while (!entries.isEmpty() && entries.peek().seq < seq) {
-      entries.remove().object.cancel(false);
-    }
-    if (!entries.isEmpty() && entries.peek().seq != seq) {
-      discardEntries();
-    }
-    long next = entries.isEmpty() ? seq : endOfLookahead(entries.peekLast().seq);
-    while (entries.size() < count && next <= last) {
-      long reading = next;
-      entries.add(new Reading(reading, executor.submit(() -> log.read(reading))));
-      next = endOfLookahead(reading);
-    }
-    return result(entries.remove().object);
-  }
-
-  private long endOfLookahead(long seq) throws IOException {
-    return log.spanOver(seq).map(SpanName::lastSeq).orElse(seq) + 1;
-  }
-
-  /** Discards the entries that were read ahead, for example after a failure. */
-  public void discardEntries() {
-    entries.forEach(reading -> reading.object.cancel(false));
-    entries.clear();
   }
 
   /** Runs work on one of the threads that read ahead. */

@@ -1,5 +1,6 @@
 package io.lodestone.repository.copy;
 
+import io.lodestone.repository.chain.ReadAhead;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
@@ -60,7 +61,7 @@ final class LogCopy {
   private final EntryLog to;
   private final ObjectCopier objects;
   private final SpanEndCopier slices;
-  private final ObjectPrefetcher ahead;
+  private final ReadAhead<OpenedObject<EntryHeader>> ahead;
   private final RepositoryCopySettings settings;
   private final DamageListener listener;
 
@@ -101,7 +102,7 @@ final class LogCopy {
     this.to = to;
     this.objects = objects;
     this.slices = slices;
-    this.ahead = ahead;
+    this.ahead = ReadAhead.entries(from);
   }
 
   /**
@@ -180,7 +181,7 @@ final class LogCopy {
     try {
       while (next <= target) {
         try {
-          copy(ahead.entry(next, target));
+          copy(ahead.forward(next, target));
           heartbeat.moveTo(place());
         } catch (MissingObjectException e) {
           // The entry was merged or expired while it was read. A new listing finds its replacement.
@@ -188,15 +189,15 @@ final class LogCopy {
             skipToNextBase(e);
           }
           missing = e.name();
-          ahead.discardEntries();
+          ahead.discard();
           List<SpanName> unused = from.allSpans();
         } catch (CorruptDataException | TruncatedDataException e) {
           skipToNextBase(e);
-          ahead.discardEntries();
+          ahead.discard();
         }
       }
     } finally {
-      ahead.discardEntries();
+      ahead.discard();
     }
   }
 

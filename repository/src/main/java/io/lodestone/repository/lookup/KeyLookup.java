@@ -1,5 +1,6 @@
 package io.lodestone.repository.lookup;
 
+import io.lodestone.repository.chain.ReadAhead;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.repository.chain.EntryLog;
@@ -18,7 +19,7 @@ import java.util.Optional;
 
 /**
  * Finds the newest row of one key up to a revision. It searches the backup log from the newest
- * entry backwards, and stops at the first row that it finds. Holds one object in memory. Confined
+ * entry backwards, and stops at the first row that it finds. Holds one part in memory. Confined
  * to one thread.
  */
 public final class KeyLookup {
@@ -34,9 +35,10 @@ public final class KeyLookup {
 
   /** Looks through the entries from {@code lastSeq} down to {@code firstSeq}. */
   public Optional<RevisionRecord> find(long firstSeq, long lastSeq) throws IOException {
-    long seq = lastSeq;
+    ReadAhead<OpenedObject<EntryHeader>> entries = ReadAhead.entries(log);
+long seq = lastSeq;
     while (seq >= firstSeq) {
-      OpenedObject<EntryHeader> entry = log.read(seq);
+      OpenedObject<EntryHeader> entry = entries.backward(seq, firstSeq);
       try {
         Optional<RevisionRecord> found = find(entry);
         if (found.isPresent()) {

@@ -1,5 +1,6 @@
 package io.lodestone.repository.lookup;
 
+import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Revision;
@@ -32,6 +33,7 @@ import java.util.Optional;
  */
 public final class SelectedRows implements AutoCloseable {
   private final EntryLog log;
+private final ReadAhead<OpenedObject<EntryHeader>> entries;
   private final Optional<KeyRange> keys;
   private final long toSeq;
   private final long lastRevision;
@@ -63,6 +65,7 @@ public final class SelectedRows implements AutoCloseable {
 
   public SelectedRows(EntryLog log, Query query) {
     this.log = log;
+this.entries = ReadAhead.entries(log);
     this.keys = query.keys();
     this.seq = query.fromSeq();
     this.toSeq = query.toSeq();
@@ -128,7 +131,7 @@ public final class SelectedRows implements AutoCloseable {
   }
 
   private void openEntry() throws IOException {
-    OpenedObject<EntryHeader> opened = log.read(seq);
+    OpenedObject<EntryHeader> opened = entries.forward(seq, toSeq);
     if (opened.header().kind() == Kind.EXPIRED) {
       throw new LodestoneException(
           "entry " + seq + " of lineage " + log.names().lineage() + " expired in the meantime",

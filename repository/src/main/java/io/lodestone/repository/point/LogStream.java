@@ -1,5 +1,6 @@
 package io.lodestone.repository.point;
 
+import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.chain.ChainLink;
 import io.lodestone.repository.chain.EntryContentStream;
@@ -37,6 +38,7 @@ public final class LogStream implements RevisionStream {
   private final Optional<Reason> reason;
   private final boolean everyBase;
   private final Optional<ObjectPrefetcher> ahead;
+private final ReadAhead<OpenedObject<EntryHeader>> entries;
   private long next;
   private Optional<ChainLink> previous = Optional.empty();
   private Optional<LogState> state = Optional.empty();
@@ -53,7 +55,7 @@ public final class LogStream implements RevisionStream {
   }
 
   /**
-   * @param objectsAhead how many objects are read ahead; 0 for none
+   * @param objectsAhead how many parts are read ahead; 0 for none
    */
   public LogStream(
       EntryLog log,
@@ -63,6 +65,7 @@ public final class LogStream implements RevisionStream {
       boolean everyBase,
       int objectsAhead) {
     this.log = log;
+this.entries = ReadAhead.entries(log);
     this.ahead =
         objectsAhead > 0 ? Optional.of(new ObjectPrefetcher(log, objectsAhead)) : Optional.empty();
     this.from = from;
@@ -136,10 +139,10 @@ public final class LogStream implements RevisionStream {
     long seq = next;
     Optional<ChainLink> link = previous;
     try {
-      openEntry(ahead.isPresent() ? ahead.get().entry(seq, to) : log.read(seq));
+      openEntry(entries.forward(seq, to));
     } catch (MissingObjectException e) {
       // The entry was merged meanwhile. A new listing finds its replacement.
-      ahead.ifPresent(ObjectPrefetcher::discardEntries);
+      entries.discard();
       List<SpanName> unused = log.allSpans();
       next = seq;
       previous = link;
@@ -233,7 +236,7 @@ public final class LogStream implements RevisionStream {
   private OpenedEntry reopened(OpenedEntry gone, MissingObjectException missing)
       throws IOException {
     gone.content.close();
-    ahead.ifPresent(ObjectPrefetcher::discardEntries);
+    entries.discard();
     open = Optional.empty();
     next = gone.seq;
     previous = Optional.empty();

@@ -1,5 +1,10 @@
 package io.lodestone.repository.point;
 
+import io.lodestone.repository.chain.SpanName;
+import java.util.stream.Stream;
+import io.lodestone.repository.chain.ReadAhead;
+import java.util.HashMap;
+import java.util.Map;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.lodestone.api.LodestoneException;
@@ -27,6 +32,8 @@ final class RecoveryPointScan {
   private final List<Damage> damage = new ArrayList<>();
 
   private long firstSeq;
+private final Map<Long, EntryHeader> fetched = new HashMap<>();
+private boolean hasFetched;
 
   /** The end of entries whose own base is damaged. They continue the range that is found next. */
   private Optional<EntryHeader> baseless = Optional.empty();
@@ -45,16 +52,34 @@ final class RecoveryPointScan {
     long seq = lastSeq;
     while (seq >= firstSeq
         && (newestFirst.isEmpty() || !isEnough.test(Iterables.getLast(newestFirst)))) {
-      seq = passBackwards(seq);
+      if (!newestFirst.isEmpty() && !hasFetched && ReadAhead.isRemote(log)) {fetchAroundExpired(seq);}
+seq = passBackwards(seq);
     }
     return new RecoveryPointIndex(log, Lists.reverse(newestFirst), lastSeq, damage);
   }
 
-  /** Passes the range, the expired span or the damage that ends at {@code seq}. */
+  /**
+ * Each header names only the next one to read. But the names of expired spans show where the ranges of a thinned
+ * history begin and end, so their headers can be fetched together.
+ */
+private void fetchAroundExpired(long last) throws IOException {
+ hasFetched = true;
+ List<Long> seqs = log.knownSpans().stream().filter(SpanName::expired)
+   .flatMap(span -> Stream.of(span.firstSeq() - 1, span.lastSeq(), span.lastSeq() + 1))
+   .filter(seq -> firstSeq <= seq && seq <= last).distinct().toList();
+ ReadAhead.all(log, seqs, log::readableHeader).forEach(found -> found.ifPresent(header -> fetched.put(header.seq(), header)));
+}
+
+private EntryHeader header(long seq) throws IOException {
+ EntryHeader known = fetched.get(seq);
+ return known != null ? known : log.header(seq);
+}
+
+/** Passes the range, the expired span or the damage that ends at {@code seq}. */
   private long passBackwards(long seq) throws IOException {
     EntryHeader end;
     try {
-      end = log.header(seq);
+      end = header(seq);
     } catch (LodestoneException e) {
       damage.add(Damage.orRethrow(e));
       cutBy = baseless.isPresent() ? cutBy : Optional.of(Iterables.getLast(damage));
@@ -102,7 +127,7 @@ final class RecoveryPointScan {
 
   private EntryHeader baseOf(EntryHeader end) throws IOException {
     long seq = end.state().baseSeq();
-    EntryHeader base = log.header(seq);
+    EntryHeader base = header(seq);
     if (base.kind() != Kind.EXPIRED && (base.kind() != Kind.BASE || base.seq() > end.seq())) {
       throw CorruptionErrors.corrupt(
           log.names().entry(seq), 0, "it must be a BASE before entry " + end.seq());

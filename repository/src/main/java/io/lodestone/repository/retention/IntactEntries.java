@@ -1,5 +1,6 @@
 package io.lodestone.repository.retention;
 
+import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.chain.ChainLink;
 import io.lodestone.repository.chain.Damage;
@@ -23,10 +24,11 @@ public final class IntactEntries {
    */
   public static Optional<Damage> firstDamage(EntryLog log, long from, long to) throws IOException {
     Optional<ChainLink> previous = Optional.empty();
-    long seq = from;
+    ReadAhead<OpenedObject<EntryHeader>> entries = ReadAhead.entries(log);
+long seq = from;
     while (seq <= to) {
       try {
-        previous = Optional.of(check(log, seq, previous));
+        previous = Optional.of(check(log, seq, entries.forward(seq, to), previous));
         seq = previous.get().seq() + 1;
       } catch (LodestoneException e) {
         Damage damage = Damage.orRethrow(e);
@@ -39,9 +41,9 @@ public final class IntactEntries {
     return Optional.empty();
   }
 
-  private static ChainLink check(EntryLog log, long seq, Optional<ChainLink> previous)
+  private static ChainLink check(EntryLog log, long seq, OpenedObject<EntryHeader> entry, Optional<ChainLink> previous)
       throws IOException {
-    OpenedObject<EntryHeader> entry = log.read(seq);
+    
     if (entry.header().firstSeq() == seq) {
       previous.ifPresent(link -> EntryLog.checkLink(entry, link));
     }

@@ -1,5 +1,6 @@
 package io.lodestone.repository.retention;
 
+import io.lodestone.repository.chain.ReadAhead;
 import com.google.common.collect.Iterables;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.CompactionLevels;
@@ -89,7 +90,8 @@ public final class LogCompactor {
 
   private void compact(long from, long to, Instant end) throws IOException, InterruptedException {
     Optional<Group> group = Optional.empty();
-    long seq = from;
+    ReadAhead<Optional<EntryHeader>> headers = ReadAhead.headers(log);
+long seq = from;
     while (seq <= to) {
       Optional<SpanName> done =
           log.spanOver(seq).filter(span -> span.level() >= levels.windows().size());
@@ -99,7 +101,8 @@ public final class LogCompactor {
         seq = done.get().lastSeq() + 1;
         continue;
       }
-      Optional<EntryHeader> readable = log.firstReadable(seq, to);
+      Optional<EntryHeader> readable = headers.forward(seq, to);
+readable = readable.isPresent() ? readable : log.firstReadable(seq, to);
       if (readable.isEmpty()) {
         break;
       }

@@ -1,5 +1,7 @@
 package io.lodestone.repository.retention;
 
+import io.lodestone.repository.chain.ReadAhead;
+import java.util.Collections;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.EntryBuilder;
 import io.lodestone.repository.EntryBuilder.Content;
@@ -94,9 +96,7 @@ public final class SpanMerge {
         return false;
       }
       checkStored(name, sealed);
-      for (String object : replaced) {
-        delete(log.store(), object);
-      }
+      deleteAll(replaced);
       return true;
     }
   }
@@ -258,20 +258,27 @@ public final class SpanMerge {
           .log(
               "keeping the merged entries for now: another compaction is running, or died recently");
     } else if (log.allSpans().contains(name)) {
-      for (String object : leftover) {
-        delete(log.store(), object);
-      }
+      deleteAll(leftover);
     }
   }
 
-  private void delete(ObjectStore store, String name) throws IOException {
+  /** Entries and spans go before the parts that they name. */
+private void deleteAll(List<String> names) throws IOException {
+ for (String directory : List.of(log.names().entries(), log.names().spans(), log.names().parts())) {
+  List<String> some = names.stream().filter(name -> name.startsWith(directory)).toList();
+  deleted += Collections.frequency(ReadAhead.all(log, some, name -> delete(log.store(), name)), true);
+ }
+}
+
+private static boolean delete(ObjectStore store, String name) throws IOException {
     try {
       store.delete(name);
-      deleted++;
+      return true;
     } catch (UnreachableStoreException e) {
       throw e;
     } catch (LodestoneException e) {
       LOG.atInfo().addKeyValue("object", name).setCause(e).log("a merged object must stay");
+return false;
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.lodestone.repository.verify;
 
+import io.lodestone.repository.chain.ReadAhead;
 import java.util.HashSet;
 import io.lodestone.repository.chain.BaseSet;
 import com.google.common.collect.Iterables;
@@ -181,20 +182,32 @@ public final class PresenceCheck {
             .filter(listed -> listed.lastSeq() > forgottenUpTo || listed.isSpan())
             .limit(reads)
             .toList();
-    for (Listed listed : unknown) {
-      try {
-        OpenedObject<EntryHeader> entry = log.read(listed.firstSeq());
-        EntryHeader header = entry.header();
-        knownByFirstSeq.subMap(header.firstSeq(), true, header.seq(), true).clear();
-        knownByFirstSeq.put(
-            header.firstSeq(), new Known(entry.name(), entry.sizeBytes(), parts(log, header)));
-      } catch (LodestoneException e) {
-        Damage unused = Damage.orRethrow(e);
-        suspects.add(listed.firstSeq());
-      }
-    }
-    forgetOldest(log);
-  }
+List<Optional<Learned>> learned = ReadAhead.all(log, unknown, listed -> read(log, listed));
+for (int i = 0; i < unknown.size(); i++) {
+ if (learned.get(i).isEmpty()) {
+   suspects.add(unknown.get(i).firstSeq());
+ } else {
+   Learned entry = learned.get(i).get();
+   knownByFirstSeq.subMap(entry.firstSeq(), true, entry.lastSeq(), true).clear();
+   knownByFirstSeq.put(entry.firstSeq(), entry.known());
+ }
+}
+forgetOldest(log);
+}
+
+private record Learned(long firstSeq, long lastSeq, Known known) {}
+
+/** Empty if the entry is damaged. */
+private static Optional<Learned> read(EntryLog log, Listed listed) throws IOException {
+ try {
+  OpenedObject<EntryHeader> entry = log.read(listed.firstSeq());
+  EntryHeader header = entry.header();
+  return Optional.of(new Learned(header.firstSeq(), header.seq(), new Known(entry.name(), entry.sizeBytes(), parts(log, header))));
+ } catch (LodestoneException e) {
+  Damage unused = Damage.orRethrow(e);
+  return Optional.empty();
+ }
+}
 
   private void forgetOldest(EntryLog log) {
     Iterator<Map.Entry<Long, Known>> oldest = knownByFirstSeq.entrySet().iterator();

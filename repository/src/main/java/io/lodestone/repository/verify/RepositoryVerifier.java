@@ -1,5 +1,6 @@
 package io.lodestone.repository.verify;
 
+import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.SourceHash;
@@ -55,6 +56,8 @@ public final class RepositoryVerifier {
   private long strangers;
 
   private EntryLog log;
+private ReadAhead<OpenedObject<EntryHeader>> ahead;
+private long end;
   private LineageObjectNames names;
   private Optional<ChainLink> previous = Optional.empty();
   private Optional<StreamOrder> order = Optional.empty();
@@ -89,7 +92,8 @@ public final class RepositoryVerifier {
     previous = Optional.empty();
     order = Optional.empty();
     before = Optional.empty();
-    long end = checkedEnd();
+    ahead = ReadAhead.entries(log);
+end = checkedEnd();
     long expected = 0;
     Iterator<StoredObject> entries = store.list(names.entries(), "");
     while (entries.hasNext()) {
@@ -244,7 +248,7 @@ public final class RepositoryVerifier {
       throws IOException, InterruptedException {
     OpenedObject<EntryHeader> entry;
     try {
-      entry = log.read(seq);
+      entry = ahead.forward(seq, end);
       read(entry.sizeBytes());
     } catch (UnreachableStoreException | RefusedStoreException e) {
       throw e; // what could not be read is not damaged
