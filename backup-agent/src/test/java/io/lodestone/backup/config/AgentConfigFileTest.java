@@ -498,4 +498,16 @@ class AgentConfigFileTest {
         .isInstanceOf(InvalidConfigException.class)
         .hasMessage(file + " is not UTF-8 (line 2)");
   }
+
+  @Test
+  void rejectsDeeplyNestedYaml(@TempDir Path directory) throws Exception {
+    for (String level : List.of("[", "{a: ", "- ")) {
+      Path deep =
+          Files.writeString(
+              directory.resolve("deep.yaml"), "clusters:\n  " + level.repeat(100_000));
+      assertThatThrownBy(new AgentConfigFile(deep, Map.of())::read)
+          .isInstanceOf(InvalidConfigException.class)
+          .hasMessageContaining("nests");
+    }
+  }
 }

@@ -9,6 +9,10 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.api.lowlevel.Parse;
+import org.snakeyaml.engine.v2.events.CollectionEndEvent;
+import org.snakeyaml.engine.v2.events.CollectionStartEvent;
+import org.snakeyaml.engine.v2.events.Event;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
@@ -45,8 +49,7 @@ public final class YamlFile {
 
   private Object values(Node node, int depth, AtomicInteger count) {
     if (depth > DEEPEST || count.incrementAndGet() > LARGEST / 8) {
-      throw new InvalidConfigException(
-          "config file " + path + " nests or repeats too many values", "is it the right file?");
+      throw tooComplex();
     }
     if (node instanceof SequenceNode list) {
       return list.getValue().stream().map(item -> values(item, depth + 1, count)).toList();
@@ -72,7 +75,9 @@ public final class YamlFile {
             "config file " + path + " is larger than 1 MiB", "is it the right file?");
       }
       LoadSettings settings = LoadSettings.builder().setLabel(path.toString()).build();
-      return new Compose(settings).composeString(TextFile.read(path).replace(NO_BREAK_SPACE, ' '));
+      String text = TextFile.read(path).replace(NO_BREAK_SPACE, ' ');
+      requireShallow(settings, text);
+      return new Compose(settings).composeString(text);
     } catch (IOException e) {
       throw new InvalidConfigException(
           "cannot read config file " + path + ": " + TextFile.reason(e),
@@ -82,6 +87,23 @@ public final class YamlFile {
       throw new InvalidConfigException(
           "config file " + path + " is not YAML: " + problem(e), "fix that line");
     }
+  }
+
+  /** Composing recurses once for each level. Parsing does not. */
+  private void requireShallow(LoadSettings settings, String text) {
+    int depth = 0;
+    for (Event event : new Parse(settings).parseString(text)) {
+      if (event instanceof CollectionEndEvent) {
+        depth--;
+      } else if (event instanceof CollectionStartEvent && depth++ > DEEPEST) {
+        throw tooComplex();
+      }
+    }
+  }
+
+  private InvalidConfigException tooComplex() {
+    return new InvalidConfigException(
+        "config file " + path + " nests or repeats too many values", "is it the right file?");
   }
 
   /**
