@@ -7,6 +7,9 @@ import io.lodestone.api.KeyRange;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.api.mvccpb.KeyValue;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.inspect.ClusterInspections;
+import io.lodestone.inspect.InspectionFinding;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
@@ -15,6 +18,7 @@ import io.lodestone.testkit.kine.KineServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -260,5 +264,18 @@ final class KineTest {
           "--filename="
               + Files.writeString(folder.resolve("old.yaml"), before.replace("\"yes\"", "again")));
     }
+  }
+
+  @Test
+  void inspectsKineWithoutFalseAlarm() throws Exception {
+    write("a");
+    ClusterInspections inspections = ClusterInspections.withConsistency(2L << 30, 1 << 28);
+    ClientOptions server = ClientOptions.of(kine.endpoint());
+    assertThat(inspections.run(server, Clock.systemUTC()).entries())
+        .isNotEmpty()
+        .allMatch(entry -> entry.finding().verdict() == InspectionFinding.Verdict.FINE);
+    kine.close();
+    assertThat(inspections.run(server, Clock.systemUTC()).entries())
+        .anyMatch(entry -> entry.finding().verdict() == InspectionFinding.Verdict.PROBLEM);
   }
 }

@@ -48,6 +48,9 @@ public final class AlarmInspection implements Inspection {
     for (Endpoint endpoint : cluster.endpoints()) {
       try {
         StatusResponse status = cluster.status(endpoint);
+        if (HealthInspection.isKine(cluster, status)) {
+          return List.of(InspectionFinding.fine("cluster", "kine has no alarms and no quota"));
+        }
         answered = true;
         seen.add(size(endpoint, status));
       } catch (LodestoneException e) {

@@ -68,6 +68,11 @@ public final class HealthInspection implements Inspection {
     }
     boolean anyAnswers =
         !answers.isEmpty() || seen.stream().anyMatch(one -> one.verdict() == Verdict.FINE);
+    if (!answers.isEmpty() && isKine(cluster, answers.get(0).status())) {
+      seen.add(
+          InspectionFinding.fine("cluster", "kine serves reads at revision " + cluster.revision()));
+      return seen;
+    }
     long head =
         answers.stream().mapToLong(answer -> answer.status().getRaftIndex()).max().orElse(0);
     answers.forEach(answer -> seen.add(member(answer, head)));
@@ -89,6 +94,14 @@ public final class HealthInspection implements Inspection {
                 .remediedBy(List.of(InspectionRemedy.NAME_ENDPOINTS))
                 .as(Kind.NO_QUORUM));
     return seen;
+  }
+
+  /**
+   * Kine has no leader, alarms or quota. Only a server without a cluster id is asked whether it is
+   * kine.
+   */
+  static boolean isKine(EtcdConnection cluster, StatusResponse status) {
+    return status.getHeader().getClusterId() == 0 && cluster.isKine();
   }
 
   private InspectionFinding withoutStatus(Endpoint endpoint, LodestoneException failure) {
