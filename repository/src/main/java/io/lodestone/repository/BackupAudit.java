@@ -1,10 +1,10 @@
 package io.lodestone.repository;
 
-import io.lodestone.repository.chain.ReadAhead;
 import com.google.common.collect.Lists;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.LineageObjectNames;
+import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.notes.CheckResults;
 import io.lodestone.repository.notes.CheckResults.Audit;
@@ -39,7 +39,7 @@ public final class BackupAudit {
 
   private static final int RANGES_AT_A_TIME = 8;
 
-private final EntryLog opened;
+  private final EntryLog opened;
   private final Lineage lineage;
   private final Clock clock;
   private final PresenceCheck presence = new PresenceCheck();
@@ -112,7 +112,9 @@ private final EntryLog opened;
   /** The damage of the last recorded round that was not repaired since. */
   private static List<Damage> stillThere(EntryLog log, Optional<Audit> last) throws IOException {
     Set<Long> seqs = new HashSet<>();
-for (Damage one : last.map(Audit::damage).orElse(List.of())) {log.seqNeeding(one.object()).ifPresent(seqs::add);}
+    for (Damage one : last.map(Audit::damage).orElse(List.of())) {
+      log.seqNeeding(one.object()).ifPresent(seqs::add);
+    }
     return PresenceCheck.confirm(log, seqs);
   }
 
@@ -121,11 +123,13 @@ for (Damage one : last.map(Audit::damage).orElse(List.of())) {log.seqNeeding(one
     RecoveryPointIndex all = RecoveryPointIndex.read(log);
     List<Damage> damage = new ArrayList<>(all.damage());
     long newestBase = newest.newest().map(range -> range.base().seq()).orElse(Long.MAX_VALUE);
-List<RecoverableRange> older = all.recoverable().stream().filter(range -> range.base().seq() < newestBase).toList();
-// Each check holds a page of a listing.
-for (List<RecoverableRange> some : Lists.partition(older, RANGES_AT_A_TIME)) {
-ReadAhead.all(log, some, range -> PresenceCheck.checkOlder(log, range)).forEach(damage::addAll);
-}
+    List<RecoverableRange> older =
+        all.recoverable().stream().filter(range -> range.base().seq() < newestBase).toList();
+    // Each check holds a page of a listing.
+    for (List<RecoverableRange> some : Lists.partition(older, RANGES_AT_A_TIME)) {
+      ReadAhead.all(log, some, range -> PresenceCheck.checkOlder(log, range))
+          .forEach(damage::addAll);
+    }
     return damage;
   }
 

@@ -23,7 +23,7 @@ public final class BaseRequests {
   private final ObjectStore store;
   private final String listener;
   private final String request;
-private final String failure;
+  private final String failure;
 
   /**
    * @param history as in {@code Lineage.clusterId}
@@ -33,7 +33,7 @@ private final String failure;
     String folder = "requests/" + Long.toHexString(history) + "/";
     this.listener = folder + "listener.json";
     this.request = folder + "base";
-this.failure = folder + "failure";
+    this.failure = folder + "failure";
   }
 
   /** Records that this writer takes requests. */
@@ -64,16 +64,18 @@ this.failure = folder + "failure";
   }
 
   /** Tells the person who waits why the base of a request has failed. */
-public void failed(ByteString id, String reason) throws IOException {
- store.overwrite(failure, id.concat(ByteString.copyFromUtf8(reason)));
-}
+  public void failed(ByteString id, String reason) throws IOException {
+    store.overwrite(failure, id.concat(ByteString.copyFromUtf8(reason)));
+  }
 
-/** Why the base of this request has failed; empty if it has not. */
-public Optional<String> failureOf(ByteString id) throws IOException {
- return read(failure).filter(text -> text.startsWith(id)).map(text -> text.substring(id.size()).toStringUtf8());
-}
+  /** Why the base of this request has failed; empty if it has not. */
+  public Optional<String> failureOf(ByteString id) throws IOException {
+    return read(failure)
+        .filter(text -> text.startsWith(id))
+        .map(text -> text.substring(id.size()).toStringUtf8());
+  }
 
-private Optional<ByteString> read(String name) throws IOException {
+  private Optional<ByteString> read(String name) throws IOException {
     try (InputStream in = store.read(name, 0, MAX_BYTES)) {
       return Optional.of(ByteString.readFrom(in));
     } catch (MissingObjectException e) {

@@ -1,16 +1,17 @@
 package io.lodestone.repository;
 
-import java.util.HashSet;
+import io.lodestone.api.LeaseId;
 import io.lodestone.revisions.StreamItem.LeaseState;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
-import java.util.Map;
-import io.lodestone.api.LeaseId;
-import java.util.List;
-import java.util.Set;
+
 /**
- * Works out the leases of a {@link BaseDraft} at the end of the log. The log's leases are polled, so
- * a snapshot may have some that the log has not seen yet. Confined to the writer's thread.
+ * Works out the leases of a {@link BaseDraft} at the end of the log. The log's leases are polled,
+ * so a snapshot may have some that the log has not seen yet. Confined to the writer's thread.
  */
 @NullMarked
 final class DraftLeases {
@@ -19,7 +20,9 @@ final class DraftLeases {
 
   private final Set<LeaseId> goneSinceSnapshot = new HashSet<>();
 
-  void beginDraft() {goneSinceSnapshot.clear();}
+  void beginDraft() {
+    goneSinceSnapshot.clear();
+  }
 
   /** Forgets everything, since the stream begins again with a base of its own. */
   void clear() {
@@ -27,17 +30,24 @@ final class DraftLeases {
     goneSinceSnapshot.clear();
   }
 
-  void reported(LeaseId lease) {unreported.remove(lease);}
+  void reported(LeaseId lease) {
+    unreported.remove(lease);
+  }
 
-  void goneDuringDraft(LeaseId lease) {goneSinceSnapshot.add(lease);}
+  void goneDuringDraft(LeaseId lease) {
+    goneSinceSnapshot.add(lease);
+  }
 
-  /** The leases that the log has reported, and those of the snapshot that are not known to be gone. */
+  /**
+   * The leases that the log has reported, and those of the snapshot that are not known to be gone.
+   */
   List<LeaseState> merge(Map<LeaseId, LeaseState> logged, List<LeaseState> ofSnapshot) {
     Map<LeaseId, LeaseState> merged = new TreeMap<>(logged);
     merged.keySet().removeAll(unreported);
     unreported.retainAll(logged.keySet());
     for (LeaseState lease : ofSnapshot) {
-      if (!goneSinceSnapshot.contains(lease.id()) && merged.putIfAbsent(lease.id(), lease) == null) {
+      if (!goneSinceSnapshot.contains(lease.id())
+          && merged.putIfAbsent(lease.id(), lease) == null) {
         unreported.add(lease.id());
       }
     }

@@ -45,10 +45,10 @@ public final class EntryBuilder implements AutoCloseable {
   private final List<Future<PartUploader.Stored>> parts = new ArrayList<>();
   private final List<String> stored = new ArrayList<>();
 
-/** Finished frames that are in no part yet. */
-private CompressedFrames held = CompressedFrames.NONE;
+  /** Finished frames that are in no part yet. */
+  private CompressedFrames held = CompressedFrames.NONE;
 
-private int firstNumber = 1;
+  private int firstNumber = 1;
 
   public EntryBuilder(
       LineageObjectNames names,
@@ -81,21 +81,23 @@ private int firstNumber = 1;
   }
 
   private void uploadPart(CompressedFrames piece) throws IOException, InterruptedException {
-int number = parts.size() + firstNumber;
-held = CompressedFrames.NONE;
-parts.add(uploadNumbered(number, piece));
+    int number = parts.size() + firstNumber;
+    held = CompressedFrames.NONE;
+    parts.add(uploadNumbered(number, piece));
     keys.endPart(number);
     if (keys.isFull()) {
       uploadKeys();
     }
   }
 
-  private Future<PartUploader.Stored> uploadNumbered(int number, CompressedFrames piece) throws IOException, InterruptedException {
-PartHeader header = new PartHeader(names.lineage(), set, number, FrameStatistics.of(piece), Optional.empty());
-return upload(names.part(set, number), () -> SealedObject.part(cipher, header, piece));
-}
+  private Future<PartUploader.Stored> uploadNumbered(int number, CompressedFrames piece)
+      throws IOException, InterruptedException {
+    PartHeader header =
+        new PartHeader(names.lineage(), set, number, FrameStatistics.of(piece), Optional.empty());
+    return upload(names.part(set, number), () -> SealedObject.part(cipher, header, piece));
+  }
 
-private void uploadKeys() throws IOException, InterruptedException {
+  private void uploadKeys() throws IOException, InterruptedException {
     Optional<KeyIndex> index = keys.take(names.lineage(), set);
     if (index.isPresent()) {
       KeyIndexHeader header = index.get().header();
@@ -114,43 +116,48 @@ private void uploadKeys() throws IOException, InterruptedException {
 
   /** Ends the content. When this returns, all its parts and their key indexes are durable. */
   public Content finish() throws IOException, InterruptedException {
-Content content = flush();
-frames.close();
-return content;
-}
+    Content content = flush();
+    frames.close();
+    return content;
+  }
 
-/** Returns the content so far, whose parts and key indexes are durable. More may be added. */
-Content flush() throws IOException, InterruptedException {
- held = held.concat(frames.take());
- if (held.bytes().size() > MAX_INLINE_BYTES) {uploadPart(held);}
- if (!parts.isEmpty()) {uploadKeys();}
- uploader.await();
- return new Content(held, references());
-}
+  /** Returns the content so far, whose parts and key indexes are durable. More may be added. */
+  Content flush() throws IOException, InterruptedException {
+    held = held.concat(frames.take());
+    if (held.bytes().size() > MAX_INLINE_BYTES) {
+      uploadPart(held);
+    }
+    if (!parts.isEmpty()) {
+      uploadKeys();
+    }
+    uploader.await();
+    return new Content(held, references());
+  }
 
-/** Keeps the first part free for {@link #finishAfter}. Call it before anything is added. */
-void reserveFirstPart() {
- keys.endPart(firstNumber++);
-}
+  /** Keeps the first part free for {@link #finishAfter}. Call it before anything is added. */
+  void reserveFirstPart() {
+    keys.endPart(firstNumber++);
+  }
 
-/** Ends the content, and puts {@code head}, which has no records, before all of it. */
-Content finishAfter(List<? extends StreamItem> head) throws IOException, InterruptedException {
- Content rest = flush();
- head.forEach(frames::add);
- CompressedFrames first = frames.take();
- if (rest.parts().isEmpty() && first.bytes().size() + held.bytes().size() <= MAX_INLINE_BYTES) {
-   held = first.concat(held);
- } else {
-   parts.add(0, uploadNumbered(--firstNumber, first));
- }
- return finish();
-}
+  /** Ends the content, and puts {@code head}, which has no records, before all of it. */
+  Content finishAfter(List<? extends StreamItem> head) throws IOException, InterruptedException {
+    Content rest = flush();
+    head.forEach(frames::add);
+    CompressedFrames first = frames.take();
+    if (rest.parts().isEmpty() && first.bytes().size() + held.bytes().size() <= MAX_INLINE_BYTES) {
+      held = first.concat(held);
+    } else {
+      parts.add(0, uploadNumbered(--firstNumber, first));
+    }
+    return finish();
+  }
 
   private List<PartReference> references() throws IOException, InterruptedException {
     List<PartReference> references = new ArrayList<>();
     for (Future<PartUploader.Stored> upload : parts) {
       PartUploader.Stored part = PartUploader.result(upload);
-      references.add(new PartReference(set, references.size() + firstNumber, part.bytes(), part.hash()));
+      references.add(
+          new PartReference(set, references.size() + firstNumber, part.bytes(), part.hash()));
     }
     return List.copyOf(references);
   }

@@ -1,10 +1,10 @@
 package io.lodestone.repository;
 
-import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.chain.ChainLink;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.repository.detour.LineageReader;
 import io.lodestone.repository.follow.EntrySteps;
 import io.lodestone.repository.format.EntryHeader;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.NullMarked;
 public final class LogFeed implements AutoCloseable {
   private final LineageReader reader;
   private EntryLog log;
-private ReadAhead<OpenedObject<EntryHeader>> entries;
+  private ReadAhead<OpenedObject<EntryHeader>> entries;
   private long lastSeq;
   private Optional<EntryHeader> last = Optional.empty();
 
@@ -44,14 +44,14 @@ private ReadAhead<OpenedObject<EntryHeader>> entries;
   LogFeed(LineageReader reader) {
     this.reader = reader;
     this.log = reader.log();
-this.entries = ReadAhead.entries(log);
+    this.entries = ReadAhead.entries(log);
   }
 
   /** Continues after {@code revision}. */
   public void seek(long revision) throws IOException {
     close();
     log = reader.log();
-entries = ReadAhead.entries(log);
+    entries = ReadAhead.entries(log);
     RecoveryPointIndex index =
         RecoveryPointIndex.read(log, range -> range.base().state().revision() < revision);
     if (index.newest().isEmpty()) {

@@ -145,6 +145,12 @@ public final class Repository implements AutoCloseable {
     return repository.inRecordedMode();
   }
 
+  /** Whether the store holds a repository, however damaged. */
+  public static boolean exists(ObjectStore store) throws IOException {
+    return store.size(RepositoryRoot.NAME).isPresent()
+        || store.list(LineageObjectNames.ROOT, "").hasNext();
+  }
+
   /** Once one writer has chosen ballots, all use them, whatever their address says. */
   private Repository inRecordedMode() {
     return root.asksForBallots() && !store.usesBallots()
@@ -349,14 +355,19 @@ public final class Repository implements AutoCloseable {
   }
 
   /** Like {@link #recordDamage}, unless no entry needs the object, such as a part of a draft. */
-public void recordDamageIfNeeded(Lineage lineage, Damage found) {
- EntryLog log = log(lineage);
- Notes.tryWrite("the damage", warnings, () -> {
-   if (log.seqNeeding(found.object()).isPresent() && found.isCurrent(log)) {recordDamage(lineage, found);}
- });
-}
+  public void recordDamageIfNeeded(Lineage lineage, Damage found) {
+    EntryLog log = log(lineage);
+    Notes.tryWrite(
+        "the damage",
+        warnings,
+        () -> {
+          if (log.seqNeeding(found.object()).isPresent() && found.isCurrent(log)) {
+            recordDamage(lineage, found);
+          }
+        });
+  }
 
-/**
+  /**
    * Records how a lineage relates to the others, unless that is recorded or it has no base yet.
    * Reads its oldest base if there are others. Returns whether the record exists now.
    *

@@ -63,8 +63,8 @@ public final class RepositorySource implements RevisionSource {
   }
 
   /**
-   * The same source, of which {@code objects} parts are read and checked ahead; 0 for none. Each
-   * is read on a thread of its own and held in memory, and usually has up to 8 MiB.
+   * The same source, of which {@code objects} parts are read and checked ahead; 0 for none. Each is
+   * read on a thread of its own and held in memory, and usually has up to 8 MiB.
    */
   public RepositorySource readingAhead(int objects) {
     return new RepositorySource(reader, lineage, until, objects);
@@ -176,11 +176,13 @@ public final class RepositorySource implements RevisionSource {
   }
 
   /** Whether no older range is needed to reach the end of this source. */
-private boolean isBestRange(RecoverableRange range) {
- return until.isEmpty() || (range.covers(until.getAsLong()) && range.base().state().revision() <= until.getAsLong());
-}
+  private boolean isBestRange(RecoverableRange range) {
+    return until.isEmpty()
+        || (range.covers(until.getAsLong())
+            && range.base().state().revision() <= until.getAsLong());
+  }
 
-/**
+  /**
    * Opens a stream from the newest base or, if this source is cut, from the best base for that
    * revision.
    */

@@ -1,13 +1,11 @@
 package io.lodestone.repository;
 
-import io.lodestone.revisions.StreamItem.LeaseState;
-import io.lodestone.revisions.StreamItem.LeaseGone;
-import io.lodestone.repository.chain.BaseSet;
-import io.lodestone.repository.write.StoreRetry;import static com.google.common.base.Preconditions.checkState;
+import static com.google.common.base.Preconditions.checkState;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.FencedLogWriter.Facts;
+import io.lodestone.repository.chain.BaseSet;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.chain.LiveLeases;
@@ -27,6 +25,7 @@ import io.lodestone.repository.write.BaseSynthesis;
 import io.lodestone.repository.write.Heartbeat;
 import io.lodestone.repository.write.PartUploader;
 import io.lodestone.repository.write.ResumePositionFinder;
+import io.lodestone.repository.write.StoreRetry;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionSink;
 import io.lodestone.revisions.StreamItem;
@@ -34,6 +33,8 @@ import io.lodestone.revisions.StreamItem.BaseStart;
 import io.lodestone.revisions.StreamItem.Compaction;
 import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.revisions.StreamItem.End;
+import io.lodestone.revisions.StreamItem.LeaseGone;
+import io.lodestone.revisions.StreamItem.LeaseState;
 import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.revisions.StreamOrder;
 import java.io.IOException;
@@ -118,15 +119,17 @@ public final class RepositoryWriter implements RevisionSink {
   private boolean inLargeRevision;
 
   /** The only draft that can still be published. */
-private Optional<BaseDraft> draft = Optional.empty();
+  private Optional<BaseDraft> draft = Optional.empty();
 
-private final DraftLeases draftLeases = new DraftLeases();
+  private final DraftLeases draftLeases = new DraftLeases();
 
-/** The compact revision of the last published draft, which the stream may not have reported yet. */
-private long draftCompaction = Long.MIN_VALUE;
+  /**
+   * The compact revision of the last published draft, which the stream may not have reported yet.
+   */
+  private long draftCompaction = Long.MIN_VALUE;
 
-private StoreRetry retry = StoreRetry.NEVER;
-private boolean broken;
+  private StoreRetry retry = StoreRetry.NEVER;
+  private boolean broken;
   private boolean fenced;
   private boolean closed;
 
@@ -212,7 +215,9 @@ private boolean broken;
       return;
     } else if (base.isPresent()) {
       acceptBaseItem(base.get(), item);
-    } else if (!(item instanceof Compaction late && late.scheduled() <= draftCompaction)) { acceptChange(item); }
+    } else if (!(item instanceof Compaction late && late.scheduled() <= draftCompaction)) {
+      acceptChange(item);
+    }
   }
 
   private void requireOwnCluster(BaseStart start) {
@@ -223,14 +228,14 @@ private boolean broken;
               Locale.ROOT, "the base comes from cluster %x, but is for %s", cluster, lineage),
           "open a writer for that cluster: each cluster has its own lineages");
     }
-    }
+  }
 
-private void beginBase(BaseStart start) throws IOException, InterruptedException {
-requireOwnCluster(start);
-draft = Optional.empty();
-draftLeases.clear();
-draftCompaction = Long.MIN_VALUE;
-discardUnfinished();
+  private void beginBase(BaseStart start) throws IOException, InterruptedException {
+    requireOwnCluster(start);
+    draft = Optional.empty();
+    draftLeases.clear();
+    draftCompaction = Long.MIN_VALUE;
+    discardUnfinished();
     discardBase();
     finishSegment();
     if (start.reason() == Reason.DIVERGED && state.hasBase()) {
@@ -389,10 +394,11 @@ discardUnfinished();
               state.compactScheduled(),
               state.compactFinished());
     } else if (item instanceof LeaseState lease) {
-draftLeases.reported(lease.id());
-} else if (item instanceof LeaseGone gone && draft.filter(open -> !open.isClosed()).isPresent()) {
-draftLeases.goneDuringDraft(gone.id());
-} else if (item instanceof Compaction compaction) {
+      draftLeases.reported(lease.id());
+    } else if (item instanceof LeaseGone gone
+        && draft.filter(open -> !open.isClosed()).isPresent()) {
+      draftLeases.goneDuringDraft(gone.id());
+    } else if (item instanceof Compaction compaction) {
       state =
           new LogState(
               state.baseSeq(),
@@ -444,61 +450,75 @@ draftLeases.goneDuringDraft(gone.id());
     while (!steps.isEmpty()) {
       CommitOperation next = steps.element();
       // A claim that has failed cannot be repeated by the same writer.
-StoreRetry policy = next instanceof CommitOperation.Create ? StoreRetry.NEVER : retry;
-unlessFenced(() -> policy.run(() -> perform(next)));
+      StoreRetry policy = next instanceof CommitOperation.Create ? StoreRetry.NEVER : retry;
+      unlessFenced(() -> policy.run(() -> perform(next)));
       steps.remove();
     }
     draft.ifPresent(open -> open.logGrew(logEnd()));
-return logWriter.state().revision();
+    return logWriter.state().revision();
   }
 
-private BaseDraft.LogEnd logEnd() {return new BaseDraft.LogEnd(logWriter.last().seq(), logWriter.state());}
+  private BaseDraft.LogEnd logEnd() {
+    return new BaseDraft.LogEnd(logWriter.last().seq(), logWriter.state());
+  }
 
-/** Makes this writer repeat failed requests, so that its caller can keep the stream open. */
-public void retryWith(StoreRetry policy) {
- retry = policy;
- uploader.retryWith(policy);
-}
+  /** Makes this writer repeat failed requests, so that its caller can keep the stream open. */
+  public void retryWith(StoreRetry policy) {
+    retry = policy;
+    uploader.retryWith(policy);
+  }
 
-/**
- * Begins a base that another thread uploads while this writer continues. Sends no request. A later draft,
- * or a base in the stream, makes it obsolete.
- *
- * @param bytesPerSecond the average upload rate; infinite for no limit
- */
-public BaseDraft beginDraft(double bytesPerSecond) {
- checkUsable();
- checkState(state.hasBase() && base.isEmpty() && steps.isEmpty(), "a draft must follow a commit of a log with a base");
- BaseSet set = new BaseSet(state.baseSeq(), logWriter.place().epoch(), random.nextLong());
- draft = Optional.of(new BaseDraft(logWriter.log().reopened(), set, logEnd(), settings, bytesPerSecond));
- draftLeases.beginDraft();
- return draft.get();
-}
+  /**
+   * Begins a base that another thread uploads while this writer continues. Sends no request. A
+   * later draft, or a base in the stream, makes it obsolete.
+   *
+   * @param bytesPerSecond the average upload rate; infinite for no limit
+   */
+  public BaseDraft beginDraft(double bytesPerSecond) {
+    checkUsable();
+    checkState(
+        state.hasBase() && base.isEmpty() && steps.isEmpty(),
+        "a draft must follow a commit of a log with a base");
+    BaseSet set = new BaseSet(state.baseSeq(), logWriter.place().epoch(), random.nextLong());
+    draft =
+        Optional.of(
+            new BaseDraft(logWriter.log().reopened(), set, logEnd(), settings, bytesPerSecond));
+    draftLeases.beginDraft();
+    return draft.get();
+  }
 
-/** Whether {@link #publish} would take this filled draft after a commit. */
-public boolean canPublish(BaseDraft filled) {
- return draft.equals(Optional.of(filled)) && !filled.isClosed() && !inLargeRevision && filled.isPassedBy(state);
-}
+  /** Whether {@link #publish} would take this filled draft after a commit. */
+  public boolean canPublish(BaseDraft filled) {
+    return draft.equals(Optional.of(filled))
+        && !filled.isClosed()
+        && !inLargeRevision
+        && filled.isPassedBy(state);
+  }
 
-/**
- * Completes a draft directly after a commit; the next commit appends it. If this fails, only the
- * draft is lost, and the writer can continue.
- */
-public void publish(BaseDraft filled) throws IOException, InterruptedException {
- checkUsable();
- checkState(canPublish(filled) && segment.isEmpty() && unfinished.isEmpty() && steps.isEmpty(), "the draft cannot follow the log's end");
- draft = Optional.empty();
- requireOwnCluster(filled.start());
- List<LeaseState> live = filled.snapshotLeases().map(ofSnapshot -> draftLeases.merge(leases.live(), ofSnapshot))
-     .orElseGet(() -> List.copyOf(new TreeMap<>(leases.live()).values()));
- CommitOperation.Append append = filled.finish(live);
- steps.add(append);
- state = append.facts().state();
- draftCompaction = state.compactScheduled();
- leases.clear();
- live.forEach(leases::take);
- leases.atBase(nextSeq++);
-}
+  /**
+   * Completes a draft directly after a commit; the next commit appends it. If this fails, only the
+   * draft is lost, and the writer can continue.
+   */
+  public void publish(BaseDraft filled) throws IOException, InterruptedException {
+    checkUsable();
+    checkState(
+        canPublish(filled) && segment.isEmpty() && unfinished.isEmpty() && steps.isEmpty(),
+        "the draft cannot follow the log's end");
+    draft = Optional.empty();
+    requireOwnCluster(filled.start());
+    List<LeaseState> live =
+        filled
+            .snapshotLeases()
+            .map(ofSnapshot -> draftLeases.merge(leases.live(), ofSnapshot))
+            .orElseGet(() -> List.copyOf(new TreeMap<>(leases.live()).values()));
+    CommitOperation.Append append = filled.finish(live);
+    steps.add(append);
+    state = append.facts().state();
+    draftCompaction = state.compactScheduled();
+    leases.clear();
+    live.forEach(leases::take);
+    leases.atBase(nextSeq++);
+  }
 
   /** Fails with a {@link FencedException} if another writer has taken over. */
   public void checkNotFenced() throws IOException {

@@ -1,41 +1,42 @@
 package io.lodestone.repository;
 
-import io.lodestone.revisions.StreamOrder;
-import io.lodestone.revisions.RandomHistory;
-import io.lodestone.revisions.StreamItem;
-import io.lodestone.revisions.RowScan;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import org.junit.jupiter.params.ParameterizedTest;
-import static org.assertj.core.api.Assertions.assertThat;
-import com.google.common.collect.Streams;
-import io.lodestone.revisions.StreamItem.UserState;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.api.io.TempDir;
-import io.lodestone.revisions.digest.KeyspaceDigest;
-import java.time.Duration;
-import java.util.Optional;
-import io.lodestone.revisions.StreamItem.Reason;
-import org.junit.jupiter.api.Test;
-import com.google.common.collect.Iterables;
-import io.lodestone.revisions.StreamItem.LeaseState;
-import io.lodestone.repository.objects.FileObjectStore;
-import java.nio.file.Path;
-import io.lodestone.revisions.StreamItem.Complete;
-import java.time.Instant;
-import io.lodestone.revisions.RevisionStream;
-import java.io.IOException;
-import java.util.List;
-import java.time.Clock;
-import io.lodestone.repository.objects.ObjectStore;
-import io.lodestone.repository.chain.BaseSet;
-import io.lodestone.repository.objects.StoredObject;
-import io.lodestone.repository.objects.MemoryObjectStore;
-import io.lodestone.api.LeaseId;
-import io.lodestone.repository.chain.LiveLeases;
-import java.util.Iterator;
-import io.lodestone.revisions.RevisionRecord;
 import static io.lodestone.repository.Histories.LINEAGE;
-import io.lodestone.revisions.StreamItem.End;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Streams;
+import io.lodestone.api.LeaseId;
+import io.lodestone.repository.chain.BaseSet;
+import io.lodestone.repository.chain.LiveLeases;
+import io.lodestone.repository.objects.FileObjectStore;
+import io.lodestone.repository.objects.MemoryObjectStore;
+import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.objects.StoredObject;
+import io.lodestone.revisions.RandomHistory;
+import io.lodestone.revisions.RevisionRecord;
+import io.lodestone.revisions.RevisionStream;
+import io.lodestone.revisions.RowScan;
+import io.lodestone.revisions.StreamItem;
+import io.lodestone.revisions.StreamItem.Complete;
+import io.lodestone.revisions.StreamItem.LeaseState;
+import io.lodestone.revisions.StreamItem.Reason;
+import io.lodestone.revisions.StreamItem.UserState;
+import io.lodestone.revisions.StreamOrder;
+import io.lodestone.revisions.digest.KeyspaceDigest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 final class BaseDraftTest {
   private static final long SEED = 7;
   private static final List<StreamItem> HISTORY = new RandomHistory(SEED).stream(10, 120);
@@ -46,7 +47,9 @@ final class BaseDraftTest {
   private ObjectStore store = new MemoryObjectStore();
 
   private static int indexAfter(long revision) {
-    return Iterables.indexOf(HISTORY, item -> item instanceof Complete mark && mark.revision() == revision) + 1;
+    return Iterables.indexOf(
+            HISTORY, item -> item instanceof Complete mark && mark.revision() == revision)
+        + 1;
   }
 
   private static void log(RepositoryWriter writer, long after, long last) throws Exception {
@@ -58,14 +61,21 @@ final class BaseDraftTest {
     items.addAll(2, List.of(unseen));
     Iterator<StreamItem> rest = items.iterator();
     return new RevisionStream() {
-      @Override public Optional<StreamItem> poll(Duration maxWait) {return Optional.of(rest.next());}
+      @Override
+      public Optional<StreamItem> poll(Duration maxWait) {
+        return Optional.of(rest.next());
+      }
 
-      @Override public void close() {}
+      @Override
+      public void close() {}
     };
   }
 
-  /** Continues a log that ends at {@code end} by ten revisions, during which a snapshot is uploaded. */
-  private static void base(RepositoryWriter writer, long end, LeaseState... unseen) throws Exception {
+  /**
+   * Continues a log that ends at {@code end} by ten revisions, during which a snapshot is uploaded.
+   */
+  private static void base(RepositoryWriter writer, long end, LeaseState... unseen)
+      throws Exception {
     try (BaseDraft draft = writer.beginDraft(NO_LIMIT)) {
       log(writer, end, end + 6);
       draft.fill(snapshot(end + 2, unseen));
@@ -76,19 +86,29 @@ final class BaseDraftTest {
   }
 
   private List<String> draftObjects() throws IOException {
-    return Streams.stream(store.list("", "")).map(StoredObject::name).filter(name -> BaseSet.of(name).isPresent()).toList();
+    return Streams.stream(store.list("", ""))
+        .map(StoredObject::name)
+        .filter(name -> BaseSet.of(name).isPresent())
+        .toList();
   }
 
   private List<StreamItem> assertRestores(long revision) throws Exception {
     RandomHistory expected = new RandomHistory(SEED);
     expected.stream(revision, revision);
-    List<StreamItem> items = Histories.read(Histories.source(store).withoutDetours().at(revision).openAtBase(Reason.INITIAL), StreamOrder.atBase());
-    RowScan rows = visitor -> {
-      for (RevisionRecord row : Iterables.filter(items, RevisionRecord.class)) {
-        if (!visitor.row(row)) {return;}
-      }
-    };
-    assertThat(KeyspaceDigest.of(rows, expected.compacted(), revision)).isEqualTo(KeyspaceDigest.of(expected.rows(), expected.compacted(), revision));
+    List<StreamItem> items =
+        Histories.read(
+            Histories.source(store).withoutDetours().at(revision).openAtBase(Reason.INITIAL),
+            StreamOrder.atBase());
+    RowScan rows =
+        visitor -> {
+          for (RevisionRecord row : Iterables.filter(items, RevisionRecord.class)) {
+            if (!visitor.row(row)) {
+              return;
+            }
+          }
+        };
+    assertThat(KeyspaceDigest.of(rows, expected.compacted(), revision))
+        .isEqualTo(KeyspaceDigest.of(expected.rows(), expected.compacted(), revision));
     LiveLeases leases = new LiveLeases();
     items.forEach(leases::take);
     assertThat(leases.live()).isEqualTo(expected.leases());
@@ -101,12 +121,18 @@ final class BaseDraftTest {
   @ValueSource(booleans = {true, false})
   void restoresFromRolledForwardBaseAlone(boolean inParts) throws Exception {
     Repository repository = Repository.openOrCreate(store);
-    try (RepositoryWriter writer = repository.openWriter(Histories.CLUSTER, Histories.HOLDER, TakeoverTimeout.FORCED, inParts ? Histories.SMALL_PARTS : WriterSettings.DEFAULT)) {
+    try (RepositoryWriter writer =
+        repository.openWriter(
+            Histories.CLUSTER,
+            Histories.HOLDER,
+            TakeoverTimeout.FORCED,
+            inParts ? Histories.SMALL_PARTS : WriterSettings.DEFAULT)) {
       log(writer, 0, 20);
       for (long end = 20; end < 110; end += 10) {
         base(writer, end);
         assertThat(repository.compareWithSnapshot(LINEAGE, folder, Clock.systemUTC()).orElseThrow())
-            .extracting(SnapshotComparison::revision, SnapshotComparison::difference).containsExactly(end + 2, Optional.empty());
+            .extracting(SnapshotComparison::revision, SnapshotComparison::difference)
+            .containsExactly(end + 2, Optional.empty());
         repository.expire(repository.planExpiry(LINEAGE, ONLY_NEWEST, Instant.MAX));
         assertThat(assertRestores(end + 10)).filteredOn(Complete.class::isInstance).hasSize(1);
         assertThat(repository.verify(VerifyReport.Progress.NONE).orphans()).isZero();
@@ -119,7 +145,9 @@ final class BaseDraftTest {
   void expiresOnlyPartsOfExpiredBases() throws Exception {
     try (RepositoryWriter writer = Histories.writer(store)) {
       log(writer, 0, 20);
-      for (long end = 20; end < 70; end += 10) {base(writer, end);}
+      for (long end = 20; end < 70; end += 10) {
+        base(writer, end);
+      }
     }
     Repository repository = Repository.open(store);
     repository.mark(LINEAGE, 41, Clock.systemUTC());
@@ -127,7 +155,9 @@ final class BaseDraftTest {
     repository.expire(repository.planExpiry(LINEAGE, ONLY_NEWEST, Instant.MAX));
 
     assertThat(draftObjects().stream().map(BaseSet::of).distinct()).hasSize(3);
-    for (long revision : List.of(41, 61, 70)) {assertRestores(revision);}
+    for (long revision : List.of(41, 61, 70)) {
+      assertRestores(revision);
+    }
 
     repository.unmark(LINEAGE, 41);
     repository.expire(repository.planExpiry(LINEAGE, ONLY_NEWEST, Instant.MAX));
@@ -146,12 +176,21 @@ final class BaseDraftTest {
         log(writer, 40, 50);
         assertThat(draft.synthesize(folder)).isTrue();
         log(writer, 50, 110);
-        assertThat(repository.compact(LINEAGE, new CompactionLevels(List.of(Duration.ofMillis(200)), 1 << 20), Histories.SMALL_PARTS).merged()).isPositive();
+        assertThat(
+                repository
+                    .compact(
+                        LINEAGE,
+                        new CompactionLevels(List.of(Duration.ofMillis(200)), 1 << 20),
+                        Histories.SMALL_PARTS)
+                    .merged())
+            .isPositive();
         repository.expire(repository.planExpiry(LINEAGE, ONLY_NEWEST, Instant.MAX));
         writer.publish(draft);
         writer.commit();
       }
-      assertThat(repository.compareWithSnapshot(LINEAGE, folder, Clock.systemUTC())).as("a synthesized base is no witness").isEmpty();
+      assertThat(repository.compareWithSnapshot(LINEAGE, folder, Clock.systemUTC()))
+          .as("a synthesized base is no witness")
+          .isEmpty();
     }
     assertThat(assertRestores(110)).filteredOn(Complete.class::isInstance).hasSize(1);
   }
@@ -171,9 +210,12 @@ final class BaseDraftTest {
       }
       long end = Histories.source(store).revision();
       assertRestores(end);
-      try (RepositoryWriter next = Histories.writer(store)) {base(next, end);}
+      try (RepositoryWriter next = Histories.writer(store)) {
+        base(next, end);
+      }
       assertRestores(end + 10);
-      assertThat(draftObjects().stream().map(BaseSet::of).distinct()).hasSize(Repository.open(store).describe(LINEAGE).bases().size() - 1);
+      assertThat(draftObjects().stream().map(BaseSet::of).distinct())
+          .hasSize(Repository.open(store).describe(LINEAGE).bases().size() - 1);
     }
   }
 
@@ -183,7 +225,9 @@ final class BaseDraftTest {
       log(fenced, 0, 20);
       try (BaseDraft late = fenced.beginDraft(NO_LIMIT)) {
         log(fenced, 20, 25);
-        try (RepositoryWriter successor = Histories.writer(store)) {base(successor, 25);}
+        try (RepositoryWriter successor = Histories.writer(store)) {
+          base(successor, 25);
+        }
         late.fill(snapshot(22));
         fenced.publish(late);
         assertThatThrownBy(fenced::commit).isInstanceOf(FencedException.class);
@@ -234,16 +278,26 @@ final class BaseDraftTest {
     }
     Repository repository = Repository.open(store);
     ObjectStore copy = new FileObjectStore(folder);
-    repository.copyTo(Repository.openOrCreate(copy), LINEAGE, new RepositoryCopySettings(Histories.HOLDER, 1, Histories.SMALL_PARTS, bytes -> {}));
+    repository.copyTo(
+        Repository.openOrCreate(copy),
+        LINEAGE,
+        new RepositoryCopySettings(Histories.HOLDER, 1, Histories.SMALL_PARTS, bytes -> {}));
     List<StreamItem> intact = Histories.read(store);
     List<String> parts = draftObjects().stream().filter(name -> name.endsWith("/000002")).toList();
 
     store.delete(parts.get(0));
-    assertThat(repository.audit(LINEAGE, Clock.systemUTC()).run().problem().orElseThrow().kind()).isEqualTo(BackupVerdict.Kind.HISTORY_DAMAGED);
+    assertThat(repository.audit(LINEAGE, Clock.systemUTC()).run().problem().orElseThrow().kind())
+        .isEqualTo(BackupVerdict.Kind.HISTORY_DAMAGED);
     store.delete(parts.get(1));
-    assertThat(repository.audit(LINEAGE, Clock.systemUTC()).run().problem().orElseThrow().kind()).isEqualTo(BackupVerdict.Kind.NEWEST_DAMAGED);
-    assertThat(Histories.read(store)).as("by way of the first base").endsWith(Iterables.getLast(intact));
+    assertThat(repository.audit(LINEAGE, Clock.systemUTC()).run().problem().orElseThrow().kind())
+        .isEqualTo(BackupVerdict.Kind.NEWEST_DAMAGED);
+    assertThat(Histories.read(store))
+        .as("by way of the first base")
+        .endsWith(Iterables.getLast(intact));
     repository.addSecondRepository(copy);
-    assertThat(Histories.read(repository.source(LINEAGE).openAtBase(Reason.INITIAL), StreamOrder.atBase())).isEqualTo(intact);
+    assertThat(
+            Histories.read(
+                repository.source(LINEAGE).openAtBase(Reason.INITIAL), StreamOrder.atBase()))
+        .isEqualTo(intact);
   }
 }

@@ -1,40 +1,42 @@
 package io.lodestone.repository;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.protobuf.ByteString;
 import io.lodestone.api.Revision;
-import org.junit.jupiter.api.Test;
-import io.lodestone.repository.objects.StoredObject;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.repository.chain.LineageObjectNames;
-import io.lodestone.revisions.RevisionStream;
-import io.lodestone.revisions.StreamItem.Complete;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.io.IOException;
-import java.time.Instant;
-import io.lodestone.revisions.StreamItem.BaseStart;
-import io.lodestone.revisions.StreamOrigin;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.io.InputStream;
-import io.lodestone.repository.objects.MemoryObjectStore;
-import io.lodestone.revisions.StreamItem.Reason;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.api.io.TempDir;
-import io.lodestone.revisions.RevisionRecord;
-import io.lodestone.revisions.StreamItem.Compaction;
-import io.lodestone.repository.objects.ObjectStore;
-import java.util.concurrent.atomic.AtomicInteger;
-import com.google.protobuf.ByteString;
 import io.lodestone.repository.objects.ForwardingStore;
-import org.slf4j.LoggerFactory;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.lodestone.revisions.StreamOrder;
-import java.nio.file.Path;
+import io.lodestone.repository.objects.MemoryObjectStore;
+import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.objects.StoredObject;
+import io.lodestone.revisions.RevisionRecord;
+import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
+import io.lodestone.revisions.StreamItem.BaseStart;
+import io.lodestone.revisions.StreamItem.Compaction;
+import io.lodestone.revisions.StreamItem.Complete;
+import io.lodestone.revisions.StreamItem.Reason;
+import io.lodestone.revisions.StreamOrder;
+import io.lodestone.revisions.StreamOrigin;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
-import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.assertj.core.api.ThrowingConsumer;
-import com.google.common.util.concurrent.Uninterruptibles;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
+
 /** Counts the requests that readers of a distant bucket send one after another. */
 @Tag("slow")
 @Tag("ci")
@@ -50,7 +52,9 @@ final class RoundTripsTest {
     final AtomicInteger rounds = new AtomicInteger();
     final AtomicInteger requests = new AtomicInteger();
 
-    Distant(ObjectStore store) {super(store);}
+    Distant(ObjectStore store) {
+      super(store);
+    }
 
     private void travel() {
       requests.incrementAndGet();
@@ -59,17 +63,39 @@ final class RoundTripsTest {
       rounds.accumulateAndGet(round, Math::max);
     }
 
-    @Override public String location() {return "s3://distant";}
+    @Override
+    public String location() {
+      return "s3://distant";
+    }
 
-    @Override public InputStream read(String name, long offset, long length) throws IOException {travel(); return super.read(name, offset, length);}
+    @Override
+    public InputStream read(String name, long offset, long length) throws IOException {
+      travel();
+      return super.read(name, offset, length);
+    }
 
-    @Override public Iterator<StoredObject> list(String prefix, String startAfter) throws IOException {travel(); return super.list(prefix, startAfter);}
+    @Override
+    public Iterator<StoredObject> list(String prefix, String startAfter) throws IOException {
+      travel();
+      return super.list(prefix, startAfter);
+    }
 
-    @Override public void delete(String name) throws IOException {travel(); super.delete(name);}
+    @Override
+    public void delete(String name) throws IOException {
+      travel();
+      super.delete(name);
+    }
   }
 
   private static RevisionRecord put(long revision) {
-    return RevisionRecord.put(new Revision(revision, 0), KeyValue.newBuilder().setKey(ByteString.copyFromUtf8("key-" + revision)).setCreateRevision(revision).setModRevision(revision).setVersion(1).build());
+    return RevisionRecord.put(
+        new Revision(revision, 0),
+        KeyValue.newBuilder()
+            .setKey(ByteString.copyFromUtf8("key-" + revision))
+            .setCreateRevision(revision)
+            .setModRevision(revision)
+            .setVersion(1)
+            .build());
   }
 
   private void write(int entries, Duration apart, int entriesPerBase) throws Exception {
@@ -77,7 +103,9 @@ final class RoundTripsTest {
       for (int i = 0; i < entries; i++) {
         Instant at = START.plus(apart.multipliedBy(i));
         if (i % entriesPerBase == 0) {
-          writer.accept(new BaseStart(new StreamOrigin(Histories.CLUSTER, 1, "3.5.30"), at, Reason.REQUESTED));
+          writer.accept(
+              new BaseStart(
+                  new StreamOrigin(Histories.CLUSTER, 1, "3.5.30"), at, Reason.REQUESTED));
           writer.accept(new Compaction(i + 1, i + 1));
         }
         Histories.feed(writer, List.of(put(i + 2), new Complete(i + 2, at)), 1);
@@ -88,24 +116,56 @@ final class RoundTripsTest {
   private Distant measure(String name, int mostRounds, ThrowingConsumer<Distant> reader) {
     Distant store = new Distant(near);
     reader.accept(store);
-    LoggerFactory.getLogger(RoundTripsTest.class).info("{}: {} requests in {} round trips", name, store.requests, store.rounds);
+    LoggerFactory.getLogger(RoundTripsTest.class)
+        .info("{}: {} requests in {} round trips", name, store.requests, store.rounds);
     assertThat(store.rounds.get()).as(name).isLessThanOrEqualTo(mostRounds);
     return store;
   }
 
-  private static BackupContents contents(ObjectStore store, Path spool) throws IOException {return Repository.open(store).contents(Histories.LINEAGE, spool);}
+  private static BackupContents contents(ObjectStore store, Path spool) throws IOException {
+    return Repository.open(store).contents(Histories.LINEAGE, spool);
+  }
 
   @Test
   void readsManyEntriesInEachRoundTrip() throws Exception {
     write(ENTRIES, Duration.ofSeconds(1), ENTRIES);
     List<StreamItem> items = Histories.read(near);
     int most = ENTRIES / 5;
-    assertThat(measure("get", most, store -> assertThat(contents(store, folder).newest().get(put(2).key())).contains(put(2))).requests).hasValueLessThan(ENTRIES + 20);
-    assertThat(measure("get of a new key", most, store -> assertThat(contents(store, folder).newest().has(put(ENTRIES).key())).isTrue()).requests).hasValueLessThan(20);
+    assertThat(
+            measure(
+                    "get",
+                    most,
+                    store ->
+                        assertThat(contents(store, folder).newest().get(put(2).key()))
+                            .contains(put(2)))
+                .requests)
+        .hasValueLessThan(ENTRIES + 20);
+    assertThat(
+            measure(
+                    "get of a new key",
+                    most,
+                    store ->
+                        assertThat(contents(store, folder).newest().has(put(ENTRIES).key()))
+                            .isTrue())
+                .requests)
+        .hasValueLessThan(20);
     measure("history", most, store -> contents(store, folder).history(put(2).key(), version -> {}));
     measure("restore", most, store -> assertThat(Histories.read(store)).isEqualTo(items));
-    measure("verify", most, store -> assertThat(Repository.open(store).verify(VerifyReport.Progress.NONE).problems()).isEmpty());
-    measure("compact", ENTRIES, store -> Repository.open(store).compact(Histories.LINEAGE, new CompactionLevels(List.of(Duration.ofMinutes(2)), 1 << 20), WriterSettings.DEFAULT));
+    measure(
+        "verify",
+        most,
+        store ->
+            assertThat(Repository.open(store).verify(VerifyReport.Progress.NONE).problems())
+                .isEmpty());
+    measure(
+        "compact",
+        ENTRIES,
+        store ->
+            Repository.open(store)
+                .compact(
+                    Histories.LINEAGE,
+                    new CompactionLevels(List.of(Duration.ofMinutes(2)), 1 << 20),
+                    WriterSettings.DEFAULT));
     assertThat(Histories.read(new Distant(near))).isEqualTo(items);
   }
 
@@ -113,16 +173,24 @@ final class RoundTripsTest {
   void continuesThroughMergeAndReportsDamage() throws Exception {
     write(200, Duration.ofSeconds(1), 200);
     List<StreamItem> items = Histories.read(near);
-    try (RevisionStream stream = Histories.source(new Distant(near)).withoutDetours().openAtBase(Reason.INITIAL)) {
+    try (RevisionStream stream =
+        Histories.source(new Distant(near)).withoutDetours().openAtBase(Reason.INITIAL)) {
       for (int i = 0; i < items.size(); i++) {
-        if (i == 30) {Repository.open(near).compact(Histories.LINEAGE, CompactionLevels.DEFAULT, WriterSettings.DEFAULT);}
+        if (i == 30) {
+          Repository.open(near)
+              .compact(Histories.LINEAGE, CompactionLevels.DEFAULT, WriterSettings.DEFAULT);
+        }
         assertThat(stream.next()).isEqualTo(items.get(i));
       }
     }
     String lost = new LineageObjectNames(Histories.LINEAGE.toString()).entry(190);
     near.delete(lost);
     assertThatThrownBy(() -> Histories.read(new Distant(near))).hasMessageContaining(lost);
-    assertThat(Histories.read(Histories.source(new Distant(near)).at(180).openAtBase(Reason.INITIAL), StreamOrder.atBase())).contains(put(180));
+    assertThat(
+            Histories.read(
+                Histories.source(new Distant(near)).at(180).openAtBase(Reason.INITIAL),
+                StreamOrder.atBase()))
+        .contains(put(180));
   }
 
   @ParameterizedTest
@@ -130,10 +198,18 @@ final class RoundTripsTest {
   void opensThinnedHistoryInFewRoundTrips(int days) throws Exception {
     write(days * 5, Duration.ofDays(1).dividedBy(5), 5);
     Repository repository = Repository.open(near);
-    RetentionPolicy keep = RetentionPolicy.parse("any point for 48 h, hourly for 7 d, daily for 30 d, weekly for a year");
-    repository.expire(repository.planExpiry(Histories.LINEAGE, keep, START.plus(Duration.ofDays(days))));
+    RetentionPolicy keep =
+        RetentionPolicy.parse(
+            "any point for 48 h, hourly for 7 d, daily for 30 d, weekly for a year");
+    repository.expire(
+        repository.planExpiry(Histories.LINEAGE, keep, START.plus(Duration.ofDays(days))));
 
     measure("newest point of " + days + " days", 10, store -> Histories.source(store).revision());
-    measure("all points of " + days + " days", 60, store -> assertThat(Repository.open(store).restorable(Histories.LINEAGE)).isEqualTo(repository.restorable(Histories.LINEAGE)));
+    measure(
+        "all points of " + days + " days",
+        60,
+        store ->
+            assertThat(Repository.open(store).restorable(Histories.LINEAGE))
+                .isEqualTo(repository.restorable(Histories.LINEAGE)));
   }
 }

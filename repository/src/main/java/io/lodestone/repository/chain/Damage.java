@@ -38,8 +38,10 @@ public record Damage(String object, String message) {
    */
   public boolean isCurrent(EntryLog log) throws IOException {
     LineageObjectNames names = log.names();
-    if (BaseSet.of(object).isPresent() && !names.isKeyIndex(object)) {return log.reopened().seqNeeding(object).isPresent();}
-OptionalLong seq = names.seqNeeding(object);
+    if (BaseSet.of(object).isPresent() && !names.isKeyIndex(object)) {
+      return log.reopened().seqNeeding(object).isPresent();
+    }
+    OptionalLong seq = names.seqNeeding(object);
     Optional<SpanName> span =
         seq.isEmpty() ? Optional.empty() : log.reopened().spanOver(seq.getAsLong());
     if (span.isEmpty() || names.span(span.get()).equals(object)) {

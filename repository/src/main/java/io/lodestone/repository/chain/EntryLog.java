@@ -244,9 +244,11 @@ public sealed class EntryLog permits MirroredLog, PatchedLog {
   }
 
   /** The spans of the last listing, ascending. */
-public List<SpanName> knownSpans() throws IOException {return spans().all();}
+  public List<SpanName> knownSpans() throws IOException {
+    return spans().all();
+  }
 
-/** All present spans, ascending, also those that interrupted compactions have left over. */
+  /** All present spans, ascending, also those that interrupted compactions have left over. */
   public List<SpanName> allSpans() throws IOException {
     return relist().all();
   }
@@ -310,12 +312,14 @@ public List<SpanName> knownSpans() throws IOException {return spans().all();}
   }
 
   /** An entry that cannot be read without this object; empty if no restore needs the object. */
-public OptionalLong seqNeeding(String object) throws IOException {
-  Optional<BaseSet> set = BaseSet.of(object);
-  return set.isPresent() && !names.isKeyIndex(object) ? set.get().findEntry(this) : names.seqNeeding(object);
-}
+  public OptionalLong seqNeeding(String object) throws IOException {
+    Optional<BaseSet> set = BaseSet.of(object);
+    return set.isPresent() && !names.isKeyIndex(object)
+        ? set.get().findEntry(this)
+        : names.seqNeeding(object);
+  }
 
-/** The names of the key indexes of a set, ascending. */
+  /** The names of the key indexes of a set, ascending. */
   public Iterator<String> keyIndexes(String set) throws IOException {
     Iterator<StoredObject> listed = store.list(names.keyIndexes(set), "");
     return Iterators.filter(Iterators.transform(listed, StoredObject::name), names::isKeyIndex);

@@ -120,7 +120,8 @@ public record LineageObjectNames(String lineage) {
 
   /**
    * An entry that cannot be read without the object of this name. Empty for objects that no restore
-   * needs, such as key indexes, and for a {@link BaseSet}, which only {@link EntryLog#seqNeeding} resolves.
+   * needs, such as key indexes, and for a {@link BaseSet}, which only {@link EntryLog#seqNeeding}
+   * resolves.
    */
   public OptionalLong seqNeeding(String name) {
     return Stream.of(entries(), spans(), parts())

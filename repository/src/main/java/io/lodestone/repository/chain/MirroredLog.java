@@ -1,6 +1,5 @@
 package io.lodestone.repository.chain;
 
-import java.util.OptionalLong;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.EntryHeader.Kind;
@@ -13,6 +12,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
@@ -92,10 +92,11 @@ public final class MirroredLog extends EntryLog {
   private boolean isOwn(PartReference part) {
     try {
       EntryLog own = reopened();
-OptionalLong seq = own.seqNeeding(names().part(part.set(), part.number()));
-return seq.isPresent() && own.readableHeader(seq.getAsLong())
-          .filter(header -> header.parts().contains(part))
-          .isPresent();
+      OptionalLong seq = own.seqNeeding(names().part(part.set(), part.number()));
+      return seq.isPresent()
+          && own.readableHeader(seq.getAsLong())
+              .filter(header -> header.parts().contains(part))
+              .isPresent();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

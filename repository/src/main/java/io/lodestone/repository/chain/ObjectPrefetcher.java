@@ -1,7 +1,6 @@
 package io.lodestone.repository.chain;
 
 import io.lodestone.concurrent.Threads;
-import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.ObjectBuffer;
 import io.lodestone.repository.format.OpenedObject;
 import io.lodestone.repository.format.PartHeader;
@@ -21,7 +20,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * Reads the next parts of an entry in advance. Each one is read on a thread of its own, which also checks its hash. Entries are left to {@link ReadAhead}. Confined to one reader.
+ * Reads the next parts of an entry in advance. Each one is read on a thread of its own, which also
+ * checks its hash. Entries are left to {@link ReadAhead}. Confined to one reader.
  */
 public final class ObjectPrefetcher implements AutoCloseable {
   private final EntryLog log;

@@ -1,44 +1,56 @@
 package io.lodestone.repository.chain;
 
-import java.util.ArrayList;
-import io.lodestone.repository.format.OpenedObject;
-import java.util.ArrayDeque;
-import io.lodestone.repository.objects.ObjectStores;
-import java.util.concurrent.TimeUnit;
-import java.util.Deque;
-import java.util.Collection;
-import java.io.IOException;
-import java.util.concurrent.ThreadPoolExecutor;
-import static org.awaitility.Awaitility.await;
-import java.util.concurrent.Executor;
 import com.google.common.primitives.Longs;
-import java.util.List;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.format.EntryHeader;
-import org.jspecify.annotations.NullMarked;
-import java.util.concurrent.FutureTask;
-import java.util.function.ToLongFunction;
+import io.lodestone.repository.format.OpenedObject;
+import io.lodestone.repository.objects.ObjectStores;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.NullMarked;
+
 /**
- * Fetches the entries that a reader of a log will ask for next, so that a distant store costs one round trip
- * for dozens of them. The window doubles with each entry, so a search that ends early wastes little. It
- * shrinks for large entries. A folder is read directly.
+ * Fetches the entries that a reader of a log will ask for next, so that a distant store costs one
+ * round trip for dozens of them. The window doubles with each entry, so a search that ends early
+ * wastes little. It shrinks for large entries. A folder is read directly.
  *
- * <p>A failure is thrown only when its entry is asked for. Asking for an entry again reads it again. Confined to
- * one reader; needs no closing.
+ * <p>A failure is thrown only when its entry is asked for. Asking for an entry again reads it
+ * again. Confined to one reader; needs no closing.
  *
  * @param <T> an entry or its header
  */
 @NullMarked
 public final class ReadAhead<T> {
-  /** Below the 50 connections of the S3 client. Entries of the greatest usual size take a quarter of the heap. */
-  private static final int WIDEST = (int) Math.max(2, Math.min(40, Runtime.getRuntime().maxMemory() >> 22));
+  /**
+   * Below the 50 connections of the S3 client. Entries of the greatest usual size take a quarter of
+   * the heap.
+   */
+  private static final int WIDEST =
+      (int) Math.max(2, Math.min(40, Runtime.getRuntime().maxMemory() >> 22));
 
   private static final long WINDOW_BYTES = 8 << 20;
 
   /** Shared, to bound the threads of a process. If all are busy, a reader sends its own request. */
-  private static final Executor THREADS = new ThreadPoolExecutor(0, 2 * WIDEST, 5, TimeUnit.SECONDS, new SynchronousQueue<>(),
-      Threads.daemons("repository-read-ahead"), new ThreadPoolExecutor.DiscardPolicy());
+  private static final Executor THREADS =
+      new ThreadPoolExecutor(
+          0,
+          2 * WIDEST,
+          5,
+          TimeUnit.SECONDS,
+          new SynchronousQueue<>(),
+          Threads.daemons("repository-read-ahead"),
+          new ThreadPoolExecutor.DiscardPolicy());
 
   /** A request to the store. */
   public interface Request<K, T> {
@@ -72,28 +84,46 @@ public final class ReadAhead<T> {
   }
 
   /** Whether requests to this log cross a network. */
-  public static boolean isRemote(EntryLog log) {return ObjectStores.isRemote(log.store().location());}
+  public static boolean isRemote(EntryLog log) {
+    return ObjectStores.isRemote(log.store().location());
+  }
 
   /** Reads entry {@code seq} or its span, for a reader that goes on up to {@code last}. */
-  public T forward(long seq, long last) throws IOException {return read(seq, Math.max(seq, last), 1);}
+  public T forward(long seq, long last) throws IOException {
+    return read(seq, Math.max(seq, last), 1);
+  }
 
   /** The same for a reader that goes back to {@code first}. */
-  public T backward(long seq, long first) throws IOException {return read(seq, Math.min(seq, first), -1);}
+  public T backward(long seq, long first) throws IOException {
+    return read(seq, Math.min(seq, first), -1);
+  }
 
   private T read(long seq, long end, int direction) throws IOException {
-    if (!remote) {return request.send(seq);}
-    while (!pending.isEmpty() && pending.element().seq() != seq) {pending.remove().result().cancel(false);}
-    if (pending.isEmpty()) {pending.add(new Pending<>(seq, new FutureTask<>(() -> request.send(seq))));}
-    for (long next = following(pending.getLast().seq(), direction); pending.size() < window && (end - next) * direction >= 0; next = following(next, direction)) {
+    if (!remote) {
+      return request.send(seq);
+    }
+    while (!pending.isEmpty() && pending.element().seq() != seq) {
+      pending.remove().result().cancel(false);
+    }
+    if (pending.isEmpty()) {
+      pending.add(new Pending<>(seq, new FutureTask<>(() -> request.send(seq))));
+    }
+    for (long next = following(pending.getLast().seq(), direction);
+        pending.size() < window && (end - next) * direction >= 0;
+        next = following(next, direction)) {
       pending.add(new Pending<>(next, start(request, next)));
     }
     T result = await(pending.remove().result());
-    window = Math.max(1, Longs.min(2 * window, WIDEST, WINDOW_BYTES / sizeBytes.applyAsLong(result)));
+    window =
+        Math.max(1, Longs.min(2 * window, WIDEST, WINDOW_BYTES / sizeBytes.applyAsLong(result)));
     return result;
   }
 
   private long following(long seq, int direction) throws IOException {
-    return log.spanOver(seq).map(span -> direction > 0 ? span.lastSeq() : span.firstSeq()).orElse(seq) + direction;
+    return log.spanOver(seq)
+            .map(span -> direction > 0 ? span.lastSeq() : span.firstSeq())
+            .orElse(seq)
+        + direction;
   }
 
   /** Forgets what was fetched, for example because entries were merged. */
@@ -102,16 +132,27 @@ public final class ReadAhead<T> {
     pending.clear();
   }
 
-  /** Sends independent requests with small results, many at a time. Returns the results in order. */
-  public static <K, T> List<T> all(EntryLog log, Collection<K> keys, Request<K, T> request) throws IOException {
+  /**
+   * Sends independent requests with small results, many at a time. Returns the results in order.
+   */
+  public static <K, T> List<T> all(EntryLog log, Collection<K> keys, Request<K, T> request)
+      throws IOException {
     List<T> results = new ArrayList<>();
     Deque<FutureTask<T>> running = new ArrayDeque<>();
     boolean parallel = keys.size() > 1 && isRemote(log);
     for (K key : keys) {
-      if (parallel) {running.add(start(request, key));} else {results.add(request.send(key));}
-      if (running.size() == WIDEST) {results.add(await(running.remove()));}
+      if (parallel) {
+        running.add(start(request, key));
+      } else {
+        results.add(request.send(key));
+      }
+      if (running.size() == WIDEST) {
+        results.add(await(running.remove()));
+      }
     }
-    for (FutureTask<T> task : running) {results.add(await(task));}
+    for (FutureTask<T> task : running) {
+      results.add(await(task));
+    }
     return results;
   }
 

@@ -1,6 +1,5 @@
 package io.lodestone.repository.copy;
 
-import io.lodestone.repository.chain.ReadAhead;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
@@ -14,6 +13,7 @@ import io.lodestone.repository.chain.ChainLink;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.ObjectPrefetcher;
+import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.repository.chain.SpanName;
 import io.lodestone.repository.format.CompressedFrames;
 import io.lodestone.repository.format.ContentCipher;

@@ -1,10 +1,10 @@
 package io.lodestone.repository.detour;
 
-import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.RestorePlan;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.LineageObjectNames;
+import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.repository.chain.SpanName;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.PartReference;
@@ -74,8 +74,12 @@ public final class RestorePlanner {
     LineageObjectNames names = log.names();
     List<SpanName> spans = log.allSpans();
     count(log.store().list(names.entries(), names.entry(after)), names.entries(), last);
-List<SpanName> read = spans.stream().filter(span -> !span.expired() && span.firstSeq() > after && span.firstSeq() <= last).toList();
-ReadAhead.all(log, read, span -> log.store().size(names.span(span)).orElse(0)).forEach(this::add);
+    List<SpanName> read =
+        spans.stream()
+            .filter(span -> !span.expired() && span.firstSeq() > after && span.firstSeq() <= last)
+            .toList();
+    ReadAhead.all(log, read, span -> log.store().size(names.span(span)).orElse(0))
+        .forEach(this::add);
     String parts = names.parts();
     count(log.store().list(parts, LineageObjectNames.upperBound(parts, after)), parts, last);
   }

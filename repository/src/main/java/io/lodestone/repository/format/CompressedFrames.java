@@ -21,8 +21,13 @@ public record CompressedFrames(
   /** The most a frame may unpack to; also the most that one item may take. */
   static final int MAX_PLAIN_BYTES = 32 << 20;
 
-/** These frames, followed by {@code later}. Copies no bytes. */
-public CompressedFrames concat(CompressedFrames later) {
- return new CompressedFrames(bytes.concat(later.bytes), count + later.count, records + later.records, items + later.items, uncompressedBytes + later.uncompressedBytes);
-}
+  /** These frames, followed by {@code later}. Copies no bytes. */
+  public CompressedFrames concat(CompressedFrames later) {
+    return new CompressedFrames(
+        bytes.concat(later.bytes),
+        count + later.count,
+        records + later.records,
+        items + later.items,
+        uncompressedBytes + later.uncompressedBytes);
+  }
 }

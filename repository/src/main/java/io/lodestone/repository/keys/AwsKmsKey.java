@@ -84,7 +84,7 @@ record AwsKmsKey(String arn, String region) implements WrappingKey {
               + action,
           e);
     } catch (SdkException e) {
-      throw new LodestoneException(
+      throw new KeyServiceUnavailableException(
           "cannot call AWS KMS for " + action + " with " + arn + ": " + e.getMessage(),
           "check the network, and provide credentials through the AWS variables, a profile"
               + " or a role",

@@ -52,6 +52,7 @@ final class VaultTransitKey implements WrappingKey {
   private static final int LONGEST_REASON = 300;
   private static final int NOT_FOUND = 404;
   private static final int FORBIDDEN = 403;
+  private static final int SERVER_ERROR = 500;
   private static final ObjectMapper JSON = JsonMappers.plain();
 
   private final URI server;
@@ -125,16 +126,20 @@ final class VaultTransitKey implements WrappingKey {
             answer.path("errors").path(0).asText().replaceAll("\\s+", " ").strip(),
             LONGEST_REASON,
             "...");
-    throw new LodestoneException(
+    String message =
         server
             + " responded to "
             + path
             + " with HTTP "
             + response.statusCode()
-            + (reason.isEmpty() ? "" : ": " + KeyText.visible(reason)),
+            + (reason.isEmpty() ? "" : ": " + KeyText.visible(reason));
+    String hint =
         response.statusCode() == FORBIDDEN
             ? "use a token that has not expired, and whose policy allows update on " + path
-            : "check that this is Vault or OpenBao, that it is unsealed, and that it still has this version of the key");
+            : "check that this is Vault or OpenBao, that it is unsealed, and that it still has this version of the key";
+    throw response.statusCode() >= SERVER_ERROR
+        ? new KeyServiceUnavailableException(message, hint)
+        : new LodestoneException(message, hint);
   }
 
   private static JsonNode json(String body) {
@@ -173,7 +178,7 @@ final class VaultTransitKey implements WrappingKey {
     try {
       return response.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      throw new LodestoneException(
+      throw new KeyServiceUnavailableException(
           "cannot reach the key service at " + server + ": " + reason(e),
           "check that it is running; if it uses a private CA, set VAULT_CACERT");
     } catch (InterruptedException e) {

@@ -1,10 +1,10 @@
 package io.lodestone.repository.lookup;
 
-import io.lodestone.repository.chain.ReadAhead;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.KeyIndexes;
+import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.FrameReader;
 import io.lodestone.repository.format.KeyIndexHeader.PartKeys;
@@ -19,8 +19,8 @@ import java.util.Optional;
 
 /**
  * Finds the newest row of one key up to a revision. It searches the backup log from the newest
- * entry backwards, and stops at the first row that it finds. Holds one part in memory. Confined
- * to one thread.
+ * entry backwards, and stops at the first row that it finds. Holds one part in memory. Confined to
+ * one thread.
  */
 public final class KeyLookup {
   private final EntryLog log;
@@ -36,7 +36,7 @@ public final class KeyLookup {
   /** Looks through the entries from {@code lastSeq} down to {@code firstSeq}. */
   public Optional<RevisionRecord> find(long firstSeq, long lastSeq) throws IOException {
     ReadAhead<OpenedObject<EntryHeader>> entries = ReadAhead.entries(log);
-long seq = lastSeq;
+    long seq = lastSeq;
     while (seq >= firstSeq) {
       OpenedObject<EntryHeader> entry = entries.backward(seq, firstSeq);
       try {

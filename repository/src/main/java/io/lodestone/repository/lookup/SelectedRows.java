@@ -1,11 +1,11 @@
 package io.lodestone.repository.lookup;
 
-import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Revision;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.KeyIndexes;
+import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.EntryHeader.Kind;
 import io.lodestone.repository.format.FrameReader;
@@ -33,7 +33,7 @@ import java.util.Optional;
  */
 public final class SelectedRows implements AutoCloseable {
   private final EntryLog log;
-private final ReadAhead<OpenedObject<EntryHeader>> entries;
+  private final ReadAhead<OpenedObject<EntryHeader>> entries;
   private final Optional<KeyRange> keys;
   private final long toSeq;
   private final long lastRevision;
@@ -65,7 +65,7 @@ private final ReadAhead<OpenedObject<EntryHeader>> entries;
 
   public SelectedRows(EntryLog log, Query query) {
     this.log = log;
-this.entries = ReadAhead.entries(log);
+    this.entries = ReadAhead.entries(log);
     this.keys = query.keys();
     this.seq = query.fromSeq();
     this.toSeq = query.toSeq();

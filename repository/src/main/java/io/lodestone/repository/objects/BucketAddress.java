@@ -48,6 +48,7 @@ record BucketAddress(
           "conditional-writes",
           "sse",
           "sse-kms-key-id",
+          "sse-bucket-key",
           "as-of");
   private static final Set<String> MINIO_OPTIONS =
       Set.of(
@@ -58,6 +59,7 @@ record BucketAddress(
           "conditional-writes",
           "sse",
           "sse-kms-key-id",
+          "sse-bucket-key",
           "as-of");
 
   /** The end of the names of S3's directory buckets (S3 Express One Zone). */

@@ -1,7 +1,5 @@
 package io.lodestone.repository.objects;
 
-import java.util.function.Supplier;
-import java.util.function.Function;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.RedactedAddresses;
 import io.lodestone.settings.FilePaths;
@@ -9,6 +7,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -107,33 +107,43 @@ public final class ObjectStores {
 
   /** Takes these credentials, or else those in the environment. */
   public static ObjectStore open(String text, Optional<ObjectStoreCredentials> credentials) {
-return connect(text, credentials, Supplier::get);
-}
+    return connect(text, credentials, Supplier::get);
+  }
 
-/** The same for a continuous backup: a small request without an answer is soon repeated on a new connection. */
-public static ObjectStore openReconnecting(String text, Optional<ObjectStoreCredentials> credentials) {
-return connect(text, credentials, ReconnectingStore::new);
-}
+  /**
+   * The same for a continuous backup: a small request without an answer is soon repeated on a new
+   * connection.
+   */
+  public static ObjectStore openReconnecting(
+      String text, Optional<ObjectStoreCredentials> credentials) {
+    return connect(text, credentials, ReconnectingStore::new);
+  }
 
-private static ObjectStore connect(String text, Optional<ObjectStoreCredentials> credentials, Function<Supplier<ObjectStore>, ObjectStore> client) {
+  private static ObjectStore connect(
+      String text,
+      Optional<ObjectStoreCredentials> credentials,
+      Function<Supplier<ObjectStore>, ObjectStore> client) {
     String address = text.strip();
     check(address);
     if (address.startsWith(S3)) {
       BucketAddress bucket = BucketAddress.ofS3(address);
       return bucket.asOf().isPresent()
           ? past(bucket, credentials)
-          : completed(bucket, client.apply(() -> new S3ObjectStore(bucket, credentials, PAGE_KEYS)));
+          : completed(
+              bucket, client.apply(() -> new S3ObjectStore(bucket, credentials, PAGE_KEYS)));
     }
     if (address.startsWith(MINIO)) {
       BucketAddress bucket = BucketAddress.ofMinio(address);
       return bucket.asOf().isPresent()
           ? past(bucket, credentials.or(() -> Optional.of(MinioObjectStore.keysOfEnvironment())))
-          : completed(bucket, client.apply(() -> new MinioObjectStore(bucket, credentials, PAGE_KEYS)));
+          : completed(
+              bucket, client.apply(() -> new MinioObjectStore(bucket, credentials, PAGE_KEYS)));
     }
     if (address.startsWith(AZURE)) {
       AzureAddress container = AzureAddress.parse(address);
       AzureAccount account = AzureAccount.of(container, credentials, System.getenv());
-      return new ResumingStore(client.apply(() -> new AzureObjectStore(container, account, PAGE_KEYS)));
+      return new ResumingStore(
+          client.apply(() -> new AzureObjectStore(container, account, PAGE_KEYS)));
     }
     return new FileObjectStore(localPath(address));
   }

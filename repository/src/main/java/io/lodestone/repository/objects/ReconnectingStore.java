@@ -1,37 +1,40 @@
 package io.lodestone.repository.objects;
 
 import com.google.common.base.Throwables;
-import org.slf4j.Logger;
-import java.util.Objects;
-import java.util.OptionalLong;
-import java.io.InputStream;
-import java.util.concurrent.Executors;
-import java.time.Duration;
-import java.util.Optional;
-import org.jspecify.annotations.NullMarked;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ConcurrentHashMap;
-import java.io.InterruptedIOException;
-import java.io.IOException;
-import java.util.List;
-import java.util.function.Supplier;
-import org.slf4j.LoggerFactory;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.ExecutionException;
 import com.google.protobuf.ByteString;
-import java.util.concurrent.CompletableFuture;
-import java.util.Set;
 import io.lodestone.concurrent.Threads;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeoutException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.time.Duration;
 import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
- * Sends a small request again, through a new client, if it has no answer after a few seconds. After the
- * failover of a firewall, every pooled connection is dead, and each would take a minute to time out.
+ * Sends a small request again, through a new client, if it has no answer after a few seconds. After
+ * the failover of a firewall, every pooled connection is dead, and each would take a minute to time
+ * out.
  *
- * <p>The earlier attempt keeps running and the first answer counts, so a slow store causes no failure.
- * An attempt may thus arrive late. That is harmless for reads, and fencing covers it for creates. Deletes, and
- * overwrites other than the advisory heartbeat, are sent only once. Thread-safe.
+ * <p>The earlier attempt keeps running and the first answer counts, so a slow store causes no
+ * failure. An attempt may thus arrive late. That is harmless for reads, and fencing covers it for
+ * creates. Deletes, and overwrites other than the advisory heartbeat, are sent only once.
+ * Thread-safe.
  */
 @NullMarked
 final class ReconnectingStore implements ObjectStore {
@@ -53,7 +56,8 @@ final class ReconnectingStore implements ObjectStore {
   private static final int MOST_REPLACED = 16;
 
   private final Supplier<ObjectStore> clients;
-  private final ExecutorService threads = Executors.newCachedThreadPool(Threads.daemons("repository-request"));
+  private final ExecutorService threads =
+      Executors.newCachedThreadPool(Threads.daemons("repository-request"));
   private final Set<ObjectStore> replaced = ConcurrentHashMap.newKeySet();
   private volatile ObjectStore current;
 
@@ -69,35 +73,61 @@ final class ReconnectingStore implements ObjectStore {
     this.current = clients.get();
   }
 
-  @Override public String location() {return current.location();}
+  @Override
+  public String location() {
+    return current.location();
+  }
 
-  @Override public boolean create(String name, ByteString bytes) throws IOException {
+  @Override
+  public boolean create(String name, ByteString bytes) throws IOException {
     Request<Boolean> request = client -> client.create(name, bytes);
-    return bytes.size() > SMALL_BYTES ? sendOnce(current, request) : send(name, bytes.size(), request);
+    return bytes.size() > SMALL_BYTES
+        ? sendOnce(current, request)
+        : send(name, bytes.size(), request);
   }
 
-  @Override public void overwrite(String name, ByteString bytes) throws IOException {
-    Request<Boolean> request = client -> {client.overwrite(name, bytes); return true;};
-    boolean unused = name.endsWith("/writer.json") ? send(name, 0, request) : sendOnce(current, request);
+  @Override
+  public void overwrite(String name, ByteString bytes) throws IOException {
+    Request<Boolean> request =
+        client -> {
+          client.overwrite(name, bytes);
+          return true;
+        };
+    boolean unused =
+        name.endsWith("/writer.json") ? send(name, 0, request) : sendOnce(current, request);
   }
 
-  @Override public InputStream read(String name, long offset, long length) throws IOException {
+  @Override
+  public InputStream read(String name, long offset, long length) throws IOException {
     return send(name, 0, client -> client.read(name, offset, length));
   }
 
-  @Override public OptionalLong size(String name) throws IOException {return send(name, 0, client -> client.size(name));}
-
-  @Override public Iterator<StoredObject> list(String prefix, String startAfter) throws IOException {
-    return send(prefix, 0, client -> {
-      Iterator<StoredObject> listed = client.list(prefix, startAfter);
-      boolean unused = listed.hasNext(); // fetches the first page
-      return listed;
-    });
+  @Override
+  public OptionalLong size(String name) throws IOException {
+    return send(name, 0, client -> client.size(name));
   }
 
-  @Override public void delete(String name) throws IOException {current.delete(name);}
+  @Override
+  public Iterator<StoredObject> list(String prefix, String startAfter) throws IOException {
+    return send(
+        prefix,
+        0,
+        client -> {
+          Iterator<StoredObject> listed = client.list(prefix, startAfter);
+          boolean unused = listed.hasNext(); // fetches the first page
+          return listed;
+        });
+  }
 
-  @Override public Optional<BucketProtection> protection() throws IOException {return current.protection();}
+  @Override
+  public void delete(String name) throws IOException {
+    current.delete(name);
+  }
+
+  @Override
+  public Optional<BucketProtection> protection() throws IOException {
+    return current.protection();
+  }
 
   private <T> T send(String name, int sizeBytes, Request<T> request) throws IOException {
     long patience = Math.max(PATIENCE_NANOS, 2 * latencyNanos) + sizeBytes * NANOS_PER_BYTE;
@@ -128,46 +158,59 @@ final class ReconnectingStore implements ObjectStore {
   }
 
   private <T> void attempt(ObjectStore client, Request<T> request, CompletableFuture<T> answer) {
-    threads.execute(() -> {
-      long begun = System.nanoTime();
-      try {
-        T result = sendOnce(client, request);
-        if (answer.complete(result)) {
-          latencyNanos = System.nanoTime() - begun;
-        } else if (result instanceof InputStream late) {
-          late.close();
-        }
-      } catch (IOException | RuntimeException | Error e) {
-        answer.completeExceptionally(e);
-      }
-    });
+    threads.execute(
+        () -> {
+          long begun = System.nanoTime();
+          try {
+            T result = sendOnce(client, request);
+            if (answer.complete(result)) {
+              latencyNanos = System.nanoTime() - begun;
+            } else if (result instanceof InputStream late) {
+              late.close();
+            }
+          } catch (IOException | RuntimeException | Error e) {
+            answer.completeExceptionally(e);
+          }
+        });
   }
 
   private <T> T sendOnce(ObjectStore client, Request<T> request) throws IOException {
     try {
       return request.sendTo(client);
     } catch (IllegalStateException | RejectedExecutionException e) {
-      if (client.equals(current)) {throw e;}
-      throw new UnreachableStoreException("a connection to " + location() + " stopped answering, and was closed", "check the network", e);
+      if (client.equals(current)) {
+        throw e;
+      }
+      throw new UnreachableStoreException(
+          "a connection to " + location() + " stopped answering, and was closed",
+          "check the network",
+          e);
     }
   }
 
   /** Returns a newer client than {@code silent}, unless too many are open. */
   private synchronized ObjectStore replace(ObjectStore silent, String name) {
     if (silent.equals(current) && replaced.size() < MOST_REPLACED && !threads.isShutdown()) {
-      LOG.atWarn().addKeyValue("repository", location()).addKeyValue("object", name).log("no answer from the repository; trying a new connection");
+      LOG.atWarn()
+          .addKeyValue("repository", location())
+          .addKeyValue("object", name)
+          .log("no answer from the repository; trying a new connection");
       current = clients.get();
       replaced.add(silent);
-      CompletableFuture.delayedExecutor(GRACE.toSeconds(), TimeUnit.SECONDS, threads).execute(() -> closeReplaced(silent));
+      CompletableFuture.delayedExecutor(GRACE.toSeconds(), TimeUnit.SECONDS, threads)
+          .execute(() -> closeReplaced(silent));
     }
     return current;
   }
 
   private void closeReplaced(ObjectStore client) {
-    if (replaced.remove(client)) {client.close();}
+    if (replaced.remove(client)) {
+      client.close();
+    }
   }
 
-  @Override public synchronized void close() {
+  @Override
+  public synchronized void close() {
     threads.shutdownNow();
     replaced.forEach(this::closeReplaced);
     current.close();

@@ -138,6 +138,7 @@ public final class S3ObjectStore implements ObjectStore {
   private static void configure(
       ClientOverrideConfiguration.Builder configuration, Optional<URI> endpoint) {
     configuration.retryStrategy(StandardRetryStrategy.builder().maxAttempts(ATTEMPTS).build());
+    configuration.addExecutionInterceptor(new EagerEntryUpload());
     endpoint
         .filter(named -> named.getHost() == null)
         .ifPresent(named -> configuration.addExecutionInterceptor(ContainerEndpoint.of(named)));
@@ -345,6 +346,8 @@ public final class S3ObjectStore implements ObjectStore {
     return PutObjectRequest.builder()
         .serverSideEncryption(encryption.map(ServerSideEncryption::algorithm).orElse(null))
         .ssekmsKeyId(encryption.flatMap(ServerSideEncryption::kmsKeyId).orElse(null))
+        .bucketKeyEnabled(
+            encryption.filter(ServerSideEncryption::bucketKey).map(any -> true).orElse(null))
         .bucket(address.bucket())
         .key(key(name))
         .contentType(CONTENT_TYPE)

@@ -11,8 +11,9 @@ import java.util.Optional;
  *
  * @param algorithm {@code AES256} (SSE-S3) or {@code aws:kms} (SSE-KMS)
  * @param kmsKeyId empty for the server's default key
+ * @param bucketKey whether S3 may reuse a data key, instead of calling KMS for each object
  */
-record ServerSideEncryption(String algorithm, Optional<String> kmsKeyId) {
+record ServerSideEncryption(String algorithm, Optional<String> kmsKeyId, boolean bucketKey) {
   private static final String KMS = "aws:kms";
 
   /** Reads {@code sse=s3|kms} and {@code sse-kms-key-id=ID}, which implies {@code kms}. */
@@ -30,7 +31,9 @@ record ServerSideEncryption(String algorithm, Optional<String> kmsKeyId) {
           "option sse-kms-key-id of the repository address contains an invalid character",
           "use the key's ID, alias or ARN");
     }
-    return algorithm.map(named -> new ServerSideEncryption(named, key));
+    boolean bucketKey = options.isOn("sse-bucket-key", true);
+    return algorithm.map(
+        named -> new ServerSideEncryption(named, key, bucketKey && named.equals(KMS)));
   }
 
   private static String algorithm(String written) {
@@ -47,6 +50,9 @@ record ServerSideEncryption(String algorithm, Optional<String> kmsKeyId) {
     Map<String, String> headers = new HashMap<>();
     headers.put("x-amz-server-side-encryption", algorithm);
     kmsKeyId.ifPresent(id -> headers.put("x-amz-server-side-encryption-aws-kms-key-id", id));
+    if (bucketKey) {
+      headers.put("x-amz-server-side-encryption-bucket-key-enabled", "true");
+    }
     return headers;
   }
 }

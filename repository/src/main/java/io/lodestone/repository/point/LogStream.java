@@ -1,11 +1,11 @@
 package io.lodestone.repository.point;
 
-import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.chain.ChainLink;
 import io.lodestone.repository.chain.EntryContentStream;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.ObjectPrefetcher;
+import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.repository.chain.SpanName;
 import io.lodestone.repository.format.BaseHeaderFields;
 import io.lodestone.repository.format.EntryHeader;
@@ -38,7 +38,7 @@ public final class LogStream implements RevisionStream {
   private final Optional<Reason> reason;
   private final boolean everyBase;
   private final Optional<ObjectPrefetcher> ahead;
-private final ReadAhead<OpenedObject<EntryHeader>> entries;
+  private final ReadAhead<OpenedObject<EntryHeader>> entries;
   private long next;
   private Optional<ChainLink> previous = Optional.empty();
   private Optional<LogState> state = Optional.empty();
@@ -65,7 +65,7 @@ private final ReadAhead<OpenedObject<EntryHeader>> entries;
       boolean everyBase,
       int objectsAhead) {
     this.log = log;
-this.entries = ReadAhead.entries(log);
+    this.entries = ReadAhead.entries(log);
     this.ahead =
         objectsAhead > 0 ? Optional.of(new ObjectPrefetcher(log, objectsAhead)) : Optional.empty();
     this.from = from;

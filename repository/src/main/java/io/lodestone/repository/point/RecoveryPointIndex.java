@@ -335,9 +335,11 @@ public final class RecoveryPointIndex {
   record Found(long revision, Instant from, Instant to) {}
 
   /** The last revision that was complete at a time between the base and the end of a range. */
-public long revisionWithin(RecoverableRange range, Instant time) throws IOException {return around(range, time).revision();}
+  public long revisionWithin(RecoverableRange range, Instant time) throws IOException {
+    return around(range, time).revision();
+  }
 
-/** The state within a range at a time between its base and its end. */
+  /** The state within a range at a time between its base and its end. */
   Found around(RecoverableRange range, Instant time) throws IOException {
     long seq = firstEntry(range.base().seq(), range.lastSeq(), h -> h.state().at().isAfter(time));
     EntryHeader header = readable(seq, range.lastSeq());

@@ -1,15 +1,12 @@
 package io.lodestone.repository.point;
 
-import io.lodestone.repository.chain.SpanName;
-import java.util.stream.Stream;
-import io.lodestone.repository.chain.ReadAhead;
-import java.util.HashMap;
-import java.util.Map;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.chain.ReadAhead;
+import io.lodestone.repository.chain.SpanName;
 import io.lodestone.repository.format.CorruptionErrors;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.EntryHeader.Kind;
@@ -17,9 +14,12 @@ import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Builds a {@link RecoveryPointIndex}: goes from the end of a backup log backwards, from base to
@@ -32,8 +32,8 @@ final class RecoveryPointScan {
   private final List<Damage> damage = new ArrayList<>();
 
   private long firstSeq;
-private final Map<Long, EntryHeader> fetched = new HashMap<>();
-private boolean hasFetched;
+  private final Map<Long, EntryHeader> fetched = new HashMap<>();
+  private boolean hasFetched;
 
   /** The end of entries whose own base is damaged. They continue the range that is found next. */
   private Optional<EntryHeader> baseless = Optional.empty();
@@ -52,30 +52,37 @@ private boolean hasFetched;
     long seq = lastSeq;
     while (seq >= firstSeq
         && (newestFirst.isEmpty() || !isEnough.test(Iterables.getLast(newestFirst)))) {
-      if (!newestFirst.isEmpty() && !hasFetched && ReadAhead.isRemote(log)) {fetchAroundExpired(seq);}
-seq = passBackwards(seq);
+      if (!newestFirst.isEmpty() && !hasFetched && ReadAhead.isRemote(log)) {
+        fetchAroundExpired(seq);
+      }
+      seq = passBackwards(seq);
     }
     return new RecoveryPointIndex(log, Lists.reverse(newestFirst), lastSeq, damage);
   }
 
   /**
- * Each header names only the next one to read. But the names of expired spans show where the ranges of a thinned
- * history begin and end, so their headers can be fetched together.
- */
-private void fetchAroundExpired(long last) throws IOException {
- hasFetched = true;
- List<Long> seqs = log.knownSpans().stream().filter(SpanName::expired)
-   .flatMap(span -> Stream.of(span.firstSeq() - 1, span.lastSeq(), span.lastSeq() + 1))
-   .filter(seq -> firstSeq <= seq && seq <= last).distinct().toList();
- ReadAhead.all(log, seqs, log::readableHeader).forEach(found -> found.ifPresent(header -> fetched.put(header.seq(), header)));
-}
+   * Each header names only the next one to read. But the names of expired spans show where the
+   * ranges of a thinned history begin and end, so their headers can be fetched together.
+   */
+  private void fetchAroundExpired(long last) throws IOException {
+    hasFetched = true;
+    List<Long> seqs =
+        log.knownSpans().stream()
+            .filter(SpanName::expired)
+            .flatMap(span -> Stream.of(span.firstSeq() - 1, span.lastSeq(), span.lastSeq() + 1))
+            .filter(seq -> firstSeq <= seq && seq <= last)
+            .distinct()
+            .toList();
+    ReadAhead.all(log, seqs, log::readableHeader)
+        .forEach(found -> found.ifPresent(header -> fetched.put(header.seq(), header)));
+  }
 
-private EntryHeader header(long seq) throws IOException {
- EntryHeader known = fetched.get(seq);
- return known != null ? known : log.header(seq);
-}
+  private EntryHeader header(long seq) throws IOException {
+    EntryHeader known = fetched.get(seq);
+    return known != null ? known : log.header(seq);
+  }
 
-/** Passes the range, the expired span or the damage that ends at {@code seq}. */
+  /** Passes the range, the expired span or the damage that ends at {@code seq}. */
   private long passBackwards(long seq) throws IOException {
     EntryHeader end;
     try {

@@ -1,10 +1,10 @@
 package io.lodestone.repository.retention;
 
-import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.chain.ChainLink;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.repository.chain.SpanName;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.OpenedObject;
@@ -25,7 +25,7 @@ public final class IntactEntries {
   public static Optional<Damage> firstDamage(EntryLog log, long from, long to) throws IOException {
     Optional<ChainLink> previous = Optional.empty();
     ReadAhead<OpenedObject<EntryHeader>> entries = ReadAhead.entries(log);
-long seq = from;
+    long seq = from;
     while (seq <= to) {
       try {
         previous = Optional.of(check(log, seq, entries.forward(seq, to), previous));
@@ -41,9 +41,10 @@ long seq = from;
     return Optional.empty();
   }
 
-  private static ChainLink check(EntryLog log, long seq, OpenedObject<EntryHeader> entry, Optional<ChainLink> previous)
+  private static ChainLink check(
+      EntryLog log, long seq, OpenedObject<EntryHeader> entry, Optional<ChainLink> previous)
       throws IOException {
-    
+
     if (entry.header().firstSeq() == seq) {
       previous.ifPresent(link -> EntryLog.checkLink(entry, link));
     }

@@ -1,12 +1,12 @@
 package io.lodestone.repository.retention;
 
-import io.lodestone.repository.chain.ReadAhead;
 import com.google.common.collect.Iterables;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.CompactionLevels;
 import io.lodestone.repository.CompactionReport;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.repository.chain.SpanName;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.EntryHeader.First;
@@ -91,7 +91,7 @@ public final class LogCompactor {
   private void compact(long from, long to, Instant end) throws IOException, InterruptedException {
     Optional<Group> group = Optional.empty();
     ReadAhead<Optional<EntryHeader>> headers = ReadAhead.headers(log);
-long seq = from;
+    long seq = from;
     while (seq <= to) {
       Optional<SpanName> done =
           log.spanOver(seq).filter(span -> span.level() >= levels.windows().size());
@@ -102,7 +102,7 @@ long seq = from;
         continue;
       }
       Optional<EntryHeader> readable = headers.forward(seq, to);
-readable = readable.isPresent() ? readable : log.firstReadable(seq, to);
+      readable = readable.isPresent() ? readable : log.firstReadable(seq, to);
       if (readable.isEmpty()) {
         break;
       }

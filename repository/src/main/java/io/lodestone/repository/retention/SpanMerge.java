@@ -1,7 +1,5 @@
 package io.lodestone.repository.retention;
 
-import io.lodestone.repository.chain.ReadAhead;
-import java.util.Collections;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.EntryBuilder;
 import io.lodestone.repository.EntryBuilder.Content;
@@ -11,6 +9,7 @@ import io.lodestone.repository.chain.EntryContentStream;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.IdempotentCreate;
 import io.lodestone.repository.chain.LineageObjectNames;
+import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.repository.chain.SpanName;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.EntryHeader.First;
@@ -33,6 +32,7 @@ import io.lodestone.revisions.StreamItem.End;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
@@ -263,14 +263,16 @@ public final class SpanMerge {
   }
 
   /** Entries and spans go before the parts that they name. */
-private void deleteAll(List<String> names) throws IOException {
- for (String directory : List.of(log.names().entries(), log.names().spans(), log.names().parts())) {
-  List<String> some = names.stream().filter(name -> name.startsWith(directory)).toList();
-  deleted += Collections.frequency(ReadAhead.all(log, some, name -> delete(log.store(), name)), true);
- }
-}
+  private void deleteAll(List<String> names) throws IOException {
+    for (String directory :
+        List.of(log.names().entries(), log.names().spans(), log.names().parts())) {
+      List<String> some = names.stream().filter(name -> name.startsWith(directory)).toList();
+      deleted +=
+          Collections.frequency(ReadAhead.all(log, some, name -> delete(log.store(), name)), true);
+    }
+  }
 
-private static boolean delete(ObjectStore store, String name) throws IOException {
+  private static boolean delete(ObjectStore store, String name) throws IOException {
     try {
       store.delete(name);
       return true;
@@ -278,7 +280,7 @@ private static boolean delete(ObjectStore store, String name) throws IOException
       throw e;
     } catch (LodestoneException e) {
       LOG.atInfo().addKeyValue("object", name).setCause(e).log("a merged object must stay");
-return false;
+      return false;
     }
   }
 }

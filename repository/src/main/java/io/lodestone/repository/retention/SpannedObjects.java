@@ -1,13 +1,13 @@
 package io.lodestone.repository.retention;
 
-import io.lodestone.repository.format.EntryHeader;
-import io.lodestone.repository.format.BaseHeaderFields;
-import io.lodestone.repository.chain.BaseSet;
 import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Iterators;
+import io.lodestone.repository.chain.BaseSet;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.chain.SpanName;
+import io.lodestone.repository.format.BaseHeaderFields;
+import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.objects.StoredObject;
 import java.io.IOException;
 import java.util.Iterator;
@@ -47,20 +47,36 @@ final class SpannedObjects {
   }
 
   /**
- * The same for entries that expire, which may include bases. A {@link BaseSet} is named after the
- * base before its own, so these run from the last base before the entries up to, but without, the last one among them.
- */
-Iterator<StoredObject> withBases() throws IOException {
-  long lastBase = log.readableHeader(last + 1).flatMap(EntryHeader::base).map(BaseHeaderFields::previousBaseSeq).orElse(0L);
-  if (lastBase < first) {return iterator();}
-  long baseBefore = first == 1 ? first : log.readableHeader(first - 1).map(header -> header.state().baseSeq()).filter(seq -> seq > 0).orElse(first);
-  return Iterators.concat(iterator(), numbered(BaseSet.directory(log.names()), baseBefore, lastBase - 1));
-}
+   * The same for entries that expire, which may include bases. A {@link BaseSet} is named after the
+   * base before its own, so these run from the last base before the entries up to, but without, the
+   * last one among them.
+   */
+  Iterator<StoredObject> withBases() throws IOException {
+    long lastBase =
+        log.readableHeader(last + 1)
+            .flatMap(EntryHeader::base)
+            .map(BaseHeaderFields::previousBaseSeq)
+            .orElse(0L);
+    if (lastBase < first) {
+      return iterator();
+    }
+    long baseBefore =
+        first == 1
+            ? first
+            : log.readableHeader(first - 1)
+                .map(header -> header.state().baseSeq())
+                .filter(seq -> seq > 0)
+                .orElse(first);
+    return Iterators.concat(
+        iterator(), numbered(BaseSet.directory(log.names()), baseBefore, lastBase - 1));
+  }
 
-private Iterator<StoredObject> numbered(String directory) throws IOException {return numbered(directory, first, last);}
+  private Iterator<StoredObject> numbered(String directory) throws IOException {
+    return numbered(directory, first, last);
+  }
 
-/** The objects below a directory whose names begin with a number in [from, to]. */
-private Iterator<StoredObject> numbered(String directory, long from, long to) throws IOException {
+  /** The objects below a directory whose names begin with a number in [from, to]. */
+  private Iterator<StoredObject> numbered(String directory, long from, long to) throws IOException {
     String end = LineageObjectNames.upperBound(directory, to);
     Iterator<StoredObject> listed =
         log.store().list(directory, LineageObjectNames.upperBound(directory, from - 1));

@@ -1,14 +1,13 @@
 package io.lodestone.repository.verify;
 
-import io.lodestone.repository.chain.ReadAhead;
-import java.util.HashSet;
-import io.lodestone.repository.chain.BaseSet;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.chain.BaseSet;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.LineageObjectNames;
+import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.OpenedObject;
 import io.lodestone.repository.format.PartHeader;
@@ -20,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +47,11 @@ public final class PresenceCheck {
 
   /** The most suspects that one round looks at. */
   private static final int MOST_CONFIRMED = 20;
+
+  /** How much is read at a time. An audit shares its heap and its connections with the log. */
+  private static final long BATCH_BYTES = 2 << 20;
+
+  private static final int MOST_IN_BATCH = 16;
 
   /** An entry or a span as a listing shows it. */
   private record Listed(String name, long firstSeq, long lastSeq, long sizeBytes) {
@@ -182,32 +187,43 @@ public final class PresenceCheck {
             .filter(listed -> listed.lastSeq() > forgottenUpTo || listed.isSpan())
             .limit(reads)
             .toList();
-List<Optional<Learned>> learned = ReadAhead.all(log, unknown, listed -> read(log, listed));
-for (int i = 0; i < unknown.size(); i++) {
- if (learned.get(i).isEmpty()) {
-   suspects.add(unknown.get(i).firstSeq());
- } else {
-   Learned entry = learned.get(i).get();
-   knownByFirstSeq.subMap(entry.firstSeq(), true, entry.lastSeq(), true).clear();
-   knownByFirstSeq.put(entry.firstSeq(), entry.known());
- }
-}
-forgetOldest(log);
-}
+    long largest =
+        unknown.stream()
+            .mapToLong(Listed::sizeBytes)
+            .reduce(BATCH_BYTES / MOST_IN_BATCH, Math::max);
+    List<Optional<Learned>> learned = new ArrayList<>();
+    for (List<Listed> batch : Lists.partition(unknown, (int) Math.max(1, BATCH_BYTES / largest))) {
+      learned.addAll(ReadAhead.all(log, batch, listed -> read(log, listed)));
+    }
+    for (int i = 0; i < unknown.size(); i++) {
+      if (learned.get(i).isEmpty()) {
+        suspects.add(unknown.get(i).firstSeq());
+      } else {
+        Learned entry = learned.get(i).get();
+        knownByFirstSeq.subMap(entry.firstSeq(), true, entry.lastSeq(), true).clear();
+        knownByFirstSeq.put(entry.firstSeq(), entry.known());
+      }
+    }
+    forgetOldest(log);
+  }
 
-private record Learned(long firstSeq, long lastSeq, Known known) {}
+  private record Learned(long firstSeq, long lastSeq, Known known) {}
 
-/** Empty if the entry is damaged. */
-private static Optional<Learned> read(EntryLog log, Listed listed) throws IOException {
- try {
-  OpenedObject<EntryHeader> entry = log.read(listed.firstSeq());
-  EntryHeader header = entry.header();
-  return Optional.of(new Learned(header.firstSeq(), header.seq(), new Known(entry.name(), entry.sizeBytes(), parts(log, header))));
- } catch (LodestoneException e) {
-  Damage unused = Damage.orRethrow(e);
-  return Optional.empty();
- }
-}
+  /** Empty if the entry is damaged. */
+  private static Optional<Learned> read(EntryLog log, Listed listed) throws IOException {
+    try {
+      OpenedObject<EntryHeader> entry = log.read(listed.firstSeq());
+      EntryHeader header = entry.header();
+      return Optional.of(
+          new Learned(
+              header.firstSeq(),
+              header.seq(),
+              new Known(entry.name(), entry.sizeBytes(), parts(log, header))));
+    } catch (LodestoneException e) {
+      Damage unused = Damage.orRethrow(e);
+      return Optional.empty();
+    }
+  }
 
   private void forgetOldest(EntryLog log) {
     Iterator<Map.Entry<Long, Known>> oldest = knownByFirstSeq.entrySet().iterator();
@@ -234,12 +250,16 @@ private static Optional<Learned> read(EntryLog log, Listed listed) throws IOExce
     Map<String, Long> wanting = new HashMap<>();
     partsBySeq.values().forEach(wanting::putAll);
     Set<BaseSet> baseSets = new HashSet<>();
-List<String> numbered = new ArrayList<>();
-for (String name : wanting.keySet()) {BaseSet.of(name).ifPresentOrElse(baseSets::add, () -> numbered.add(name));}
-for (BaseSet set : baseSets) {
- log.store().list(log.names().parts() + set.id() + "/", "").forEachRemaining(part -> wanting.remove(part.name(), part.sizeBytes()));
-}
-if (!numbered.isEmpty()) {
+    List<String> numbered = new ArrayList<>();
+    for (String name : wanting.keySet()) {
+      BaseSet.of(name).ifPresentOrElse(baseSets::add, () -> numbered.add(name));
+    }
+    for (BaseSet set : baseSets) {
+      log.store()
+          .list(log.names().parts() + set.id() + "/", "")
+          .forEachRemaining(part -> wanting.remove(part.name(), part.sizeBytes()));
+    }
+    if (!numbered.isEmpty()) {
       String directory = log.names().parts();
       String last = Collections.max(numbered);
       Iterator<StoredObject> listed =

@@ -1,6 +1,5 @@
 package io.lodestone.repository.verify;
 
-import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.SourceHash;
@@ -11,6 +10,7 @@ import io.lodestone.repository.chain.ChainLink;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.LineageObjectNames;
+import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.repository.chain.SpanName;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.EntryHeader;
@@ -56,8 +56,8 @@ public final class RepositoryVerifier {
   private long strangers;
 
   private EntryLog log;
-private ReadAhead<OpenedObject<EntryHeader>> ahead;
-private long end;
+  private ReadAhead<OpenedObject<EntryHeader>> ahead;
+  private long end;
   private LineageObjectNames names;
   private Optional<ChainLink> previous = Optional.empty();
   private Optional<StreamOrder> order = Optional.empty();
@@ -93,7 +93,7 @@ private long end;
     order = Optional.empty();
     before = Optional.empty();
     ahead = ReadAhead.entries(log);
-end = checkedEnd();
+    end = checkedEnd();
     long expected = 0;
     Iterator<StoredObject> entries = store.list(names.entries(), "");
     while (entries.hasNext()) {

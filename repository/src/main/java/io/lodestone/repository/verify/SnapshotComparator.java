@@ -1,6 +1,5 @@
 package io.lodestone.repository.verify;
 
-import java.time.Instant;
 import io.lodestone.repository.SnapshotComparison;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.format.EntryHeader;
@@ -17,6 +16,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -51,8 +51,8 @@ public final class SnapshotComparator {
     AtomicInteger seen = new AtomicInteger();
     RecoveryPointIndex index =
         RecoveryPointIndex.read(
-                log, range -> seen.incrementAndGet() >= NEWEST_RANGES || range.base().seq() <= done);
-List<RecoverableRange> ranges = index.recoverable();
+            log, range -> seen.incrementAndGet() >= NEWEST_RANGES || range.base().seq() <= done);
+    List<RecoverableRange> ranges = index.recoverable();
     for (int i = ranges.size() - 1; i > 0 && ranges.get(i).base().seq() > done; i--) {
       if (canCompare(ranges.get(i - 1), ranges.get(i).base())) {
         SnapshotComparison result = compare(index, ranges.get(i - 1), ranges.get(i).base());
@@ -76,17 +76,19 @@ List<RecoverableRange> ranges = index.recoverable();
   }
 
   /** Whether the snapshot was taken within the range, and got its later rows from that log. */
-private static boolean isRolledForward(RecoverableRange before, EntryHeader snapshot) {
- Instant captured = snapshot.base().orElseThrow().capturedAt();
- return snapshot.state().at().equals(before.end().at()) && captured.isBefore(before.end().at()) && captured.isAfter(before.base().state().at());
-}
+  private static boolean isRolledForward(RecoverableRange before, EntryHeader snapshot) {
+    Instant captured = snapshot.base().orElseThrow().capturedAt();
+    return snapshot.state().at().equals(before.end().at())
+        && captured.isBefore(before.end().at())
+        && captured.isAfter(before.base().state().at());
+  }
 
-private static long compactRevision(RecoverableRange before, EntryHeader snapshot) {
+  private static long compactRevision(RecoverableRange before, EntryHeader snapshot) {
     return Math.max(before.base().state().compactScheduled(), snapshot.state().compactScheduled());
   }
 
-  private SnapshotComparison compare(RecoveryPointIndex index, RecoverableRange before, EntryHeader snapshot)
-      throws IOException {
+  private SnapshotComparison compare(
+      RecoveryPointIndex index, RecoverableRange before, EntryHeader snapshot) throws IOException {
     long revision = before.end().revision();
     try (ScratchDirectory scratch = ScratchDirectory.create(spoolDirectory, "comparison");
         SpillingMap liveRows = new SpillingMap(scratch.path(), MEMORY_BYTES);
@@ -98,11 +100,17 @@ private static long compactRevision(RecoverableRange before, EntryHeader snapsho
           new HistoryComparison(compactRevision(before, snapshot), liveRows)
               .findDifference(() -> nextRow(logged, revision), () -> nextRow(witnessed, revision));
       if (difference.isEmpty() && isRolledForward(before, snapshot)) {
- // The rows that were copied from the log prove nothing about it.
- Instant captured = snapshot.base().orElseThrow().capturedAt();
- return new SnapshotComparison(snapshot.seq(), before.firstRevision(), index.revisionWithin(before, captured), captured, clock.instant(), difference);
-}
-return new SnapshotComparison(
+        // The rows that were copied from the log prove nothing about it.
+        Instant captured = snapshot.base().orElseThrow().capturedAt();
+        return new SnapshotComparison(
+            snapshot.seq(),
+            before.firstRevision(),
+            index.revisionWithin(before, captured),
+            captured,
+            clock.instant(),
+            difference);
+      }
+      return new SnapshotComparison(
           snapshot.seq(),
           before.firstRevision(),
           revision,

@@ -1,6 +1,5 @@
 package io.lodestone.repository.verify;
 
-import java.util.TreeMap;
 import com.google.common.collect.RangeSet;
 import io.lodestone.api.Remedy;
 import io.lodestone.repository.BackupVerdict;
@@ -31,12 +30,11 @@ import io.lodestone.repository.remedy.RepositoryRemedy;
 import java.io.IOException;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
@@ -128,11 +126,13 @@ public final class VerdictReader {
     return newest.map(range -> new Point(range.end().revision(), range.end().at()));
   }
 
-private Damage newestOf(List<Damage> damage) throws IOException {
-TreeMap<Long, Damage> bySeq = new TreeMap<>();
-for (Damage one : damage) {bySeq.putIfAbsent(log.seqNeeding(one.object()).orElse(0), one);}
-return bySeq.lastEntry().getValue();
-}
+  private Damage newestOf(List<Damage> damage) throws IOException {
+    TreeMap<Long, Damage> bySeq = new TreeMap<>();
+    for (Damage one : damage) {
+      bySeq.putIfAbsent(log.seqNeeding(one.object()).orElse(0), one);
+    }
+    return bySeq.lastEntry().getValue();
+  }
 
   private void judgeDrill(Drill drill) {
     drill

@@ -1,29 +1,36 @@
 package io.lodestone.repository.write;
 
-import java.io.InterruptedIOException;
 import com.google.protobuf.ByteString;
-import java.util.concurrent.atomic.AtomicLong;
 import io.lodestone.repository.objects.ForwardingStore;
-import org.jspecify.annotations.NullMarked;
-import java.io.IOException;
-import java.util.concurrent.CountDownLatch;
 import io.lodestone.repository.objects.ObjectStore;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-/** Limits the average rate at which objects are created: each waits for its own size. Thread-safe. */
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Limits the average rate at which objects are created: each waits for its own size. Thread-safe.
+ */
 @NullMarked
 public final class PacedStore extends ForwardingStore {
   private final double bytesPerSecond;
   private final AtomicLong dueNanos = new AtomicLong(System.nanoTime());
   private final CountDownLatch lifted = new CountDownLatch(1);
 
-  /** @param bytesPerSecond infinite for no limit */
+  /**
+   * @param bytesPerSecond infinite for no limit
+   */
   public PacedStore(ObjectStore store, double bytesPerSecond) {
     super(store);
     this.bytesPerSecond = bytesPerSecond;
   }
 
   /** Ends the limit, also for the objects that wait. */
-  public void lift() {lifted.countDown();}
+  public void lift() {
+    lifted.countDown();
+  }
 
   @Override
   public boolean create(String name, ByteString bytes) throws IOException {

@@ -1,6 +1,5 @@
 package io.lodestone.repository.write;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import com.google.common.base.Suppliers;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.chain.IdempotentCreate;
@@ -15,6 +14,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
@@ -28,7 +28,7 @@ public final class PartUploader implements AutoCloseable {
   private final ExecutorService executor;
   private final Object sealingLock = new Object();
   private final Deque<Future<Stored>> underWay = new ArrayDeque<>();
-private volatile StoreRetry retry = StoreRetry.NEVER;
+  private volatile StoreRetry retry = StoreRetry.NEVER;
 
   /**
    * @param uploads the most uploads that are in progress at a time; a small heap lowers it
@@ -41,11 +41,11 @@ private volatile StoreRetry retry = StoreRetry.NEVER;
   }
 
   /** Repeats failed uploads as {@code policy} says, until this uploader is closed. */
-public void retryWith(StoreRetry policy) {
- retry = (failure, attempt) -> !executor.isShutdown() && policy.awaitRetry(failure, attempt);
-}
+  public void retryWith(StoreRetry policy) {
+    retry = (failure, attempt) -> !executor.isShutdown() && policy.awaitRetry(failure, attempt);
+  }
 
-/** The size and the hash of an object that is durable. */
+  /** The size and the hash of an object that is durable. */
   public record Stored(long bytes, Sha256 hash) {}
 
   /**
@@ -80,8 +80,8 @@ public void retryWith(StoreRetry policy) {
 
   private Stored create(String name, SealedObject part) throws IOException {
     AtomicBoolean created = new AtomicBoolean();
-retry.run(() -> created.set(IdempotentCreate.create(store, name, part.bytes())));
-if (!created.get()) {
+    retry.run(() -> created.set(IdempotentCreate.create(store, name, part.bytes())));
+    if (!created.get()) {
       throw new IOException("object " + name + " already exists with different contents");
     }
     return new Stored(part.bytes().size(), part.hash());

@@ -1,10 +1,11 @@
 package io.lodestone.repository.write;
 
-import java.io.UncheckedIOException;
-import org.jspecify.annotations.NullMarked;
-import java.io.IOException;
 import io.lodestone.repository.objects.RefusedStoreException;
 import io.lodestone.repository.objects.UnreachableStoreException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import org.jspecify.annotations.NullMarked;
+
 /** Decides whether a writer repeats a request that its object store has failed. Thread-safe. */
 @NullMarked
 public interface StoreRetry {
@@ -28,8 +29,13 @@ public interface StoreRetry {
       try {
         request.send();
         return;
-      } catch (IOException | UncheckedIOException | UnreachableStoreException | RefusedStoreException e) {
-        if (!retries(e, attempt)) {throw e;}
+      } catch (IOException
+          | UncheckedIOException
+          | UnreachableStoreException
+          | RefusedStoreException e) {
+        if (!retries(e, attempt)) {
+          throw e;
+        }
       }
     }
   }
