@@ -60,15 +60,20 @@ public interface AgentListener {
   /** Reports that a base is durable. */
   default void base(long revision) {}
 
-/** Reports that an upload to the log begins; {@link #durable} follows when it has ended. */
-default void storing() {}
+  /** Reports that an upload to the log begins; {@link #durable} follows when it has ended. */
+  default void storing() {}
 
-/** Reports, from any thread, that a write has failed and will be repeated. Changes are spooled meanwhile. */
-default void storeFailed(String reason) {}
+  /**
+   * Reports, from any thread, that a write has failed and will be repeated. Changes are spooled
+   * meanwhile.
+   */
+  default void storeFailed(String reason) {}
 
-/** Reports, from any thread, that a snapshot has failed and will be repeated. The log continues. */
-default void baseFailed(String reason) {}
+  /**
+   * Reports, from any thread, that a snapshot has failed and will be repeated. The log continues.
+   */
+  default void baseFailed(String reason) {}
 
-/** Reports that the log cannot continue before a base has been read and stored. */
-default void awaitingBase() {}
+  /** Reports that the log cannot continue before a base has been read and stored. */
+  default void awaitingBase() {}
 }

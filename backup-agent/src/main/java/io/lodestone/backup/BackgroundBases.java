@@ -1,35 +1,37 @@
 package io.lodestone.backup;
 
-import java.util.concurrent.Future;
-import io.lodestone.concurrent.Interrupts;
-import org.slf4j.Logger;
-import io.lodestone.api.FailureText;
-import java.util.concurrent.Executors;
-import java.time.Duration;
-import java.util.Optional;
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import org.jspecify.annotations.NullMarked;
-import io.lodestone.revisions.StreamItem.Reason;
-import java.util.ArrayList;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.FutureTask;
-import io.lodestone.revisions.RevisionStream;
-import java.io.IOException;
-import java.util.function.Supplier;
-import java.util.List;
-import org.slf4j.LoggerFactory;
-import java.util.concurrent.TimeUnit;
 import com.google.common.util.concurrent.Futures;
-import io.lodestone.repository.BaseDraft;
-import io.lodestone.concurrent.Threads;
-import java.util.function.BiConsumer;
-import io.lodestone.revisions.RevisionSource;
-import io.lodestone.repository.RepositoryWriter;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.api.FailureText;
 import io.lodestone.backup.BaseQueue.Job;
+import io.lodestone.concurrent.Interrupts;
+import io.lodestone.concurrent.Threads;
+import io.lodestone.repository.BaseDraft;
+import io.lodestone.repository.RepositoryWriter;
+import io.lodestone.revisions.RevisionSource;
+import io.lodestone.revisions.RevisionStream;
+import io.lodestone.revisions.StreamItem.Reason;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
- * Makes the bases of a {@link BaseQueue} on a thread of its own, while the log continues. The agent's
- * thread only begins and publishes each {@link BaseDraft}, between two revisions. A failure is
- * reported, and never reaches the log. Confined to the agent's thread, except for {@link #refuse}.
+ * Makes the bases of a {@link BaseQueue} on a thread of its own, while the log continues. The
+ * agent's thread only begins and publishes each {@link BaseDraft}, between two revisions. A failure
+ * is reported, and never reaches the log. Confined to the agent's thread, except for {@link
+ * #refuse}.
  */
 @NullMarked
 final class BackgroundBases implements AutoCloseable {
@@ -43,21 +45,33 @@ final class BackgroundBases implements AutoCloseable {
   private final BiConsumer<Job, Exception> onFailure;
 
   /** One thread, so that each draft is closed before the next is filled. */
-  private final ExecutorService thread = Executors.newSingleThreadExecutor(Threads.daemons("agent-base"));
+  private final ExecutorService thread =
+      Executors.newSingleThreadExecutor(Threads.daemons("agent-base"));
 
   private volatile Optional<Running> running = Optional.empty();
 
   /** Requests that the next commit of a base answers. */
   private final List<Job> committing = new ArrayList<>();
 
-  /** @param filled whether the draft is ready; false once its job has ended without a base */
-  private record Running(Job job, BaseDraft draft, Future<Boolean> filled) {}
+  /**
+   * @param filled whether the draft is ready; false once its job has ended without a base
+   */
+  private record Running(Job job, BaseDraft draft, Future<Boolean> filled) {
+    boolean isReady() {
+      return Boolean.TRUE.equals(Futures.getUnchecked(filled));
+    }
+  }
 
   /**
    * @param snapshots empty while snapshots have to come through the stream
    * @param onFailure called on the thread of the bases
    */
-  BackgroundBases(RepositoryWriter writer, BaseQueue queue, Supplier<Optional<RevisionSource>> snapshots, double bytesPerSecond, BiConsumer<Job, Exception> onFailure) {
+  BackgroundBases(
+      RepositoryWriter writer,
+      BaseQueue queue,
+      Supplier<Optional<RevisionSource>> snapshots,
+      double bytesPerSecond,
+      BiConsumer<Job, Exception> onFailure) {
     this.writer = writer;
     this.queue = queue;
     this.snapshots = snapshots;
@@ -67,26 +81,34 @@ final class BackgroundBases implements AutoCloseable {
 
   /** Whether {@link #step} has something to do. */
   boolean hasWork() {
-    return running.map(one -> one.filled().isDone() && (!Futures.getUnchecked(one.filled()) || writer.canPublish(one.draft())))
-        .orElseGet(() -> queue.isSynthesisDue() || (queue.isSnapshotDue() && snapshots.get().isPresent()));
+    return running
+        .map(one -> one.filled().isDone() && (!one.isReady() || writer.canPublish(one.draft())))
+        .orElseGet(
+            () -> queue.isSynthesisDue() || (queue.isSnapshotDue() && snapshots.get().isPresent()));
   }
 
-  /** Begins or publishes a base, directly after a commit. Returns whether one waits for the next commit. */
+  /**
+   * Begins or publishes a base, directly after a commit. Returns whether one waits for the next
+   * commit.
+   */
   boolean step() throws InterruptedException {
     if (running.isEmpty()) {
       Optional<RevisionSource> source = snapshots.get();
-      (queue.isSnapshotDue() && source.isPresent() ? queue.takeSnapshot() : queue.takeSynthesis()).ifPresent(job -> begin(job, source));
+      (queue.isSnapshotDue() && source.isPresent() ? queue.takeSnapshot() : queue.takeSynthesis())
+          .ifPresent(job -> begin(job, source));
       return false;
     }
     Running done = running.get();
-    boolean published = Futures.getUnchecked(done.filled()) && publish(done);
+    boolean published = done.isReady() && publish(done);
     running = Optional.empty();
     thread.execute(() -> closeDraft(done.draft()));
     return published;
   }
 
   private void begin(Job job, Optional<RevisionSource> source) {
-    LOG.atInfo().addKeyValue("reason", job.reason()).addKeyValue("lineage", writer.lineage())
+    LOG.atInfo()
+        .addKeyValue("reason", job.reason())
+        .addKeyValue("lineage", writer.lineage())
         .log(job.synthesisDirectory().isPresent() ? "synthesizing a base" : "capturing a base");
     BaseDraft draft = writer.beginDraft(bytesPerSecond);
     // The thread must see this state, or it takes the job for cancelled.
@@ -95,7 +117,8 @@ final class BackgroundBases implements AutoCloseable {
     thread.execute(filled);
   }
 
-  private boolean fill(Job job, BaseDraft draft, Optional<RevisionSource> source) throws InterruptedException {
+  private boolean fill(Job job, BaseDraft draft, Optional<RevisionSource> source)
+      throws InterruptedException {
     try {
       if (job.synthesisDirectory().isEmpty()) {
         try (RevisionStream snapshot = source.orElseThrow().openAtBase(job.reason())) {
@@ -109,7 +132,9 @@ final class BackgroundBases implements AutoCloseable {
     } catch (IOException | RuntimeException e) {
       // If the parts have filled the repository, the log is waiting for their space.
       closeDraft(draft);
-      if (running.filter(one -> one.job().equals(job)).isPresent()) {failed(job, e);}
+      if (running.filter(one -> one.job().equals(job)).isPresent()) {
+        failed(job, e);
+      }
       return false;
     }
   }
@@ -127,7 +152,10 @@ final class BackgroundBases implements AutoCloseable {
   }
 
   private void failed(Job job, Exception failure) {
-    LOG.atWarn().addKeyValue("lineage", writer.lineage()).addKeyValue("reason", FailureText.reason(failure)).log("a base has failed; the log continues");
+    LOG.atWarn()
+        .addKeyValue("lineage", writer.lineage())
+        .addKeyValue("reason", FailureText.reason(failure))
+        .log("a base has failed; the log continues");
     try {
       onFailure.accept(job, failure);
     } finally {
@@ -135,22 +163,29 @@ final class BackgroundBases implements AutoCloseable {
     }
   }
 
-  /** Lets the base with which the next stream begins answer the requests so far. Returns their reason. */
-@CanIgnoreReturnValue Reason yieldToStream() {
+  /**
+   * Lets the base with which the next stream begins answer the requests so far. Returns their
+   * reason.
+   */
+  @CanIgnoreReturnValue
+  Reason yieldToStream() {
     cancel();
     Optional<Job> job = queue.takeSnapshot();
-job.ifPresent(committing::add);
-return job.map(Job::reason).orElse(Reason.REQUESTED);
+    job.ifPresent(committing::add);
+    return job.map(Job::reason).orElse(Reason.REQUESTED);
   }
 
   /** Gives the running base up, and queues it again. */
   void cancel() {
     Optional<Running> cancelled = running;
     running = Optional.empty();
-    cancelled.ifPresent(one -> {
-      if (one.filled().cancel(true) || Futures.getUnchecked(one.filled())) {queue.putBack(one.job());}
-      thread.execute(() -> closeDraft(one.draft()));
-    });
+    cancelled.ifPresent(
+        one -> {
+          if (one.filled().cancel(true) || one.isReady()) {
+            queue.putBack(one.job());
+          }
+          thread.execute(() -> closeDraft(one.draft()));
+        });
   }
 
   /** Called when a base has become durable. */

@@ -7,6 +7,7 @@ import io.lodestone.backup.files.FileKeeper;
 import io.lodestone.backup.files.FileSelection;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.ClusterSnapshotSource;
+import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdClusterSource;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.FollowOptions;
@@ -29,6 +30,7 @@ import io.lodestone.revisions.RevisionSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
@@ -74,10 +76,11 @@ public final class Backup {
   private Clock clock = Clock.systemUTC();
   private Optional<String> name = Optional.empty();
   private boolean sameCluster;
+  private Optional<List<Endpoint>> configured = Optional.empty();
   private boolean retries = true;
   private boolean servesRequests;
-private boolean spoolsDuringOutages;
-private double baseBytesPerSecond = Double.POSITIVE_INFINITY;
+  private boolean spoolsDuringOutages;
+  private double baseBytesPerSecond = Double.POSITIVE_INFINITY;
   private boolean comparesSnapshots = true;
   private FileSelection files = FileSelection.NONE;
 
@@ -221,6 +224,13 @@ private double baseBytesPerSecond = Double.POSITIVE_INFINITY;
     return this;
   }
 
+  /** Records the cluster under these endpoints, if the connection has followed it to others. */
+  @CanIgnoreReturnValue
+  public Backup configuredAt(List<Endpoint> endpoints) {
+    configured = Optional.of(List.copyOf(endpoints));
+    return this;
+  }
+
   /**
    * Confirms that the backup with this cluster's id is its own, although its history and its name
    * or endpoints have changed. Such a cluster is otherwise refused.
@@ -253,19 +263,27 @@ private double baseBytesPerSecond = Double.POSITIVE_INFINITY;
   }
 
   /**
- * Once the backup writes, it waits out every failure of the store, also a refusal or a full disk, and spools
- * the changes meanwhile. This overrides {@link #withoutRetries}. By default it waits only for a store that is unreachable.
- */
-@CanIgnoreReturnValue
-public Backup spoolDuringOutages() {spoolsDuringOutages = true; return this;}
+   * Once the backup writes, it waits out every failure of the store, also a refusal or a full disk,
+   * and spools the changes meanwhile. This overrides {@link #withoutRetries}. By default it waits
+   * only for a store that is unreachable.
+   */
+  @CanIgnoreReturnValue
+  public Backup spoolDuringOutages() {
+    spoolsDuringOutages = true;
+    return this;
+  }
 
-/** Limits the average upload rate of the bases that are made while the log continues. */
-@CanIgnoreReturnValue
-public Backup baseUploadRate(double bytesPerSecond) {
- if (!(bytesPerSecond > 0)) {throw new IllegalArgumentException("an upload rate of " + bytesPerSecond);}
- baseBytesPerSecond = bytesPerSecond; return this;}
+  /** Limits the average upload rate of the bases that are made while the log continues. */
+  @CanIgnoreReturnValue
+  public Backup baseUploadRate(double bytesPerSecond) {
+    if (!(bytesPerSecond > 0)) {
+      throw new IllegalArgumentException("an upload rate of " + bytesPerSecond);
+    }
+    baseBytesPerSecond = bytesPerSecond;
+    return this;
+  }
 
-/**
+  /**
    * Does not compare a new snapshot with the base and the log before it. That saves reading all
    * three from the repository, and leaves a cluster that is too large to hash without a proof.
    */
@@ -341,7 +359,8 @@ public Backup baseUploadRate(double bytesPerSecond) {
 
   /**
    * Requests a new base from a continuous backup that has begun to write. The future completes when
-   * the base is durable, and fails if the base does or the run ends first. The log continues meanwhile, except for a prefix and for kine.
+   * the base is durable, and fails if the base does or the run ends first. The log continues
+   * meanwhile, except for a prefix and for kine.
    */
   public CompletableFuture<Boolean> requestBase() {
     return begun().requestBase();
@@ -349,7 +368,7 @@ public Backup baseUploadRate(double bytesPerSecond) {
 
   /**
    * Like {@link #requestBase}, but makes the base from the repository alone. The result is false if
-   * there was nothing new to include. 
+   * there was nothing new to include.
    *
    * @param spoolDirectory holds rows that do not fit into memory
    */
@@ -387,7 +406,8 @@ public Backup baseUploadRate(double bytesPerSecond) {
     ContentCipher cipher =
         keyset.isPresent() ? Keysets.open(keyset.get(), System::getenv) : ContentCipher.NONE;
     try (EtcdConnection cluster = EtcdConnection.open(addresses.cluster());
-        ObjectStore store = ObjectStores.openReconnecting(addresses.repository(), Optional.empty())) {
+        ObjectStore store =
+            ObjectStores.openReconnecting(addresses.repository(), Optional.empty())) {
       return runKeepingFiles(cluster, Repository.openOrCreate(store, cipher));
     }
   }
@@ -423,10 +443,14 @@ public Backup baseUploadRate(double bytesPerSecond) {
             flush,
             writing,
             listener);
-    wired.identify(name, sameCluster);
-wired.limitBases(baseBytesPerSecond);
-if (spoolsDuringOutages) {wired.spoolDuringOutages();}
-if (prefix.isEmpty() && stopCondition == StopCondition.FOLLOW) {wired.takeSnapshotsFrom(withoutIgnoredLease(snapshots(cluster)));}
+    wired.identify(name, configured.orElse(cluster.endpoints()), sameCluster);
+    wired.limitBases(baseBytesPerSecond);
+    if (spoolsDuringOutages) {
+      wired.spoolDuringOutages();
+    }
+    if (prefix.isEmpty() && stopCondition == StopCondition.FOLLOW) {
+      wired.takeSnapshotsFrom(withoutIgnoredLease(snapshots(cluster)));
+    }
     wired.avoidDivergedMembers(this::filteredSource);
     if (comparesSnapshots && prefix.isEmpty()) {
       wired.compareSnapshotsIn(follow.spoolDirectory());
@@ -443,9 +467,9 @@ if (prefix.isEmpty() && stopCondition == StopCondition.FOLLOW) {wired.takeSnapsh
 
   private RevisionSource filteredSource(EtcdConnection cluster) {
     return withoutIgnoredLease(new DeferredSource(() -> source(cluster)));
-}
+  }
 
-private RevisionSource withoutIgnoredLease(RevisionSource all) {
+  private RevisionSource withoutIgnoredLease(RevisionSource all) {
     return ignoredLease.isPresent() ? new LeaseFilteringSource(all, ignoredLease.get()) : all;
   }
 
@@ -460,15 +484,16 @@ private RevisionSource withoutIgnoredLease(RevisionSource all) {
           ? KineSource.snapshots(cluster, follow, clock)
           : KineSource.following(cluster, follow, clock);
     }
-    EtcdClusterSource changes = new EtcdClusterSource(cluster, SnapshotFileSource::new, follow, clock);
-return switch (stopCondition) {
- case BASE -> snapshots(cluster);
- case CATCH_UP -> changes;
- case FOLLOW -> changes.reportingAuthChangesTo(() -> begun().authChanged());
-};
-}
+    EtcdClusterSource changes =
+        new EtcdClusterSource(cluster, SnapshotFileSource::new, follow, clock);
+    return switch (stopCondition) {
+      case BASE -> snapshots(cluster);
+      case CATCH_UP -> changes;
+      case FOLLOW -> changes.reportingAuthChangesTo(() -> begun().authChanged());
+    };
+  }
 
-private RevisionSource snapshots(EtcdConnection cluster) {
-return new ClusterSnapshotSource(cluster, SnapshotFileSource::new, follow, clock);
+  private RevisionSource snapshots(EtcdConnection cluster) {
+    return new ClusterSnapshotSource(cluster, SnapshotFileSource::new, follow, clock);
   }
 }

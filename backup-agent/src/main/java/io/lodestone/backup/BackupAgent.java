@@ -1,9 +1,9 @@
 package io.lodestone.backup;
 
-import java.util.function.Predicate;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.concurrent.Backoff;
 import io.lodestone.repository.Lineage;
@@ -30,9 +30,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,19 +72,20 @@ public final class BackupAgent {
   private final WriterSettings writing;
   private final AgentListener listener;
   private final CountDownLatch stopped = new CountDownLatch(1);
-private final BaseQueue requested = new BaseQueue();
-private volatile Optional<RevisionSource> snapshots = Optional.empty();
-private volatile double baseBytesPerSecond = Double.POSITIVE_INFINITY;
-private volatile Predicate<Exception> outlasts = failure -> false;
+  private final BaseQueue requested = new BaseQueue();
+  private volatile Optional<RevisionSource> snapshots = Optional.empty();
+  private volatile double baseBytesPerSecond = Double.POSITIVE_INFINITY;
+  private volatile Predicate<Exception> outlasts = failure -> false;
 
-/** Whether the present stream may read every member. Confined to the agent's thread. */
-private boolean readsAllMembers;
+  /** Whether the present stream may read every member. Confined to the agent's thread. */
+  private boolean readsAllMembers;
 
   private volatile Optional<BackupMonitor> monitor = Optional.empty();
   private volatile Optional<SnapshotComparisonScheduler> comparisons = Optional.empty();
   private volatile Optional<Path> comparisonDirectory = Optional.empty();
   private volatile Optional<String> clusterName = Optional.empty();
   private volatile boolean ownerConfirmed;
+  private volatile List<Endpoint> configured;
   private volatile Optional<MemberGuard> guard = Optional.empty();
   private volatile Optional<Function<EtcdConnection, RevisionSource>> sources = Optional.empty();
   private volatile boolean servesRequests;
@@ -138,6 +139,7 @@ private boolean readsAllMembers;
       WriterSettings writing,
       AgentListener listener) {
     this.connection = connection;
+    this.configured = connection.endpoints();
     this.cluster = cluster;
     this.prefix = prefix;
     this.repository = repository;
@@ -156,7 +158,7 @@ private boolean readsAllMembers;
    */
   public BackupReport run(StopCondition stopCondition) throws IOException, InterruptedException {
     outlasts = outlasts.or(UnreachableStoreException.class::isInstance);
-try {
+    try {
       return runWithRetries(stopCondition);
     } finally {
       end();
@@ -249,7 +251,7 @@ try {
   /**
    * Like {@link #requestBase}, but the new base is made from the previous one and the backup log
    * after it. The future completes when the base is durable: with false if there was nothing new to
-   * include, exceptionally if the run ends first. 
+   * include, exceptionally if the run ends first.
    *
    * @param spoolDirectory holds rows that do not fit into memory
    */
@@ -283,17 +285,27 @@ try {
   }
 
   /** Makes the agent take snapshots while the log continues. Call it before a run. */
-void takeSnapshotsFrom(RevisionSource source) {snapshots = Optional.of(source);}
+  void takeSnapshotsFrom(RevisionSource source) {
+    snapshots = Optional.of(source);
+  }
 
-void limitBases(double bytesPerSecond) {baseBytesPerSecond = bytesPerSecond;}
+  void limitBases(double bytesPerSecond) {
+    baseBytesPerSecond = bytesPerSecond;
+  }
 
-/** Makes the agent wait out every failure of the store once it writes. Call it before a run. */
-void spoolDuringOutages() {outlasts = failure -> true;}
+  /** Makes the agent wait out every failure of the store once it writes. Call it before a run. */
+  void spoolDuringOutages() {
+    outlasts = failure -> true;
+  }
 
-/** Queues a snapshot, since only that has the new users and roles. May be called from any thread. */
-void authChanged() {CompletableFuture<Boolean> unused = requested.requestSnapshot(Reason.AUTH_CHANGED);}
+  /**
+   * Queues a snapshot, since only that has the new users and roles. May be called from any thread.
+   */
+  void authChanged() {
+    CompletableFuture<Boolean> unused = requested.requestSnapshot(Reason.AUTH_CHANGED);
+  }
 
-void requestMemberComparison() {
+  void requestMemberComparison() {
     guard.ifPresent(MemberGuard::compareSoon);
   }
 
@@ -303,17 +315,17 @@ void requestMemberComparison() {
   }
 
   /**
-   * Sets the cluster's name, and whether a person has confirmed it as the owner. Call it before a
-   * run.
+   * Sets the cluster's name and endpoints, and whether a person has confirmed it as the owner. Call
+   * it before a run.
    */
-  void identify(Optional<String> name, boolean confirmed) {
+  void identify(Optional<String> name, List<Endpoint> endpoints, boolean confirmed) {
+    configured = endpoints;
     clusterName = name;
     ownerConfirmed = confirmed;
   }
 
   private Ownership ownership() {
-    return repository.ownership(
-        ConfiguredCluster.here(clusterName, connection.endpoints()), connection::range);
+    return repository.ownership(ConfiguredCluster.here(clusterName, configured), connection::range);
   }
 
   private void baseTaken(Lineage lineage, StopCondition stopCondition) {
@@ -322,7 +334,7 @@ void requestMemberComparison() {
       requestMemberComparison();
     }
     Notes.tryWrite("the owner", LOG::warn, () -> ownership().record(lineage));
-    
+
     monitor.ifPresent(running -> running.watch(lineage));
     comparisons.ifPresent(scheduler -> scheduler.compareSoon(lineage));
   }
@@ -338,8 +350,13 @@ void requestMemberComparison() {
   /** Work on the backup log other than appending changes. */
   private BackupSession.Chore chore(RepositoryWriter writer) {
     return new BackupSession.Chore(
-() -> doubted, () -> {doubted = false; writer.checkNotFenced(); listener.confirmedAsWriter();});
-}
+        () -> doubted,
+        () -> {
+          doubted = false;
+          writer.checkNotFenced();
+          listener.confirmedAsWriter();
+        });
+  }
 
   private boolean isStopped() {
     return stopped.getCount() == 0;
@@ -414,7 +431,7 @@ void requestMemberComparison() {
   }
 
   private BackupMonitor newMonitor(StopCondition stopCondition) {
-    List<String> endpoints = connection.endpoints().stream().map(String::valueOf).sorted().toList();
+    List<String> endpoints = configured.stream().map(String::valueOf).sorted().toList();
     // A base is also taken from a cluster without a majority, which cannot list its alarms.
     BooleanSupplier isFenced =
         stopCondition == StopCondition.BASE ? () -> false : CorruptAlarm.of(connection, prefix);
@@ -429,11 +446,22 @@ void requestMemberComparison() {
   private void write(RepositoryWriter writer, StopCondition stopCondition, BackupProgress progress)
       throws IOException, InterruptedException {
     try (SourceHashScheduler hashScheduler = testimonies(writer.lineage());
-BackgroundBases bases = new BackgroundBases(writer, requested, this::backgroundSnapshots, baseBytesPerSecond, (job, failure) -> baseFailed(writer.lineage(), job, failure))) {
-writer.retryWith(new OutageRetry(outlasts, () -> mustEnd(writer), stopped, failure -> {
- listener.storeFailed(FailureText.reason(failure));
- bases.refuse(failure);
-}));
+        BackgroundBases bases =
+            new BackgroundBases(
+                writer,
+                requested,
+                this::backgroundSnapshots,
+                baseBytesPerSecond,
+                (job, failure) -> baseFailed(writer.lineage(), job, failure))) {
+      writer.retryWith(
+          new OutageRetry(
+              outlasts,
+              () -> mustEnd(writer),
+              stopped,
+              failure -> {
+                listener.storeFailed(FailureText.reason(failure));
+                bases.refuse(failure);
+              }));
       Optional<ResumePosition.End> end = writer.resumeFrom().end();
       long revision = end.map(ResumePosition.End::revision).orElse(0L);
       LOG.atInfo()
@@ -445,12 +473,8 @@ writer.retryWith(new OutageRetry(outlasts, () -> mustEnd(writer), stopped, failu
       BackupSession session;
       Start start = start(stopCondition, writer);
       readsAllMembers = start.members().equals(connection);
-Optional<Reason> firstBase = start.base();
-if (firstBase.equals(Optional.of(Reason.AUTH_CHANGED)) && backgroundSnapshots().isPresent()) {
- authChanged();
- firstBase = Optional.empty();
-}
-firstBase.ifPresent(reason -> bases.yieldToStream());
+      Optional<Reason> firstBase = start.base();
+      firstBase.ifPresent(reason -> bases.yieldToStream());
       long target =
           stopCondition == StopCondition.CATCH_UP
               ? reasons(start.members()).head()
@@ -465,7 +489,7 @@ firstBase.ifPresent(reason -> bases.yieldToStream());
       }
       while (isBaseDue(session, stopCondition) && !mustEnd(writer)) {
         Reason wanted = bases.yieldToStream();
-try (RevisionStream stream = openNextBase(writer.lineage(), progress.durable(), wanted)) {
+        try (RevisionStream stream = openNextBase(writer.lineage(), progress.durable(), wanted)) {
           session = session(stream, writer, progress, hashScheduler, bases).awaitBase();
           session.run(stopCondition, target);
         }
@@ -515,10 +539,11 @@ try (RevisionStream stream = openNextBase(writer.lineage(), progress.durable(), 
     MemberGuard members = guard.orElseThrow();
     EtcdConnection trusted = members.connectForStream();
     readsAllMembers = trusted.equals(connection);
-Reason reason = members.isRepairing()
-                ? reasons(trusted).ofRepair(revision)
-                : reasons(trusted).ofRequested(lineage, revision);
-return sourceOf(trusted).openAtBase(reason == Reason.REQUESTED ? wanted : reason);
+    Reason reason =
+        members.isRepairing()
+            ? reasons(trusted).ofRepair(revision)
+            : reasons(trusted).ofRequested(lineage, revision);
+    return sourceOf(trusted).openAtBase(reason == Reason.REQUESTED ? wanted : reason);
   }
 
   private RevisionSource sourceOf(EtcdConnection members) {
@@ -530,19 +555,24 @@ return sourceOf(trusted).openAtBase(reason == Reason.REQUESTED ? wanted : reason
   }
 
   /** Empty while a snapshot needs a new stream, because the members have to be chosen again. */
-private Optional<RevisionSource> backgroundSnapshots() {
- return snapshots.filter(source -> readsAllMembers && !guard.orElseThrow().hasFindings() && !connection.isKine());
-}
+  private Optional<RevisionSource> backgroundSnapshots() {
+    return snapshots.filter(
+        source -> readsAllMembers && !guard.orElseThrow().hasFindings() && !connection.isKine());
+  }
 
-private void baseFailed(Lineage lineage, BaseQueue.Job job, Exception failure) {
- if (job.synthesisDirectory().isEmpty()) {listener.baseFailed(FailureText.reason(failure));}
- if (failure instanceof LodestoneException known) {
-   Damage.of(known).ifPresent(damage -> repository.recordDamageIfNeeded(lineage, damage));
-   requestAudit();
- }
-}
+  private void baseFailed(Lineage lineage, BaseQueue.Job job, Exception failure) {
+    if (job.synthesisDirectory().isEmpty()) {
+      listener.baseFailed(FailureText.reason(failure));
+    }
+    if (failure instanceof LodestoneException known) {
+      Damage.of(known).ifPresent(damage -> repository.recordDamageIfNeeded(lineage, damage));
+      requestAudit();
+    }
+  }
 
-private boolean isBaseWanted() { return (requested.isSnapshotDue() && backgroundSnapshots().isEmpty()) || guard.orElseThrow().needsNewStream();
+  private boolean isBaseWanted() {
+    return (requested.isSnapshotDue() && backgroundSnapshots().isEmpty())
+        || guard.orElseThrow().needsNewStream();
   }
 
   private boolean isBaseDue(BackupSession before, StopCondition stopCondition) {
@@ -572,7 +602,8 @@ private boolean isBaseWanted() { return (requested.isSnapshotDue() && background
       RevisionStream stream,
       RepositoryWriter writer,
       BackupProgress progress,
-      SourceHashScheduler hashScheduler, BackgroundBases bases) {
+      SourceHashScheduler hashScheduler,
+      BackgroundBases bases) {
     return new BackupSession(
         stream,
         writer,
@@ -581,8 +612,8 @@ private boolean isBaseWanted() { return (requested.isSnapshotDue() && background
         hashScheduler,
         () -> mustEnd(writer),
         this::isBaseWanted,
-        chore(writer), bases,
+        chore(writer),
+        bases,
         System::nanoTime);
   }
-
 }

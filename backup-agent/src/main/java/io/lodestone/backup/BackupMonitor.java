@@ -10,6 +10,7 @@ import io.lodestone.repository.BackupVerdict.Finding;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.chain.Damage;
+import io.lodestone.repository.objects.ObjectStores;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -36,6 +37,10 @@ final class BackupMonitor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BackupMonitor.class);
   private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
   private static final int LOOKS_PER_ROUND = 4;
+
+  /** A round costs about eight of the requests that buckets charge most for. */
+  private static final int LOOKS_PER_ROUND_IN_BUCKET = 11;
+
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
   private final Repository repository;
@@ -139,7 +144,9 @@ final class BackupMonitor implements AutoCloseable {
   private void look(Watched lineage) throws IOException {
     boolean wasFenced = fenced;
     askSource();
-    if (++looks % LOOKS_PER_ROUND == 0
+    int looksPerRound =
+        ObjectStores.isRemote(repository.location()) ? LOOKS_PER_ROUND_IN_BUCKET : LOOKS_PER_ROUND;
+    if (++looks % looksPerRound == 0
         || failing
         || fenced != wasFenced
         || !lineage.audit.isBaseThere()) {

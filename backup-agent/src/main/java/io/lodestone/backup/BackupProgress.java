@@ -73,11 +73,15 @@ final class BackupProgress {
     listener.durable(revision, at, waitingBytes);
   }
 
-  void awaitingBase() {listener.awaitingBase();}
+  void awaitingBase() {
+    listener.awaitingBase();
+  }
 
-void storing() {listener.storing();}
+  void storing() {
+    listener.storing();
+  }
 
-void unchanged(Instant at) {
+  void unchanged(Instant at) {
     listener.unchanged(at);
   }
 

@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Stores the revisions of one {@link RevisionStream} in the repository, and commits as often as
  * {@link FlushPolicy} says. The session ends if its {@link StopCondition} is met, if the agent is
- * stopped, or if the stream must begin again with a base (full snapshot). For that, {@link BackupAgent} starts another session. All other bases come from {@link BackgroundBases}.
+ * stopped, or if the stream must begin again with a base (full snapshot). For that, {@link
+ * BackupAgent} starts another session. All other bases come from {@link BackgroundBases}.
  */
 final class BackupSession {
   private static final Logger LOG = LoggerFactory.getLogger(BackupSession.class);
@@ -40,7 +41,7 @@ final class BackupSession {
   private final BooleanSupplier stop;
   private final BooleanSupplier baseWanted;
   private final Chore chore;
-private final BackgroundBases bases;
+  private final BackgroundBases bases;
   private final LongSupplier nanoClock;
   private long flushStartNanos;
   private long flushEndNanos;
@@ -112,7 +113,9 @@ private final BackgroundBases bases;
       SourceHashScheduler hashScheduler,
       BooleanSupplier stop,
       BooleanSupplier baseWanted,
-      Chore chore, BackgroundBases bases, LongSupplier nanoClock) {
+      Chore chore,
+      BackgroundBases bases,
+      LongSupplier nanoClock) {
     this.stream = stream;
     this.writer = writer;
     this.policy = policy;
@@ -121,7 +124,7 @@ private final BackgroundBases bases;
     this.stop = stop;
     this.baseWanted = baseWanted;
     this.chore = chore;
-this.bases = bases;
+    this.bases = bases;
     this.nanoClock = nanoClock;
     this.flushStartNanos = nanoClock.getAsLong();
     this.flushEndNanos = flushStartNanos;
@@ -131,7 +134,7 @@ this.bases = bases;
 
   /** Expects the stream to begin with a base, and flushes nothing before the end of that base. */
   BackupSession awaitBase() {
-progress.awaitingBase();
+    progress.awaitingBase();
     phase = Phase.CAPTURING_BASE;
     return this;
   }
@@ -156,23 +159,23 @@ progress.awaitingBase();
         flushPending();
         chore.work().run();
       }
-if (position == Position.BETWEEN_REVISIONS && bases.hasWork() && !mustRestart()) {
- advanceBase();
-}
+      if (position == Position.BETWEEN_REVISIONS && bases.hasWork() && !mustRestart()) {
+        advanceBase();
+      }
     }
     flushPending();
   }
 
   private void advanceBase() throws IOException, InterruptedException {
-flushPending();
-if (bases.step()) {
- unflushed = Unflushed.BASE;
- baseRevision = completeRevision;
- flush();
-}
-}
+    flushPending();
+    if (bases.step()) {
+      unflushed = Unflushed.BASE;
+      baseRevision = completeRevision;
+      flush();
+    }
+  }
 
-private void flushPending() throws IOException, InterruptedException {
+  private void flushPending() throws IOException, InterruptedException {
     if (canFlush()) {
       flush();
     }
@@ -227,8 +230,8 @@ private void flushPending() throws IOException, InterruptedException {
       incompleteBytes += record.value().size();
       progress.captured(record);
     } else if (item instanceof BaseStart start) {
-bases.cancel();
-progress.awaitingBase();
+      bases.cancel();
+      progress.awaitingBase();
       phase = Phase.CAPTURING_BASE;
       LOG.atInfo()
           .addKeyValue("reason", start.reason())
@@ -305,13 +308,13 @@ progress.awaitingBase();
   private void flush() throws IOException, InterruptedException {
     long begun = nanoClock.getAsLong();
     progress.storing();
-long durable = writer.commit();
+    long durable = writer.commit();
     progress.lineage(writer.lineage());
     progress.durable(durable, completeAt, stream.waitingBytes());
     hashScheduler.durable(writer.lineage(), durable, unflushed == Unflushed.BASE);
     if (unflushed == Unflushed.BASE) {
       progress.base(baseRevision);
-bases.committed();
+      bases.committed();
     }
     flushStartNanos = begun;
     flushEndNanos = nanoClock.getAsLong();

@@ -1,8 +1,7 @@
 package io.lodestone.backup;
 
-import java.util.Objects;
-import io.lodestone.api.FailureText;
 import com.google.protobuf.ByteString;
+import io.lodestone.api.FailureText;
 import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.BaseRequests;
@@ -11,6 +10,7 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.format.WriterIdentity;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -37,8 +37,8 @@ final class BaseRequestListener implements AutoCloseable {
 
   // Confined to that thread.
   private boolean announced;
-private Optional<String> failure = Optional.empty();
-private boolean failureRecorded;
+  private Optional<String> failure = Optional.empty();
+  private boolean failureRecorded;
   private Optional<ByteString> served = Optional.empty();
 
   /** Starts to listen for a backup that has begun to write. */
@@ -63,11 +63,15 @@ private boolean failureRecorded;
       if (request.isPresent() && !request.equals(served)) {
         LOG.atInfo().addKeyValue("lineage", lineage).log("taking a base on request");
         failure = takeBase();
-failureRecorded = false;
+        failureRecorded = false;
         served = request;
       }
-      if (request.isPresent() && failure.isEmpty()) { requests.answered(request.get()); }
-else if (request.isPresent() && !failureRecorded) {requests.failed(request.get(), failure.orElseThrow()); failureRecorded = true;}
+      if (request.isPresent() && failure.isEmpty()) {
+        requests.answered(request.get());
+      } else if (request.isPresent() && !failureRecorded) {
+        requests.failed(request.get(), failure.orElseThrow());
+        failureRecorded = true;
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (IOException | RuntimeException e) {
@@ -77,16 +81,16 @@ else if (request.isPresent() && !failureRecorded) {requests.failed(request.get()
   }
 
   /** Returns why the base has failed. The agent repeats it by itself, with pauses. */
-private Optional<String> takeBase() throws InterruptedException {
- try {
-  boolean unused = backup.requestBase().get();
-  return Optional.empty();
- } catch (ExecutionException e) {
-  return Optional.of(FailureText.reason(Objects.requireNonNullElse(e.getCause(), e)));
- }
-}
+  private Optional<String> takeBase() throws InterruptedException {
+    try {
+      boolean unused = backup.requestBase().get();
+      return Optional.empty();
+    } catch (ExecutionException e) {
+      return Optional.of(FailureText.reason(Objects.requireNonNullElse(e.getCause(), e)));
+    }
+  }
 
-@Override
+  @Override
   public void close() {
     thread.shutdownNow();
   }

@@ -1,17 +1,18 @@
 package io.lodestone.backup;
 
-import java.util.function.Predicate;
-import io.lodestone.api.LodestoneException;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import io.lodestone.api.FailureText;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.write.StoreRetry;
-import java.util.function.BooleanSupplier;
 import java.time.Duration;
-import org.jspecify.annotations.NullMarked;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
  * Keeps the log's writer trying while the repository fails. The stream stays open meanwhile, so
  * changes collect in its spool, where the cluster's compaction cannot reach them. Thread-safe.
@@ -20,20 +21,34 @@ import java.util.concurrent.CountDownLatch;
  * @param stopped ends a pause
  */
 @NullMarked
-record OutageRetry(Predicate<Exception> outlasts, BooleanSupplier mustEnd, CountDownLatch stopped, Consumer<Exception> onFailure) implements StoreRetry {
+record OutageRetry(
+    Predicate<Exception> outlasts,
+    BooleanSupplier mustEnd,
+    CountDownLatch stopped,
+    Consumer<Exception> onFailure)
+    implements StoreRetry {
   private static final Logger LOG = LoggerFactory.getLogger(OutageRetry.class);
 
-  /** Short and constant, so that the agent with the spool is back before one that would take over. */
+  /**
+   * Short and constant, so that the agent with the spool is back before one that would take over.
+   */
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
   private static final int ATTEMPTS_PER_WARNING = 30;
 
   @Override
   public boolean awaitRetry(Exception failure, int attempt) throws InterruptedException {
-    if (!outlasts.test(failure) || mustEnd.getAsBoolean()) {return false;}
+    if (!outlasts.test(failure) || mustEnd.getAsBoolean()) {
+      return false;
+    }
     if (attempt % ATTEMPTS_PER_WARNING == 1) {
-      LOG.atWarn().addKeyValue("reason", FailureText.reason(failure))
-          .addKeyValue("hint", failure instanceof LodestoneException known ? known.hint() : "check the repository's disk")
+      LOG.atWarn()
+          .addKeyValue("reason", FailureText.reason(failure))
+          .addKeyValue(
+              "hint",
+              failure instanceof LodestoneException known
+                  ? known.hint()
+                  : "check the repository's disk")
           .log("the repository cannot be reached or written; changes wait in the spool");
     }
     onFailure.accept(failure);

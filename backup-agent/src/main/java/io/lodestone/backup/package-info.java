@@ -12,14 +12,18 @@
  * Spool}, and become a SEGMENT each second. For one prefix, {@code PrefixSource} is the source.
  * What a killed run has left in the spool is deleted by the next.
  *
+ * <p>Later bases wait in {@code BaseQueue}. {@code BackgroundBases} uploads each as a {@code
+ * BaseDraft} on a thread of its own, and the session appends it between two revisions. While the
+ * store fails, {@code OutageRetry} keeps the writer trying and the stream open.
+ *
  * <p>{@code BackupMonitor} audits on its own thread. Every 5 s it looks for the newest base (two
- * requests) and for a CORRUPT alarm (for a prefix, once a minute). Every 20 s, and after each base
- * and task, it checks the objects of the newest point: about 15 requests, one for each new entry up
- * to 200, and one for each 1,000 entries up to 10,000, after which the next round continues. Sizes
- * are compared for the newest 2,000 entries, and for merged entries and parts. Every 10 minutes it
- * checks older points, with about five requests for each base and one for each 1,000 entries. After
- * damage the agent pauses for a second, and for up to 5 minutes if damage keeps returning within a
- * minute.
+ * requests) and for a CORRUPT alarm (for a prefix, once a minute). Every 20 s (55 s in a bucket),
+ * and after each base and task, it checks the objects of the newest point: about 15 requests, one
+ * for each new entry up to 200, and one for each 1,000 entries up to 10,000, after which the next
+ * round continues. Sizes are compared for the newest 2,000 entries, and for merged entries and
+ * parts. In every thirtieth round it checks older points, with about five requests for each base
+ * and one for each 1,000 entries. After damage the agent pauses for a second, and for up to 5
+ * minutes if damage keeps returning within a minute.
  *
  * <p>{@code SnapshotComparisonScheduler} compares one cluster at a time in the process. If it
  * cannot read an object, it tries twice more, five minutes apart; a comparison that was cut short

@@ -194,8 +194,9 @@ final class BackupSessionTest {
                 WriterIdentity.here("agent"),
                 TakeoverTimeout.FORCED,
                 WriterSettings.DEFAULT);
-        BackgroundBases bases = new BackgroundBases(writer, new BaseQueue(), Optional::empty, 1, (job, e) -> {});
-SourceHashScheduler silent =
+        BackgroundBases bases =
+            new BackgroundBases(writer, new BaseQueue(), Optional::empty, 1, (job, e) -> {});
+        SourceHashScheduler silent =
             new SourceHashScheduler(
                 new SourceHashRecorder(unused, repository, Clock.systemUTC(), 0),
                 Optional.empty(),
@@ -208,7 +209,9 @@ SourceHashScheduler silent =
               silent,
               () -> !script.sealedAt.isBefore(NOON.plusSeconds(10)),
               () -> false,
-              new BackupSession.Chore(() -> false, () -> {}), bases, () -> nowNanos)
+              new BackupSession.Chore(() -> false, () -> {}),
+              bases,
+              () -> nowNanos)
           .awaitBase()
           .run(StopCondition.FOLLOW, Long.MAX_VALUE);
       assertThat(writer.commit()).isEqualTo(last);

@@ -45,6 +45,7 @@ final class InitCommandTest {
           machine.run(
               "AWS_ACCESS_KEY_ID=%s AWS_SECRET_ACCESS_KEY=%s"
                       .formatted(s3.accessKey(), s3.secretKey())
+                  + " NO_PROXY='127.0.0.1,a\"$b' VAULT_TOKEN=unrelated"
                   + " JAVA_OPTS=-Dlodestone.launcher=/usr/local/bin/lodestone lodestone init "
                   + ShellWords.quote(repository)
                   + " --service --notify-command /usr/local/bin/tell 2>&1");
@@ -58,6 +59,10 @@ final class InitCommandTest {
               "keyset: /etc/lodestone/default.keyset.json", "keep-files: auto", "drill: daily")
           .doesNotContain(s3.secretKey());
       assertThat(machine.run("systemctl is-enabled lodestone-agent")).contains("enabled");
+
+      assertThat(machine.run("cat /proc/$(systemctl show -P MainPID lodestone-agent)/environ"))
+          .contains("NO_PROXY=127.0.0.1,a\"$b")
+          .doesNotContain("unrelated");
 
       Instant before = Instant.now();
       await().atMost(SystemdMachine.TIMEOUT).until(() -> isBackedUpAfter(machine, before));

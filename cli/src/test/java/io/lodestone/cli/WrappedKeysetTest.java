@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lodestone.backup.Backup;
+import io.lodestone.backup.config.AgentConfigFile;
+import io.lodestone.backup.daemon.AgentDaemon;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.concurrent.RunningJob;
@@ -215,5 +217,51 @@ final class WrappedKeysetTest {
             .send(request, HttpResponse.BodyHandlers.ofString())
             .body();
     return new ObjectMapper().readTree(answer).path("KeyMetadata").path("Arn").asText();
+  }
+
+  @Test
+  @EnabledIf("io.lodestone.cli.VaultServer#isInstalled")
+  void agentWaitsForKeyServiceAtItsStart() throws Exception {
+    try (VaultServer vault = new VaultServer(folder.resolve("vault"));
+        FlakyTcpProxy network = FlakyTcpProxy.to(vault.address());
+        EtcdCluster etcd = EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("etcd")).start();
+        EtcdConnection cluster = EtcdConnection.open(ClientOptions.of(etcd.endpoints().get(0)))) {
+      vault.prepare();
+      Map<String, String> login =
+          Map.of("VAULT_TOKEN", VaultServer.TOKEN, "VAULT_CACERT", vault.authority().toString());
+      Keyset keys = Keyset.generate();
+      Path file =
+          Files.writeString(
+              folder.resolve("keyset.json"),
+              keys.toWrappedJson(
+                  "hcvault://" + network.endpoint() + "/transit/keys/backup", login::get));
+      Path place = folder.resolve("repository");
+      Path settings =
+          Files.writeString(
+              folder.resolve("agent.yaml"),
+              "listen: 127.0.0.1:0\nclusters: {prod: {source: {endpoints: "
+                  + etcd.endpoints()
+                  + "}, repository: {address: "
+                  + place
+                  + ", keyset: "
+                  + file
+                  + "}}}");
+      network.cut();
+      try (AgentDaemon agent = AgentDaemon.start(new AgentConfigFile(settings, login));
+          Repository opened = Repository.openOrCreate(ObjectStores.open(place.toString()), keys)) {
+        URI health =
+            URI.create(
+                "http://127.0.0.1:" + agent.statusAddress().orElseThrow().getPort() + "/health");
+        assertThat(
+                HttpClient.newHttpClient()
+                    .send(
+                        HttpRequest.newBuilder(health).build(),
+                        HttpResponse.BodyHandlers.ofString())
+                    .body())
+            .contains("prod failing", "cannot reach the key service");
+        network.heal();
+        putAndAwait(etcd, cluster, opened, "back");
+      }
+    }
   }
 }

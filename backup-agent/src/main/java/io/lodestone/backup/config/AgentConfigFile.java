@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
@@ -38,8 +39,17 @@ public final class AgentConfigFile {
    * The usable settings of a file that may have mistakes.
    *
    * @param refused names every mistake with its line and column; empty if there is none
+   * @param awaitingKeys the clusters that are left out because their key service is down, each with
+   *     the reason
    */
-  public record Usable(AgentConfig config, Optional<InvalidConfigException> refused) {}
+  public record Usable(
+      AgentConfig config,
+      Optional<InvalidConfigException> refused,
+      Map<String, String> awaitingKeys) {
+    public Usable(AgentConfig config, Optional<InvalidConfigException> refused) {
+      this(config, refused, Map.of());
+    }
+  }
 
   /**
    * Reads the settings. If they have mistakes, fails with an {@link InvalidConfigException} that
@@ -55,7 +65,8 @@ public final class AgentConfigFile {
 
   /**
    * Reads the settings, but leaves out the clusters that have mistakes of their own. Fails as
-   * {@link #read} does if another part of the file has a mistake, or if no cluster is left.
+   * {@link #read} does if another part of the file has a mistake, or if no cluster is left or waits
+   * for its key service.
    */
   public Usable readUsable() {
     SettingsErrors mistakes = new SettingsErrors(path);
@@ -67,13 +78,15 @@ public final class AgentConfigFile {
       root.mistake("clusters", "no cluster is configured", "add at least one under 'clusters'");
     }
     List<ClusterSettings> clusters = new ArrayList<>();
-    int ofClusters = addClusters(root, mistakes, clusters);
+    Map<String, String> awaitingKeys = new TreeMap<>();
+    int ofClusters = addClusters(root, mistakes, clusters, awaitingKeys);
     AgentConfig config = config(root, clusters);
     Optional<InvalidConfigException> refused = mistakes.refusal();
-    if (refused.isPresent() && (clusters.isEmpty() || mistakes.count() > ofClusters)) {
+    if (refused.isPresent()
+        && ((clusters.isEmpty() && awaitingKeys.isEmpty()) || mistakes.count() > ofClusters)) {
       throw refused.get();
     }
-    return new Usable(config, refused);
+    return new Usable(config, refused, awaitingKeys);
   }
 
   /**
@@ -82,7 +95,7 @@ public final class AgentConfigFile {
    */
   public AgentConfig read(SettingsGroup root, SettingsErrors mistakes) {
     List<ClusterSettings> clusters = new ArrayList<>();
-    addClusters(root, mistakes, clusters);
+    addClusters(root, mistakes, clusters, new TreeMap<>());
     return config(root, clusters);
   }
 
@@ -114,16 +127,21 @@ public final class AgentConfigFile {
    * others.
    */
   private int addClusters(
-      SettingsGroup root, SettingsErrors mistakes, List<ClusterSettings> plans) {
-    ClusterSettingsReader reader = new ClusterSettingsReader(new SecretReader(environment));
+      SettingsGroup root,
+      SettingsErrors mistakes,
+      List<ClusterSettings> plans,
+      Map<String, String> awaitingKeys) {
     SettingsGroup defaults = root.group("defaults");
     Map<String, SettingsGroup> groups = root.group("clusters").groups(defaults);
     int ofClusters = 0;
     for (Map.Entry<String, SettingsGroup> group : groups.entrySet()) {
+      ClusterSettingsReader reader =
+          new ClusterSettingsReader(
+              new SecretReader(environment, reason -> awaitingKeys.put(group.getKey(), reason)));
       int before = mistakes.count();
       checkName(group.getKey(), group.getValue());
       Optional<ClusterSettings> plan = reader.read(group.getKey(), group.getValue());
-      if (mistakes.count() == before) {
+      if (mistakes.count() == before && !awaitingKeys.containsKey(group.getKey())) {
         plan.ifPresent(plans::add);
       }
       ofClusters += mistakes.count() - before;

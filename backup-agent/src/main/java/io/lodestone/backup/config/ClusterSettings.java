@@ -29,7 +29,9 @@ import java.util.Optional;
  * @param movesTo the destination of a migration, which is backed up once the clients use it
  * @param expiresPredecessors whether {@code keep} also applies to the cluster's earlier lineages
  * @param etcdBinary the stock etcd that drills start on the restored data
- * @param baseUploadBytesPerSecond the limit for bases that are made while the log continues; empty for {@code uploadBytesPerSecond}
+ * @param baseUploadBytesPerSecond the limit for bases that are made while the log continues; empty
+ *     for {@code uploadBytesPerSecond}
+ * @param createsRepository whether a missing repository is created, instead of reported
  */
 public record ClusterSettings(
     String name,
@@ -50,7 +52,9 @@ public record ClusterSettings(
     Optional<DeletionPolicy> deletions,
     Optional<ClientOptions> movesTo,
     boolean expiresPredecessors,
-    Optional<Path> etcdBinary, Optional<Double> baseUploadBytesPerSecond) {
+    Optional<Path> etcdBinary,
+    Optional<Double> baseUploadBytesPerSecond,
+    boolean createsRepository) {
   public ClusterSettings {
     schedules = Map.copyOf(schedules);
   }
@@ -92,7 +96,10 @@ public record ClusterSettings(
         notifications,
         deletions,
         movesTo,
-        false, Optional.empty(), Optional.empty());
+        false,
+        Optional.empty(),
+        Optional.empty(),
+        true);
   }
 
   /** The settings once the clients have moved: the source is now where they may move back to. */
@@ -115,6 +122,9 @@ public record ClusterSettings(
         notifications,
         deletions,
         Optional.of(source),
-        expiresPredecessors, etcdBinary, baseUploadBytesPerSecond);
+        expiresPredecessors,
+        etcdBinary,
+        baseUploadBytesPerSecond,
+        createsRepository);
   }
 }

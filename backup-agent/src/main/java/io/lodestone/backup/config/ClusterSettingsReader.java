@@ -66,8 +66,9 @@ final class ClusterSettingsReader {
     FlushPolicy seal = flushPolicy(group);
     Optional<Double> uploadRate =
         group.value("upload-rate", text -> (double) SettingValues.size(text));
-    Optional<Double> baseUploadRate = group.value("base-upload-rate", text -> (double) SettingValues.size(text));
-Map<ScheduledTask, Schedule> schedules = schedules(group);
+    Optional<Double> baseUploadRate =
+        group.value("base-upload-rate", text -> (double) SettingValues.size(text));
+    Map<ScheduledTask, Schedule> schedules = schedules(group);
     Optional<RetentionPolicy> keep =
         group.values("keep", RetentionPolicy::parse).stream().reduce(RetentionPolicy::and);
     long quotaBytes = group.value("quota-bytes", SettingValues::size).orElse(QUOTA_BYTES);
@@ -102,6 +103,7 @@ Map<ScheduledTask, Schedule> schedules = schedules(group);
           "write keep: any point for 48 h, daily for 30 d");
     }
     Optional<Path> etcdBinary = group.value("etcd-binary", FilePaths::parse);
+    boolean creates = group.value("create-repository", Booleans::required).orElse(true);
     checkRetention(group, schedules);
     checkCopy(group, schedules);
     checkPrefix(group, schedules);
@@ -128,7 +130,9 @@ Map<ScheduledTask, Schedule> schedules = schedules(group);
                 deletions,
                 movesTo,
                 expiresPredecessors,
-                etcdBinary, baseUploadRate));
+                etcdBinary,
+                baseUploadRate,
+                creates));
   }
 
   Optional<ClientOptions> source(SettingsGroup group) {

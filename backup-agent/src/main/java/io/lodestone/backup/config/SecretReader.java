@@ -1,6 +1,8 @@
 package io.lodestone.backup.config;
 
+import com.google.common.base.Throwables;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.keys.KeyServiceUnavailableException;
 import io.lodestone.repository.keys.Keyset;
 import io.lodestone.repository.keys.Keysets;
 import io.lodestone.settings.FilePaths;
@@ -10,6 +12,7 @@ import io.lodestone.tls.ReloadingSecret;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
@@ -25,9 +28,18 @@ final class SecretReader {
   private static final Pattern VARIABLE = Pattern.compile("[A-Z_][A-Z0-9_]*");
 
   private final Map<String, String> environment;
+  private final Consumer<String> keyServiceDown;
 
   SecretReader(Map<String, String> environment) {
+    this(environment, reason -> {});
+  }
+
+  /**
+   * @param keyServiceDown is told why, if a keyset is a mistake only because of that
+   */
+  SecretReader(Map<String, String> environment, Consumer<String> keyServiceDown) {
     this.environment = environment;
+    this.keyServiceDown = keyServiceDown;
   }
 
   /**
@@ -57,6 +69,12 @@ final class SecretReader {
   private Keyset keyset(String address) {
     try {
       return Keysets.open(address, environment::get);
+    } catch (LodestoneException e) {
+      if (Throwables.getCausalChain(e).stream()
+          .anyMatch(KeyServiceUnavailableException.class::isInstance)) {
+        keyServiceDown.accept(e.getMessage());
+      }
+      throw e;
     } catch (IOException e) {
       throw new LodestoneException(
           "cannot read " + address + ": " + TextFile.reason(e),

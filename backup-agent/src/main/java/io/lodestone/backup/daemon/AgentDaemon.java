@@ -9,17 +9,25 @@ import io.lodestone.backup.config.ClusterSettings;
 import io.lodestone.backup.metrics.AgentMetrics;
 import io.lodestone.backup.metrics.StatusPages;
 import io.lodestone.client.FollowOptions;
+import io.lodestone.concurrent.PeriodicTasks;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.metrics.MetricsServer;
 import io.lodestone.repository.format.WriterIdentity;
 import java.net.InetSocketAddress;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,11 +40,19 @@ public final class AgentDaemon implements AutoCloseable {
   private static final long SPOOL_MEMORY_BYTES = 16L << 20;
   private static final long SPOOL_DISK_BYTES = 8L << 30;
 
+  private static final Duration KEY_RETRY = Duration.ofSeconds(5);
+
   private final AgentConfigFile file;
   private final Clock clock;
   private final AgentMetrics metrics;
   private final Schedules schedules;
+  private final ScheduledExecutorService keyRetries =
+      Executors.newSingleThreadScheduledExecutor(Threads.daemons("agent-keys"));
   private final Object lock = new Object();
+
+  /** The clusters that start once their key service answers. */
+  @GuardedBy("lock")
+  private final Set<String> awaitingKeys = new HashSet<>();
 
   @GuardedBy("lock")
   private final Map<String, ClusterWorker> workers = new TreeMap<>();
@@ -81,6 +97,7 @@ public final class AgentDaemon implements AutoCloseable {
       settings
           .refused()
           .ifPresent(e -> daemon.refuse(e, "skipping clusters with invalid settings"));
+      daemon.awaitKeys(settings.awaitingKeys());
       daemon.begin();
       started = true;
       return daemon;
@@ -96,6 +113,55 @@ public final class AgentDaemon implements AutoCloseable {
     LOG.atError()
         .addKeyValue("reason", refused.getMessage() + " " + onOneLine(refused.hint()))
         .log(consequence);
+  }
+
+  private void awaitKeys(Map<String, String> reasons) {
+    synchronized (lock) {
+      awaitingKeys.addAll(reasons.keySet());
+      reasons.forEach((name, reason) -> metrics.add(name).failed(reason));
+    }
+    if (!reasons.isEmpty()) {
+      LOG.atWarn().addKeyValue("clusters", reasons.keySet()).log("waiting for the key service");
+      PeriodicTasks.withFixedDelay(keyRetries, KEY_RETRY, this::startWithKeys);
+    }
+  }
+
+  /** Other changes of the file still wait for a reload. */
+  private void startWithKeys() {
+    AgentConfigFile.Usable settings;
+    try {
+      settings = file.readUsable();
+    } catch (LodestoneException e) {
+      refuse(e, "still waiting for the key service");
+      return;
+    }
+    synchronized (lock) {
+      for (ClusterSettings plan : settings.config().clusters()) {
+        if (awaitingKeys.remove(plan.name())) {
+          config =
+              new AgentConfig(
+                  config.agentId(),
+                  config.listen(),
+                  config.spoolDirectory(),
+                  Stream.concat(config.clusters().stream(), Stream.of(plan)).toList());
+          metrics.remove(plan.name());
+          add(plan);
+        }
+      }
+      if (awaitingKeys.isEmpty()) {
+        keyRetries.shutdown();
+      }
+    }
+    if (settings.refused().isEmpty()) {
+      metrics.configured();
+    }
+  }
+
+  @GuardedBy("lock")
+  private void stopAwaitingKeys() {
+    keyRetries.shutdown();
+    awaitingKeys.forEach(metrics::remove);
+    awaitingKeys.clear();
   }
 
   private static String onOneLine(String text) {
@@ -150,6 +216,7 @@ public final class AgentDaemon implements AutoCloseable {
 
   @GuardedBy("lock")
   private void apply(AgentConfig next) throws InterruptedException {
+    stopAwaitingKeys();
     AgentConfig before = config;
     config = next;
     if (!next.listen().equals(before.listen())) {
@@ -215,6 +282,7 @@ public final class AgentDaemon implements AutoCloseable {
   @Override
   public void close() {
     synchronized (lock) {
+      stopAwaitingKeys();
       try {
         end(new ArrayList<>(workers.values()));
       } catch (InterruptedException e) {

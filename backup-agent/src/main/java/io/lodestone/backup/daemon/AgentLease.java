@@ -287,10 +287,17 @@ final class AgentLease implements AutoCloseable {
         .log("cannot renew the lease; another agent may take over");
   }
 
-  /** Lets the lease run out unless {@link #keepAlive} is called, so that an agent that can write takes over. */
-void suspend() {synchronized (lock) {doubted = true;}}
+  /**
+   * Lets the lease run out unless {@link #keepAlive} is called, so that an agent that can write
+   * takes over.
+   */
+  void suspend() {
+    synchronized (lock) {
+      doubted = true;
+    }
+  }
 
-/** Stops renewing the lease, since another agent has taken over. */
+  /** Stops renewing the lease, since another agent has taken over. */
   void abandon() {
     synchronized (lock) {
       ours = false;

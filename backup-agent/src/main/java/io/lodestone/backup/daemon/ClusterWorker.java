@@ -1,6 +1,5 @@
 package io.lodestone.backup.daemon;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.AgentListener;
@@ -13,10 +12,13 @@ import io.lodestone.backup.deletions.DeletionAlarm;
 import io.lodestone.backup.files.FileKeeper;
 import io.lodestone.backup.metrics.ClusterMetrics;
 import io.lodestone.backup.notify.Notifier;
+import io.lodestone.backup.status.CertificateExpiry;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.FollowOptions;
+import io.lodestone.client.TlsOptions;
 import io.lodestone.concurrent.Backoff;
+import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.FencedException;
@@ -34,9 +36,12 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,6 +65,7 @@ final class ClusterWorker {
   /** Adds to the time of a takeover. A poll is one read, without a consensus round. */
   private static final Duration LEASE_POLL = Duration.ofMillis(250);
 
+  private static final Duration MEMBER_POLL = Duration.ofSeconds(2);
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
 
@@ -73,6 +79,7 @@ final class ClusterWorker {
   private final Schedules schedules;
   private final Clock clock;
   private final RepositoryOpener door;
+  private final EndpointResolver members;
   private final ClusterTaskQueue tasks;
   private final ScheduledInspections inspections;
   private final Notifier notifier;
@@ -111,11 +118,15 @@ final class ClusterWorker {
     this.schedules = schedules;
     this.clock = clock;
     this.door = new RepositoryOpener(plan, metrics);
-    TaskActions work = new TaskActions(plan, holder, door, follow.spoolDirectory(), metrics, clock);
+    this.members = new EndpointResolver(plan, clock);
+    TaskActions work =
+        new TaskActions(
+            plan, members::source, holder, door, follow.spoolDirectory(), metrics, clock);
     this.tasks = new ClusterTaskQueue(plan, work, metrics);
     this.inspections =
         new ScheduledInspections(
             plan,
+            members::inspected,
             door,
             metrics,
             schedules,
@@ -170,6 +181,13 @@ final class ClusterWorker {
         plan.files().isEmpty()
             ? Optional.empty()
             : Optional.of(FileKeeper.repeat(Duration.ZERO, this::keepFiles));
+    ScheduledExecutorService certificates =
+        Executors.newSingleThreadScheduledExecutor(
+            Threads.daemons("agent-" + plan.name() + "-certificates"));
+    if (plan.source().tls().hasSettings()) {
+      PeriodicTasks.withFixedDelay(
+          certificates, Duration.ZERO, Duration.ofDays(1), this::checkCertificates);
+    }
     try (notifier;
         tasks;
         inspections) {
@@ -180,13 +198,32 @@ final class ClusterWorker {
       Thread.currentThread().interrupt();
     } finally {
       keeping.ifPresent(ScheduledExecutorService::shutdownNow);
+      certificates.shutdownNow();
+    }
+  }
+
+  private void checkCertificates() {
+    TlsOptions tls = plan.source().tls();
+    for (String warning :
+        CertificateExpiry.warnings(tls.certificateFile(), tls.caFile(), clock.instant())) {
+      LOG.atWarn()
+          .addKeyValue("cluster", plan.name())
+          .addKeyValue("reason", warning)
+          .log("a certificate needs renewal");
+      notifier.notice(
+          "certificate_expiry", warning + "; " + CertificateExpiry.HINT, Optional.empty());
     }
   }
 
   private void keepFiles() {
     try (ObjectStore store = door.open()) {
+      if (!plan.createsRepository()) {
+        Repository unused = door.repositoryIn(store);
+      }
       new FileKeeper(Path.of("/"), plan.files(), holder.host(), clock)
           .tryToKeep(new FileSets(store, plan.repository().cipher()));
+    } catch (IOException | LodestoneException e) {
+      LOG.atDebug().setCause(e).log("cannot keep files; the worker itself reports the repository");
     }
   }
 
@@ -220,18 +257,25 @@ final class ClusterWorker {
   }
 
   private void takePart() throws IOException, InterruptedException {
-    ClientOptions source = plan.source();
+    try (ObjectStore store = door.openForLog()) {
+      Repository repository = door.repositoryIn(store);
+      takePart(repository, members.resolve(repository));
+    }
+  }
+
+  private void takePart(Repository repository, ClientOptions source)
+      throws IOException, InterruptedException {
     Duration quick = min(source.callTimeout(), LEASE_TIMEOUT);
-    try (ObjectStore store = door.openForLog(); EtcdConnection connection = EtcdConnection.open(source);
+    try (EtcdConnection connection = EtcdConnection.open(source);
         EtcdConnection forLease = EtcdConnection.open(source.withTimeouts(quick, quick));
         AgentLease lease =
             new AgentLease(
                 forLease,
-                store.location(),
+                repository.location(),
                 plan.prefix(),
                 "agent-" + plan.name() + "-lease",
                 () -> current.ifPresent(Backup::requestWriterCheck))) {
-      Repository repository = Repository.openOrCreate(store, plan.repository().cipher());
+
       Optional<TakeoverTimeout> takeover =
           awaitTurn(lease, new StandbyCheck(plan, connection, repository));
       if (takeover.isPresent()) {
@@ -313,16 +357,20 @@ final class ClusterWorker {
       Backup backup =
           Backup.of(connection, repository)
               .named(plan.name())
+              .configuredAt(plan.source().endpoints())
               .identity(holder)
               .flush(plan.flush())
               .writing(plan.writer())
               .following(follow)
               .clock(clock)
               .ignoreLease(lease.id())
-              .serveBaseRequests().spoolDuringOutages()
+              .serveBaseRequests()
+              .spoolDuringOutages()
               .withoutRetries();
       plan.prefix().ifPresent(backup::prefix);
-plan.baseUploadBytesPerSecond().or(plan::uploadBytesPerSecond).ifPresent(backup::baseUploadRate);
+      plan.baseUploadBytesPerSecond()
+          .or(plan::uploadBytesPerSecond)
+          .ifPresent(backup::baseUploadRate);
       if (!plan.comparesSnapshots()) {
         backup.withoutSnapshotComparison();
       }
@@ -370,12 +418,15 @@ plan.baseUploadBytesPerSecond().or(plan::uploadBytesPerSecond).ifPresent(backup:
     private final Repository repository;
     private final AgentLease lease;
     private final boolean waited;
-private final AtomicBoolean storeFailing = new AtomicBoolean();
+    private final AtomicBoolean storeFailing = new AtomicBoolean();
 
     /** The lineage, while it has no base and so nothing for the tasks to do. */
     private Optional<Lineage> withoutBase = Optional.empty();
 
     private Optional<DeletionAlarm> alarm = Optional.empty();
+    private final ScheduledExecutorService memberPolls =
+        Executors.newSingleThreadScheduledExecutor(
+            Threads.daemons("agent-" + plan.name() + "-endpoints"));
 
     /**
      * @param waited whether this agent had to wait for another one
@@ -391,6 +442,8 @@ private final AtomicBoolean storeFailing = new AtomicBoolean();
     public void writing(Lineage lineage, long revision) {
       lease.keepAlive();
       metrics.writing(lineage, revision);
+      Backup backup = current.orElseThrow();
+      PeriodicTasks.withFixedDelay(memberPolls, MEMBER_POLL, () -> followMembers(backup));
       if (alarm.isEmpty()) {
         alarm =
             plan.deletions()
@@ -414,21 +467,46 @@ private final AtomicBoolean storeFailing = new AtomicBoolean();
       lease.keepAlive();
     }
 
-    @Override public void awaitingBase() {metrics.awaitingBase();}
+    @Override
+    public void awaitingBase() {
+      metrics.awaitingBase();
+    }
 
-@Override public void storing() {metrics.storing();}
+    @Override
+    public void storing() {
+      metrics.storing();
+    }
 
-@Override public void storeFailed(String reason) {
- storeFailing.set(true);
- lease.suspend();
- metrics.storeFailed(reason);
-}
+    @Override
+    public void storeFailed(String reason) {
+      storeFailing.set(true);
+      lease.suspend();
+      metrics.storeFailed(reason);
+    }
 
-@Override public void base(long revision) {metrics.base(revision);}
+    @Override
+    public void base(long revision) {
+      metrics.base(revision);
+    }
 
-@Override public void baseFailed(String reason) {metrics.baseFailed(reason);}
+    @Override
+    public void baseFailed(String reason) {
+      metrics.baseFailed(reason);
+    }
 
-private void keepSchedules(Lineage lineage) {
+    /**
+     * Ends the run, so that the worker connects again. That would drop a spool, so it waits for the
+     * store.
+     */
+    private void followMembers(Backup backup) {
+      members.refresh(connection, repository);
+      if (!storeFailing.get()
+          && !Set.copyOf(members.source().endpoints()).equals(Set.copyOf(connection.endpoints()))) {
+        backup.stop();
+      }
+    }
+
+    private void keepSchedules(Lineage lineage) {
       tasks.begin(lineage.clusterId(), current.orElseThrow());
 
       plan.schedules()
@@ -498,10 +576,10 @@ private void keepSchedules(Lineage lineage) {
     public void durable(long revision, Instant at, long waitingBytes) {
       backoff.reset();
       if (storeFailing.getAndSet(false)) {
- LOG.atInfo().addKeyValue("cluster", plan.name()).log("the repository takes writes again");
- lease.keepAlive();
-}
-metrics.durable(revision, at, waitingBytes);
+        LOG.atInfo().addKeyValue("cluster", plan.name()).log("the repository takes writes again");
+        lease.keepAlive();
+      }
+      metrics.durable(revision, at, waitingBytes);
       alarm.ifPresent(one -> one.durable(revision, at, waitingBytes));
       withoutBase.ifPresent(this::keepSchedules);
       withoutBase = Optional.empty();
@@ -509,6 +587,7 @@ metrics.durable(revision, at, waitingBytes);
 
     @Override
     public void close() {
+      memberPolls.shutdownNow();
       alarm.ifPresent(DeletionAlarm::close);
     }
   }

@@ -1,21 +1,24 @@
 package io.lodestone.backup.daemon;
 
-import io.lodestone.repository.objects.ObjectStores;
-import java.util.function.Predicate;
-import io.lodestone.repository.chain.BaseSet;
 import com.google.common.util.concurrent.RateLimiter;
 import com.google.protobuf.ByteString;
+import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.config.ClusterSettings;
 import io.lodestone.backup.metrics.ClusterMetrics;
 import io.lodestone.backup.metrics.MeteredStore;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.chain.BaseSet;
 import io.lodestone.repository.objects.ForwardingStore;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.objects.ObjectStores;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Opens the repository of one cluster, for its backup and for its scheduled tasks. All of them
- * count into the same metrics. The log has an upload limit of its own, so it never waits for a task. Thread-safe.
+ * count into the same metrics. The log has an upload limit of its own, so it never waits for a
+ * task. Thread-safe.
  */
 final class RepositoryOpener {
   private final ClusterSettings plan;
@@ -35,20 +38,41 @@ final class RepositoryOpener {
   }
 
   /** Like {@link #open}, for the writer of the log, which must not wait for a dead connection. */
-ObjectStore openForLog() {
- return withOwnLimit(new MeteredStore(ObjectStores.openReconnecting(plan.repository().address(), plan.repository().credentials()), metrics),
-// A draft limits its own rate.
-name -> BaseSet.of(name).isEmpty());
-}
+  ObjectStore openForLog() {
+    return withOwnLimit(
+        new MeteredStore(
+            ObjectStores.openReconnecting(
+                plan.repository().address(), plan.repository().credentials()),
+            metrics),
+        // A draft limits its own rate.
+        name -> BaseSet.of(name).isEmpty());
+  }
 
-/** Like {@link #open}, for the second repository, which has a rate limit of its own. */
+  /**
+   * Creates the repository only if the settings allow it: an empty place may be a disk that is not
+   * mounted.
+   */
+  Repository repositoryIn(ObjectStore store) throws IOException {
+    if (!plan.createsRepository() && !Repository.exists(store)) {
+      throw new LodestoneException(
+          "the repository at "
+              + store.location()
+              + " is missing: it is not mounted, was deleted, or has another address",
+          "put it back; to start a new backup there, take a snapshot into it or set create-repository: true");
+    }
+    return Repository.openOrCreate(store, plan.repository().cipher());
+  }
+
+  /** Like {@link #open}, for the second repository, which has a rate limit of its own. */
   ObjectStore openCopy() {
     return withOwnLimit(plan.copyTo().orElseThrow().open(), name -> true);
-}
+  }
 
-private ObjectStore withOwnLimit(ObjectStore store, Predicate<String> limited) {
+  private ObjectStore withOwnLimit(ObjectStore store, Predicate<String> limited) {
     return plan.uploadBytesPerSecond().isPresent()
-        ? new RateLimitedStore(store, RateLimiter.create(plan.uploadBytesPerSecond().get()), limited) : store;
+        ? new RateLimitedStore(
+            store, RateLimiter.create(plan.uploadBytesPerSecond().get()), limited)
+        : store;
   }
 
   /**
@@ -57,7 +81,7 @@ private ObjectStore withOwnLimit(ObjectStore store, Predicate<String> limited) {
    */
   private static final class RateLimitedStore extends ForwardingStore {
     private final RateLimiter bytes;
-private final Predicate<String> limited;
+    private final Predicate<String> limited;
 
     /**
      * @param bytes the limit per second; may be shared by several stores
@@ -65,12 +89,14 @@ private final Predicate<String> limited;
     RateLimitedStore(ObjectStore store, RateLimiter bytes, Predicate<String> limited) {
       super(store);
       this.bytes = bytes;
-this.limited = limited;
+      this.limited = limited;
     }
 
     @Override
     public boolean create(String name, ByteString content) throws IOException {
-      if (limited.test(name)) {double unused = bytes.acquire(Math.max(1, content.size()));}
+      if (limited.test(name)) {
+        double unused = bytes.acquire(Math.max(1, content.size()));
+      }
       return super.create(name, content);
     }
   }

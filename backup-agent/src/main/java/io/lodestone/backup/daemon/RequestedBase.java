@@ -1,7 +1,7 @@
 package io.lodestone.backup.daemon;
 
-import com.google.protobuf.ByteString;
 import com.google.common.base.Stopwatch;
+import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.BackupReport;
 import io.lodestone.repository.BaseRequests;
@@ -46,11 +46,13 @@ public final class RequestedBase {
     Optional<LogTail> last = Optional.of(before);
     Stopwatch silent = Stopwatch.createStarted();
     for (Optional<ByteString> id = requests.waiting(); id.isPresent(); id = requests.waiting()) {
-Optional<String> failure = requests.failureOf(id.get());
-if (failure.isPresent()) {
- requests.answered(id.get());
- throw new LodestoneException(held.holder() + " could not take a base: " + failure.get(), "remove the cause on that machine; the agent keeps trying");
-}
+      Optional<String> failure = requests.failureOf(id.get());
+      if (failure.isPresent()) {
+        requests.answered(id.get());
+        throw new LodestoneException(
+            held.holder() + " could not take a base: " + failure.get(),
+            "remove the cause on that machine; the agent keeps trying");
+      }
       TimeUnit.MILLISECONDS.sleep(POLL.toMillis());
       Optional<LogTail> now = tail(repository, history);
       if (!now.equals(last)) {

@@ -7,6 +7,7 @@ import io.lodestone.backup.config.Schedule;
 import io.lodestone.backup.config.ScheduledTask;
 import io.lodestone.backup.metrics.ClusterMetrics;
 import io.lodestone.backup.metrics.ClusterState;
+import io.lodestone.client.ClientOptions;
 import io.lodestone.inspect.ClusterInspections;
 import io.lodestone.inspect.InspectionFinding;
 import io.lodestone.inspect.InspectionFinding.Verdict;
@@ -20,6 +21,7 @@ import java.time.Clock;
 import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +37,7 @@ final class ScheduledInspections implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ScheduledInspections.class);
 
   private final ClusterSettings plan;
+  private final Supplier<ClientOptions> source;
   private final RepositoryOpener door;
   private final ClusterMetrics metrics;
   private final Schedules schedules;
@@ -47,6 +50,7 @@ final class ScheduledInspections implements AutoCloseable {
 
   ScheduledInspections(
       ClusterSettings plan,
+      Supplier<ClientOptions> source,
       RepositoryOpener door,
       ClusterMetrics metrics,
       Schedules schedules,
@@ -54,6 +58,7 @@ final class ScheduledInspections implements AutoCloseable {
       Runnable compareMembers) {
     this.compareMembers = compareMembers;
     this.plan = plan;
+    this.source = source;
     this.door = door;
     this.metrics = metrics;
     this.schedules = schedules;
@@ -90,7 +95,7 @@ final class ScheduledInspections implements AutoCloseable {
 
   /** Updates the metrics first, so that they are current even if the repository fails. */
   private boolean inspect() throws IOException, InterruptedException {
-    InspectionRun run = inspections().run(plan.source(), clock);
+    InspectionRun run = inspections().run(source.get(), clock);
     metrics.inspected(run);
     recordNextTime();
     logProblems(run);

@@ -38,7 +38,7 @@ final class StandbyCheck {
     this.connection = connection;
     this.repository = repository;
     this.history = Lineage.history(connection.clusterId(), plan.prefix());
-    this.cluster = ConfiguredCluster.here(Optional.of(plan.name()), connection.endpoints());
+    this.cluster = ConfiguredCluster.here(Optional.of(plan.name()), plan.source().endpoints());
     this.ownership = repository.ownership(cluster, connection::range);
   }
 

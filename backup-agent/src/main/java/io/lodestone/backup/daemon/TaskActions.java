@@ -10,6 +10,7 @@ import io.lodestone.backup.TooLargeToHashException;
 import io.lodestone.backup.config.ClusterSettings;
 import io.lodestone.backup.config.ScheduledTask;
 import io.lodestone.backup.metrics.ClusterMetrics;
+import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.CompactionLevels;
 import io.lodestone.repository.CompactionReport;
@@ -35,6 +36,7 @@ import java.time.Clock;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,6 +50,7 @@ final class TaskActions {
   private static final int COPIES_AT_A_TIME = 2;
 
   private final ClusterSettings plan;
+  private final Supplier<ClientOptions> source;
   private final WriterIdentity holder;
   private final RepositoryOpener door;
   private final Path workDirectory;
@@ -62,18 +65,20 @@ final class TaskActions {
    */
   TaskActions(
       ClusterSettings plan,
+      Supplier<ClientOptions> source,
       WriterIdentity holder,
       RepositoryOpener door,
       Path workDirectory,
       ClusterMetrics metrics,
       Clock clock) {
     this.plan = plan;
+    this.source = source;
     this.holder = holder;
     this.door = door;
     this.workDirectory = workDirectory;
     this.metrics = metrics;
     this.clock = clock;
-    this.reclaim = new ThresholdReclaim(plan, door, clock);
+    this.reclaim = new ThresholdReclaim(plan, source, door, clock);
   }
 
   /**
@@ -129,7 +134,9 @@ final class TaskActions {
     } catch (ExecutionException e) {
       throw new LodestoneException(
           "no base was created: " + e.getCause().getMessage(),
-          e.getCause() instanceof LodestoneException known ? known.hint() : "the agent's log has the details",
+          e.getCause() instanceof LodestoneException known
+              ? known.hint()
+              : "the agent's log has the details",
           e.getCause());
     }
   }
@@ -280,7 +287,7 @@ final class TaskActions {
 
   private void drill(long clusterId) throws IOException, InterruptedException {
     try (Repository repository = open();
-        EtcdConnection connection = EtcdConnection.open(plan.source())) {
+        EtcdConnection connection = EtcdConnection.open(source.get())) {
       Lineage newest = newest(repository, clusterId);
       haveHash(connection, repository, newest);
       DrillReport report =
@@ -357,6 +364,6 @@ final class TaskActions {
   }
 
   private void defragment() throws InterruptedException {
-    new Defragmentation(plan.source()).run();
+    new Defragmentation(source.get()).run();
   }
 }

@@ -2,6 +2,7 @@ package io.lodestone.backup.daemon;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.config.ClusterSettings;
+import io.lodestone.client.ClientOptions;
 import io.lodestone.concurrent.Backoff;
 import io.lodestone.inspect.space.Reclaim;
 import io.lodestone.inspect.space.ReclaimResult;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,14 +29,17 @@ final class ThresholdReclaim {
   private static final Duration LONGEST_PAUSE = Duration.ofHours(6);
 
   private final ClusterSettings plan;
+  private final Supplier<ClientOptions> source;
   private final RepositoryOpener door;
   private final Clock clock;
   private final Backoff pauses = Backoff.doubling(FIRST_PAUSE, LONGEST_PAUSE);
   private Instant pausedUntil = Instant.EPOCH;
   private boolean failing;
 
-  ThresholdReclaim(ClusterSettings plan, RepositoryOpener door, Clock clock) {
+  ThresholdReclaim(
+      ClusterSettings plan, Supplier<ClientOptions> source, RepositoryOpener door, Clock clock) {
     this.plan = plan;
+    this.source = source;
     this.door = door;
     this.clock = clock;
   }
@@ -43,7 +48,7 @@ final class ThresholdReclaim {
   boolean run() throws IOException, InterruptedException {
     boolean hasFailed = failing;
     failing = true;
-    Reclaim reclaim = Reclaim.of(plan.source()).withFallbackQuota(plan.quotaBytes());
+    Reclaim reclaim = Reclaim.of(source.get()).withFallbackQuota(plan.quotaBytes());
     Instant now = clock.instant();
     if (!reclaim.isAbove(plan.reclaimPercent())) {
       failing = false;

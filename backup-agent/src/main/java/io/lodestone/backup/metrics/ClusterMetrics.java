@@ -22,9 +22,9 @@ import java.util.concurrent.atomic.LongAdder;
  */
 public final class ClusterMetrics implements AgentListener {
   /** A healthy stream reports its position every second. */
-private static final Duration STALL = Duration.ofSeconds(15);
+  private static final Duration STALL = Duration.ofSeconds(15);
 
-private final Clock clock;
+  private final Clock clock;
   private final Map<ScheduledTask, TaskFacts> tasks = new ConcurrentHashMap<>();
   private final Map<ScheduledTask, String> failedTasks = new ConcurrentHashMap<>();
   private final LongAdder tasksDone = new LongAdder();
@@ -43,11 +43,11 @@ private final Clock clock;
   private volatile Optional<BackupVerdict> verdict = Optional.empty();
 
   private volatile long progressNanos = System.nanoTime();
-private volatile boolean storing;
-private volatile boolean inlineBase;
-private volatile Optional<String> storeFailure = Optional.empty();
+  private volatile boolean storing;
+  private volatile boolean inlineBase;
+  private volatile Optional<String> storeFailure = Optional.empty();
 
-private record Role(ClusterState state, String reason) {}
+  private record Role(ClusterState state, String reason) {}
 
   /** The progress of the backup log that this agent writes. */
   private record Log(long captured, long durable, Optional<Instant> at, long waitingBytes) {
@@ -71,7 +71,7 @@ private record Role(ClusterState state, String reason) {}
     this.lineage = Optional.of(lineage);
     log = new Log(revision, revision, Optional.empty(), 0);
     role = new Role(ClusterState.WRITING, "");
-madeProgress();
+    madeProgress();
   }
 
   @Override
@@ -82,7 +82,7 @@ madeProgress();
 
   @Override
   public void complete(long revision) {
-progressNanos = System.nanoTime();
+    progressNanos = System.nanoTime();
     Log before = log;
     log = new Log(revision, before.durable, before.at, before.waitingBytes);
   }
@@ -90,40 +90,80 @@ progressNanos = System.nanoTime();
   @Override
   public void durable(long revision, Instant at, long waitingBytes) {
     log = new Log(Math.max(revision, log.captured), revision, Optional.of(at), waitingBytes);
-madeProgress();
-}
+    madeProgress();
+  }
 
-private void madeProgress() {
- progressNanos = System.nanoTime();
- storing = false;
-inlineBase = false;
- storeFailure = Optional.empty();
-}
+  private void madeProgress() {
+    progressNanos = System.nanoTime();
+    storing = false;
+    inlineBase = false;
+    storeFailure = Optional.empty();
+  }
 
-@Override public void storing() {storing = true;}
+  @Override
+  public void storing() {
+    storing = true;
+  }
 
-@Override public void storeFailed(String reason) {
- failures.increment();
- storeFailure = Optional.of(reason);
-}
+  @Override
+  public void storeFailed(String reason) {
+    failures.increment();
+    storeFailure = Optional.of(reason);
+  }
 
-@Override public void base(long revision) {failedTasks.remove(ScheduledTask.BASE);}
+  @Override
+  public void base(long revision) {
+    failedTasks.remove(ScheduledTask.BASE);
+  }
 
-@Override public void baseFailed(String reason) {failedTasks.put(ScheduledTask.BASE, reason);}
+  @Override
+  public void baseFailed(String reason) {
+    failedTasks.put(ScheduledTask.BASE, reason);
+  }
 
-/** An agent that holds the log counts as failing while it can store or read nothing. */
-private Role currentRole() {
- Role held = role;
- return held.state == ClusterState.WRITING ? storeFailure.or(this::stall).map(why -> new Role(ClusterState.FAILING, why)).orElse(held) : held;
-}
+  /** An agent that holds the log counts as failing while its writes fail. */
+  private Role currentRole() {
+    Role held = role;
+    return held.state == ClusterState.WRITING
+        ? storeFailure.map(why -> new Role(ClusterState.FAILING, why)).orElse(held)
+        : held;
+  }
 
-private Optional<String> stall() {
- Duration silence = Duration.ofNanos(System.nanoTime() - progressNanos);
- if (log.durable == 0 || inlineBase || verdict.flatMap(BackupVerdict::problem).isPresent() || silence.compareTo(STALL) < 0) {return Optional.empty();}
- return Optional.of((storing ? "a write to the repository has had no answer" : "nothing has been read from the cluster") + " for more than " + STALL.toSeconds() + " s");
-}
+  /** What the agent is waiting for, if its backup is behind. */
+  public String causeOfDelay() {
+    Role now = currentRole();
+    if (now.state != ClusterState.WRITING) {
+      return now.reason.isEmpty()
+          ? "the agent is still connecting to the cluster and the repository"
+          : now.reason;
+    }
+    if (inlineBase) {
+      return "the log cannot continue before a base is stored";
+    }
+    return storing || log.waitingBytes > 0
+        ? stall().orElse("the repository takes changes too slowly")
+        : "nothing arrives from the cluster";
+  }
 
-@Override public void awaitingBase() {inlineBase = true;}
+  /** Why an agent that writes makes no progress, although nothing has failed yet. */
+  public Optional<String> stall() {
+    Duration silence = Duration.ofNanos(System.nanoTime() - progressNanos);
+    if (state() != ClusterState.WRITING || inlineBase || silence.compareTo(STALL) < 0) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        (storing
+                ? "a write to the repository has had no answer"
+                : "nothing has been read from the cluster")
+            + " for more than "
+            + STALL.toSeconds()
+            + " s");
+  }
+
+  @Override
+  public void awaitingBase() {
+    inlineBase = true;
+  }
 
   @Override
   public void unchanged(Instant at) {

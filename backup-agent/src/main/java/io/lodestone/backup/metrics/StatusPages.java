@@ -16,9 +16,9 @@ import java.util.stream.Collectors;
 
 /**
  * An agent's pages {@code /metrics} and {@code /health}. The health page has one line for each
- * cluster. Its HTTP status is 503 while the backup of any cluster fails or its verdict has a
- * problem, else 200. With {@code ?verbose}, each line ends with the verdict. A 503 is no reason to
- * restart the agent, since the agent retries by itself.
+ * cluster. Its HTTP status is 503 while the backup of any cluster fails or stalls, or its verdict
+ * has a problem, else 200. With {@code ?verbose}, each line ends with the verdict. A 503 is no
+ * reason to restart the agent, since the agent retries by itself.
  */
 public final class StatusPages {
   private static final int OK = 200;
@@ -39,7 +39,10 @@ public final class StatusPages {
   private static void health(HttpExchange exchange, AgentMetrics metrics) throws IOException {
     boolean failing =
         metrics.clusters().values().stream()
-            .anyMatch(one -> one.state() == ClusterState.FAILING || one.problem().isPresent());
+            .anyMatch(
+                one ->
+                    one.state() == ClusterState.FAILING
+                        || one.problem().or(one::stall).isPresent());
     boolean verbose =
         Objects.toString(exchange.getRequestURI().getQuery(), "").startsWith("verbose");
     String lines =
@@ -56,7 +59,7 @@ public final class StatusPages {
 
   private static String line(String name, ClusterMetrics cluster, boolean verbose) {
     Optional<String> problem =
-        cluster.problem().filter(any -> cluster.state() != ClusterState.FAILING);
+        cluster.problem().or(cluster::stall).filter(any -> cluster.state() != ClusterState.FAILING);
     List<String> details = new ArrayList<>();
     problem
         .or(() -> Optional.of(cluster.reason()).filter(reason -> !reason.isEmpty()))

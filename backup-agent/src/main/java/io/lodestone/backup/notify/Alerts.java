@@ -83,7 +83,8 @@ final class Alerts {
         new Alert(
             "nothing has been backed up since "
                 + lastComplete.truncatedTo(ChronoUnit.SECONDS)
-                + (state.reason().isEmpty() ? "" : ": " + state.reason()),
+                + ": "
+                + state.causeOfDelay(),
             "the backup is up to date again"));
   }
 

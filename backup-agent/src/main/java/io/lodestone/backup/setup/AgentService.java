@@ -1,5 +1,11 @@
 package io.lodestone.backup.setup;
 
+import com.google.common.base.Stopwatch;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.backup.config.RepositorySettings;
+import io.lodestone.repository.LogTail;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.SystemdService;
 import io.lodestone.revisions.files.DurableFiles;
@@ -8,7 +14,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The backup agent as a unit of systemd. It runs as root, since the certificates and files of etcd
@@ -43,6 +51,42 @@ public record AgentService(Machine machine, Path launcher, Path settings) {
     new SystemdService(UNIT, Optional.empty(), true).enableAndStart(machine);
   }
 
+  /** The file with the unit's variables. */
+  public Path environmentFile() {
+    return settings.resolveSibling("agent.env");
+  }
+
+  /**
+   * Waits until an agent has taken over the log that the setup has released. Fails with a hint if
+   * none does.
+   */
+  public void awaitWriting(BackupSetup.Result setup, Duration timeout)
+      throws IOException, InterruptedException {
+    RepositorySettings stored = setup.settings().repository();
+    try (ObjectStore store = stored.open()) {
+      Repository repository = Repository.open(store, stored.cipher());
+      Stopwatch waited = Stopwatch.createStarted();
+      while (repository
+          .tail(setup.lineage())
+          .flatMap(LogTail::writer)
+          .filter(
+              writer ->
+                  !writer.released() && writer.holder().pid() != ProcessHandle.current().pid())
+          .isEmpty()) {
+        if (waited.elapsed().compareTo(timeout) >= 0) {
+          throw new LodestoneException(
+              UNIT + " is installed, but has written nothing within " + timeout.toSeconds() + " s",
+              "'journalctl -u "
+                  + UNIT
+                  + "' says why; add missing variables to "
+                  + environmentFile()
+                  + ", then restart the unit. The settings and the first backup are in place");
+        }
+        TimeUnit.MILLISECONDS.sleep(500);
+      }
+    }
+  }
+
   private Path file() {
     return machine.resolve("/etc/systemd/system/" + UNIT);
   }
@@ -58,7 +102,7 @@ public record AgentService(Machine machine, Path launcher, Path settings) {
         "[Service]",
         "Type=exec",
         "Environment=" + quoted("JAVA_HOME=" + System.getProperty("java.home")),
-        "EnvironmentFile=-" + settings.resolveSibling("agent.env").toString().replace("%", "%%"),
+        "EnvironmentFile=-" + environmentFile().toString().replace("%", "%%"),
         "ExecStart=" + argument(launcher) + " backup agent --config " + argument(settings),
         "ExecReload=/bin/sh -c 'kill -HUP $MAINPID'",
         "NoNewPrivileges=true",

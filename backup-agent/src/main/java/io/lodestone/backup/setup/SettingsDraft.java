@@ -76,6 +76,7 @@ record SettingsDraft(
       lines.add(reference("secret-key"));
     }
     keyset.ifPresent(address -> lines.add(setting("keyset", address)));
+    lines.add("    create-repository: false    # a missing one is an alarm");
     if (keepsFiles) {
       lines.add("    keep-files: auto");
     }

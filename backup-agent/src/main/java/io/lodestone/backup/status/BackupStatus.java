@@ -15,9 +15,11 @@ import io.lodestone.repository.RepositoryDescription.LineageDescription;
 import io.lodestone.repository.RepositoryDescription.Range;
 import io.lodestone.repository.deletions.DeletionReports;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.repository.owner.ForeignBackupException;
 import io.lodestone.repository.owner.LineageOwner;
 import io.lodestone.repository.retention.PredecessorRetention;
+import io.lodestone.settings.FilePaths;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -40,6 +42,7 @@ import java.util.OptionalLong;
  * @param warnings what a person should know besides
  * @param coverage the ranges and gaps of the current lineage
  * @param earlier the lineages from before a restore, a migration or a loss, the newest first
+ * @param requests empty for a folder, and while the log is too short
  */
 public record BackupStatus(
     BackupVerdict verdict,
@@ -49,7 +52,8 @@ public record BackupStatus(
     List<Remark> problems,
     List<Remark> warnings,
     Coverage coverage,
-    List<Earlier> earlier) {
+    List<Earlier> earlier,
+    Optional<RequestEstimate> requests) {
   private static final Duration OLD_PROOF = Duration.ofDays(7);
   private static final Duration SHORTEST_FOR_GROWTH = Duration.ofHours(1);
 
@@ -140,6 +144,11 @@ public record BackupStatus(
     if (verdict.proved().filter(proof -> proof.at().plus(OLD_PROOF).isAfter(now)).isEmpty()) {
       warnings.add(remark("no drill has proved it in the last week", "schedule a drill"));
     }
+    CertificateExpiry.warnings(
+            cluster.source("cert").map(FilePaths::parse),
+            cluster.source("cacert").map(FilePaths::parse),
+            now)
+        .forEach(text -> warnings.add(remark(text, CertificateExpiry.HINT)));
     List<Mark> marks = repository.marks(lineage);
     Map<Long, String> deleted =
         marks.isEmpty() ? Map.of() : new DeletionReports(repository, lineage).descriptions();
@@ -164,7 +173,8 @@ public record BackupStatus(
         problems,
         warnings,
         coverage,
-        earlier(repository, lineage, clock));
+        earlier(repository, lineage, clock),
+        RequestEstimate.of(stored).filter(any -> ObjectStores.isRemote(repository.location())));
   }
 
   /** No agent audits a lineage that has ended, so this does. */

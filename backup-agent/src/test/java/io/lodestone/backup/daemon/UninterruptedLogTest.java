@@ -1,48 +1,50 @@
 package io.lodestone.backup.daemon;
 
-import io.lodestone.sandbox.S3Server;
-import io.lodestone.repository.RepositoryDescription.BaseDescription;
-import java.util.concurrent.Future;
-import io.lodestone.api.etcdserverpb.PutRequest;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.AfterEach;
-import io.lodestone.api.etcdserverpb.KVGrpc;
-import java.util.Random;
-import com.google.common.base.Stopwatch;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.io.TempDir;
-import io.lodestone.repository.RepositoryHeldException;
-import org.junit.jupiter.api.AfterAll;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.common.base.Stopwatch;
+import com.google.common.collect.Iterables;
+import com.google.protobuf.ByteString;
+import io.lodestone.api.etcdserverpb.KVGrpc;
+import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.backup.BackupReport;
 import io.lodestone.backup.SourceHashRecorder;
-import java.time.Duration;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.concurrent.Threads;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositoryDescription.BaseDescription;
+import io.lodestone.repository.RepositoryHeldException;
+import io.lodestone.repository.VerifyReport;
+import io.lodestone.repository.format.WriterIdentity;
+import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.revisions.StreamItem.Reason;
-import java.util.Optional;
-import org.junit.jupiter.api.Test;
-import io.lodestone.repository.Repository;
-import static org.awaitility.Awaitility.await;
-import io.lodestone.client.EtcdConnection;
-import com.google.common.collect.Iterables;
-import java.nio.file.Path;
-import java.util.concurrent.FutureTask;
-import java.nio.file.Files;
-import org.junit.jupiter.api.Tag;
-import java.io.IOException;
-import java.util.List;
-import io.lodestone.testkit.FlakyTcpProxy;
-import io.lodestone.client.ClientOptions;
-import io.lodestone.repository.Lineage;
-import org.junit.jupiter.api.BeforeAll;
-import io.lodestone.repository.objects.ObjectStoreCredentials;
-import java.time.Clock;
-import com.google.protobuf.ByteString;
 import io.lodestone.sandbox.EtcdCluster;
-import io.lodestone.repository.format.WriterIdentity;
-import io.lodestone.concurrent.Threads;
-import io.lodestone.repository.VerifyReport;
 import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.sandbox.S3Server;
+import io.lodestone.testkit.FlakyTcpProxy;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 /** The log continues whatever happens to bases, and loses nothing while the bucket is away. */
 @Tag("slow")
 final class UninterruptedLogTest {
@@ -56,30 +58,58 @@ final class UninterruptedLogTest {
   private FlakyTcpProxy line;
   private final Random random = new Random(1);
 
-  @BeforeAll static void startServer() throws Exception {server = S3Server.start(shared);}
+  @BeforeAll
+  static void startServer() throws Exception {
+    server = S3Server.start(shared);
+  }
 
-  @AfterAll static void stopServer() {server.close();}
+  @AfterAll
+  static void stopServer() {
+    server.close();
+  }
 
-  @BeforeEach void start() throws Exception {
+  @BeforeEach
+  void start() throws Exception {
     source = EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("source")).start();
     line = FlakyTcpProxy.to(direct());
   }
 
-  @AfterEach void stop() throws Exception {line.close(); source.close();}
+  @AfterEach
+  void stop() throws Exception {
+    line.close();
+    source.close();
+  }
 
-  private static String direct() {return String.valueOf(server.endpoint()).replace("http://", "");}
+  private static String direct() {
+    return String.valueOf(server.endpoint()).replace("http://", "");
+  }
 
-  private String address(String endpoint) {return "s3://" + server.bucket() + "/" + folder.getFileName() + "?endpoint=http://" + endpoint;}
+  private String address(String endpoint) {
+    return "s3://" + server.bucket() + "/" + folder.getFileName() + "?endpoint=http://" + endpoint;
+  }
 
   private Repository repository() throws IOException {
-    return Repository.open(ObjectStores.open(address(direct()), new ObjectStoreCredentials(server.accessKey(), server.secretKey())));
+    return Repository.open(
+        ObjectStores.open(
+            address(direct()), new ObjectStoreCredentials(server.accessKey(), server.secretKey())));
   }
 
   private RunningDaemon agent(String setting) throws IOException {
-    RunningDaemon agent = new RunningDaemon(folder, "agent", "clusters:", "  prod:", "    source: {endpoints: " + source.endpoints() + "}",
-        "    flush-interval: 200ms", "    " + setting, "    repository:", "      address: '" + address(line.endpoint()) + "'",
-        "      access-key-file: " + Files.writeString(folder.resolve("access"), server.accessKey()),
-        "      secret-key-file: " + Files.writeString(folder.resolve("secret"), server.secretKey()));
+    RunningDaemon agent =
+        new RunningDaemon(
+            folder,
+            "agent",
+            "clusters:",
+            "  prod:",
+            "    source: {endpoints: " + source.endpoints() + "}",
+            "    flush-interval: 200ms",
+            "    " + setting,
+            "    repository:",
+            "      address: '" + address(line.endpoint()) + "'",
+            "      access-key-file: "
+                + Files.writeString(folder.resolve("access"), server.accessKey()),
+            "      secret-key-file: "
+                + Files.writeString(folder.resolve("secret"), server.secretKey()));
     agent.awaitDurable("prod", put(10));
     return agent;
   }
@@ -87,19 +117,33 @@ final class UninterruptedLogTest {
   private long put(int bytes) {
     byte[] value = new byte[bytes];
     random.nextBytes(value);
-    PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("key-" + random.nextInt(50))).setValue(ByteString.copyFrom(value)).build();
+    PutRequest put =
+        PutRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8("key-" + random.nextInt(50)))
+            .setValue(ByteString.copyFrom(value))
+            .build();
     return KVGrpc.newBlockingStub(source.channel(0)).put(put).getHeader().getRevision();
   }
 
   private static List<Reason> bases(Repository repository) throws IOException {
-    return Iterables.getOnlyElement(repository.describe().lineages()).bases().stream().map(BaseDescription::reason).toList();
+    return Iterables.getOnlyElement(repository.describe().lineages()).bases().stream()
+        .map(BaseDescription::reason)
+        .toList();
   }
 
   private static Future<BackupReport> requestBase(Repository repository) throws IOException {
     Lineage lineage = repository.lineages().get(0);
     WriterIdentity holder = WriterIdentity.here("agent");
-    await().atMost(TIMEOUT).until(() -> repository.baseRequests(lineage.clusterId()).isListening(holder));
-    FutureTask<BackupReport> base = new FutureTask<>(() -> RequestedBase.await(repository, lineage.clusterId(), new RepositoryHeldException(lineage, holder, Duration.ZERO, Duration.ZERO)));
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> repository.baseRequests(lineage.clusterId()).isListening(holder));
+    FutureTask<BackupReport> base =
+        new FutureTask<>(
+            () ->
+                RequestedBase.await(
+                    repository,
+                    lineage.clusterId(),
+                    new RepositoryHeldException(lineage, holder, Duration.ZERO, Duration.ZERO)));
     Threads.daemon("request", base).start();
     return base;
   }
@@ -108,8 +152,12 @@ final class UninterruptedLogTest {
   private void assertEqualsSource(RunningDaemon agent, Repository repository) throws Exception {
     long last = put(10);
     agent.awaitDurable("prod", last);
-    try (EtcdConnection cluster = EtcdConnection.open(ClientOptions.of(source.endpoints().get(0)))) {
-      assertThat(new SourceHashRecorder(cluster, repository, Clock.systemUTC(), Long.MAX_VALUE).attest(repository.lineages().get(0), last)).isPresent();
+    try (EtcdConnection cluster =
+        EtcdConnection.open(ClientOptions.of(source.endpoints().get(0)))) {
+      assertThat(
+              new SourceHashRecorder(cluster, repository, Clock.systemUTC(), Long.MAX_VALUE)
+                  .attest(repository.lineages().get(0), last))
+          .isPresent();
     }
     VerifyReport report = repository.verify(VerifyReport.Progress.NONE);
     assertThat(report.problems()).isEmpty();
@@ -119,8 +167,11 @@ final class UninterruptedLogTest {
   @Test
   @Tag("ci")
   void storesChangesDuringRateLimitedBase() throws Exception {
-    for (int i = 0; i < 4; i++) {put(1 << 20);}
-    try (RunningDaemon agent = agent("base-upload-rate: 512 KiB"); Repository repository = repository()) {
+    for (int i = 0; i < 4; i++) {
+      put(1 << 20);
+    }
+    try (RunningDaemon agent = agent("base-upload-rate: 512 KiB");
+        Repository repository = repository()) {
       Future<BackupReport> base = requestBase(repository);
       while (!base.isDone()) {
         Stopwatch lag = Stopwatch.createStarted();
@@ -129,19 +180,28 @@ final class UninterruptedLogTest {
       }
       assertThat(base.get().elapsed()).isGreaterThan(Duration.ofSeconds(8));
       Lineage lineage = base.get().lineage();
-      assertThat(await().atMost(TIMEOUT).until(() -> repository.verdict(lineage).matchedSnapshot(), Optional::isPresent).orElseThrow().revision()).isLessThan(base.get().durable());
+      assertThat(
+              await()
+                  .atMost(TIMEOUT)
+                  .until(() -> repository.verdict(lineage).matchedSnapshot(), Optional::isPresent)
+                  .orElseThrow()
+                  .revision())
+          .isLessThan(base.get().durable());
       assertEqualsSource(agent, repository);
     }
   }
 
   @Test
   void losesNothingIfClusterCompactsDuringOutage() throws Exception {
-    try (RunningDaemon agent = agent(""); Repository repository = repository()) {
+    try (RunningDaemon agent = agent("");
+        Repository repository = repository()) {
       line.cut();
       put(10);
       agent.awaitState("prod", "failing");
       assertThat(agent.get("/health").body()).contains(server.bucket());
-      for (int i = 0; i < 20; i++) {put(1 << 20);}
+      for (int i = 0; i < 20; i++) {
+        put(1 << 20);
+      }
       source.etcdctl("compact", Long.toString(put(10)));
       line.heal();
 
@@ -153,12 +213,15 @@ final class UninterruptedLogTest {
 
   @Test
   void reportsAndRepeatsFailedBase() throws Exception {
-    try (RunningDaemon agent = agent(""); Repository repository = repository()) {
+    try (RunningDaemon agent = agent("");
+        Repository repository = repository()) {
+      agent.awaitDurable("prod", put(10)); // the first snapshot's file is gone by then
       Path spool = folder.resolve("spool-agent");
       Files.move(spool, folder.resolve("away"));
       Files.createFile(spool);
 
-      assertThatThrownBy(requestBase(repository)::get).hasMessageContainingAll("could not take a base", "spool-agent");
+      assertThatThrownBy(requestBase(repository)::get)
+          .hasMessageContainingAll("could not take a base", "spool-agent");
       assertEqualsSource(agent, repository);
       Files.delete(spool);
       await().atMost(TIMEOUT).until(() -> bases(repository).size() == 2);
@@ -169,16 +232,20 @@ final class UninterruptedLogTest {
   @Test
   void takesBaseWhenUsersChangeAfterRestart() throws Exception {
     agent("").close();
-    try (RunningDaemon agent = agent(""); Repository repository = repository()) {
+    try (RunningDaemon agent = agent("");
+        Repository repository = repository()) {
       source.etcdctl("user", "add", "ann:secret");
-      await().atMost(TIMEOUT).until(() -> bases(repository).equals(List.of(Reason.INITIAL, Reason.AUTH_CHANGED)));
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> bases(repository).equals(List.of(Reason.INITIAL, Reason.AUTH_CHANGED)));
       assertEqualsSource(agent, repository);
     }
   }
 
   @Test
   void reconnectsAfterConnectionsDieSilently() throws Exception {
-    try (RunningDaemon agent = agent(""); Repository repository = repository()) {
+    try (RunningDaemon agent = agent("");
+        Repository repository = repository()) {
       line.dropConnectionsSilently();
       Stopwatch pause = Stopwatch.createStarted();
       agent.awaitDurable("prod", put(10));
@@ -191,8 +258,9 @@ final class UninterruptedLogTest {
   void reportsClusterThatSendsNothing() throws Exception {
     try (RunningDaemon agent = agent("")) {
       source.close();
-      agent.awaitState("prod", "failing");
-      assertThat(agent.get("/health").body()).contains("nothing has been read from the cluster");
+      await().atMost(TIMEOUT).until(() -> agent.get("/health").statusCode() == 503);
+      assertThat(agent.get("/health").body())
+          .contains("prod problem: nothing has been read from the cluster");
     }
   }
 }

@@ -115,7 +115,7 @@ final class BackupOptions {
           command.commandLine(), "an empty --prefix means all keys: omit it");
     }
     try (EtcdConnection connection = EtcdConnection.open(cluster.toClientOptions());
-        Repository opened = repository.openOrCreate();
+        Repository opened = repository.openForBackup();
         ProgressDisplay progress = ProgressDisplay.of("captured", " rows", 1)) {
 
       AgentListener listener =

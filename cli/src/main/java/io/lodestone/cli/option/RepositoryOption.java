@@ -59,4 +59,8 @@ public final class RepositoryOption {
   public Repository openOrCreate() throws IOException {
     return opener().openOrCreate();
   }
+
+  public Repository openForBackup() throws IOException {
+    return opener().openForBackup();
+  }
 }

@@ -11,6 +11,7 @@ import io.lodestone.backup.config.SettingsLocation;
 import io.lodestone.backup.setup.AgentService;
 import io.lodestone.backup.setup.BackupSetup;
 import io.lodestone.backup.setup.LocalCluster;
+import io.lodestone.backup.setup.ServiceEnvironment;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.option.RepositoryOption;
@@ -32,6 +33,8 @@ import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -166,11 +169,34 @@ public final class InitCommand implements Callable<Integer> {
     }
     BackupSetup.Result result = describe(file, location).run();
     if (unit.isPresent()) {
-      unit.get().install();
-      say("started " + AgentService.UNIT);
+      start(unit.get(), result, location);
     }
     print(file, result, location.find().map(Path::toAbsolutePath).equals(Optional.of(file)));
     return ExitCodes.DONE;
+  }
+
+  private void start(AgentService unit, BackupSetup.Result result, SettingsLocation location)
+      throws IOException, InterruptedException {
+    List<String> saved =
+        ServiceEnvironment.save(unit.environmentFile(), location.environment(), result.keyset());
+    if (!saved.isEmpty()) {
+      say("saved " + String.join(", ", saved) + " in " + unit.environmentFile());
+    }
+    try {
+      unit.install();
+      unit.awaitWriting(result, Duration.ofSeconds(90));
+    } catch (LodestoneException e) {
+      remindOfKeyset(result);
+      throw e;
+    }
+    say("started " + AgentService.UNIT + ", which now writes the backup");
+  }
+
+  private void remindOfKeyset(BackupSetup.Result result) {
+    result
+        .keyset()
+        .ifPresent(
+            keys -> say("copy " + keys + " off this machine now: you cannot restore without it"));
   }
 
   private void ask() throws IOException {
@@ -291,10 +317,7 @@ public final class InitCommand implements Callable<Integer> {
             .fact("lineage", result.lineage())
             .fact("provedRevision", result.provedRevision())
             .fact("service", service));
-    result
-        .keyset()
-        .ifPresent(
-            keys -> say("copy " + keys + " off this machine now: you cannot restore without it"));
+    remindOfKeyset(result);
     if (result.settings().notifications().isEmpty()) {
       say(
           "no alerts are configured: add notify to the settings, or run 'lodestone status'"

@@ -7,6 +7,7 @@ import io.lodestone.api.KeyText;
 import io.lodestone.api.Quantities;
 import io.lodestone.backup.status.BackupStatus;
 import io.lodestone.backup.status.Coverage;
+import io.lodestone.backup.status.RequestEstimate;
 import io.lodestone.cli.hint.Hints;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
@@ -14,6 +15,7 @@ import io.lodestone.repository.BackupVerdict;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -57,11 +59,24 @@ final class StatusDisplay {
     addRemarks(json, "problem", status.problems());
     addRemarks(json, "warning", status.warnings());
     addCoverage(json, new CoverageDisplay(status.coverage(), now), "  ");
+    status.requests().ifPresent(requests -> addRequests(json, requests));
     ArrayNode predecessors = json.putArray("predecessors");
     status.earlier().forEach(one -> addEarlier(predecessors.addObject(), one, now));
     if (status.earlier().stream().anyMatch(one -> one.keptBecause().isEmpty())) {
       lines.add("  " + thinning.get());
     }
+  }
+
+  private void addRequests(ObjectNode json, RequestEstimate requests) {
+    json.putObject("requestsPerMonth")
+        .put("putAndList", requests.writes())
+        .put("getAndHead", requests.reads());
+    lines.add(
+        String.format(
+            Locale.ROOT,
+            "  requests a month: about %.1f million PUT and LIST, %.1f million GET and HEAD",
+            requests.writes() / 1e6,
+            requests.reads() / 1e6));
   }
 
   private static void addProof(ObjectNode json, BackupVerdict.Proof proof) {

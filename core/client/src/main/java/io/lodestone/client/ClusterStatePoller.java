@@ -85,7 +85,7 @@ final class ClusterStatePoller implements Runnable {
   private long authEpoch = -1;
 
   private long nextAuthPoll = System.nanoTime();
-private volatile Optional<Runnable> authListener = Optional.empty();
+  private volatile Optional<Runnable> authListener = Optional.empty();
 
   ClusterStatePoller(
       EtcdConnection connection, PolledClusterState polled, FollowOptions options, Clock clock) {
@@ -100,9 +100,11 @@ private volatile Optional<Runnable> authListener = Optional.empty();
   }
 
   /** Reports changes of users and roles to {@code listener}, instead of to the watcher. */
-void reportAuthChangesTo(Runnable listener) {authListener = Optional.of(listener);}
+  void reportAuthChangesTo(Runnable listener) {
+    authListener = Optional.of(listener);
+  }
 
-void watchMember(Endpoint endpoint) {
+  void watchMember(Endpoint endpoint) {
     member = endpoint;
   }
 
@@ -185,17 +187,19 @@ void watchMember(Endpoint endpoint) {
       before = fingerprint;
       epoch = authEpoch;
     }
-Optional<String> now = before.map(known -> auth.read());
-if (now.equals(before) || options.ownAuthChanges().getAsBoolean()) {return;}
-if (authListener.isEmpty()) {
- polled.authChanged(epoch);
- return;
-}
-synchronized (lock) {
- fingerprint = epoch == authEpoch ? now : fingerprint;
-}
-authListener.get().run();
-}
+    Optional<String> now = before.map(known -> auth.read());
+    if (now.equals(before) || options.ownAuthChanges().getAsBoolean()) {
+      return;
+    }
+    if (authListener.isEmpty()) {
+      polled.authChanged(epoch);
+      return;
+    }
+    synchronized (lock) {
+      fingerprint = epoch == authEpoch ? now : fingerprint;
+    }
+    authListener.get().run();
+  }
 
   private void attempt(Topic topic, Poll look) throws InterruptedException {
     if (forbidden.contains(topic) || stopped.getCount() == 0) {

@@ -37,7 +37,7 @@ public final class EtcdClusterSource implements RevisionSource {
   private final SnapshotDecoder decoder;
   private final FollowOptions options;
   private final Clock clock;
-private final Optional<Runnable> authListener;
+  private final Optional<Runnable> authListener;
 
   /**
    * @param connection the caller closes it, after the streams
@@ -45,23 +45,28 @@ private final Optional<Runnable> authListener;
   public EtcdClusterSource(
       EtcdConnection connection, SnapshotDecoder decoder, FollowOptions options, Clock clock) {
     this(connection, decoder, options, clock, Optional.empty());
-}
+  }
 
-private EtcdClusterSource(EtcdConnection connection, SnapshotDecoder decoder, FollowOptions options, Clock clock, Optional<Runnable> authListener) {
-this.authListener = authListener;
-this.connection = connection;
+  private EtcdClusterSource(
+      EtcdConnection connection,
+      SnapshotDecoder decoder,
+      FollowOptions options,
+      Clock clock,
+      Optional<Runnable> authListener) {
+    this.authListener = authListener;
+    this.connection = connection;
     this.decoder = decoder;
     this.options = options;
     this.clock = clock;
   }
 
-/**
- * The same source for a reader that takes its own snapshot when users or roles change. Its streams
- * then call {@code listener}, on one of their threads, and continue without a base.
- */
-public EtcdClusterSource reportingAuthChangesTo(Runnable listener) {
- return new EtcdClusterSource(connection, decoder, options, clock, Optional.of(listener));
-}
+  /**
+   * The same source for a reader that takes its own snapshot when users or roles change. Its
+   * streams then call {@code listener}, on one of their threads, and continue without a base.
+   */
+  public EtcdClusterSource reportingAuthChangesTo(Runnable listener) {
+    return new EtcdClusterSource(connection, decoder, options, clock, Optional.of(listener));
+  }
 
   /** Fails at once if the cluster cannot be reached or denies access. */
   @Override
@@ -94,7 +99,7 @@ public EtcdClusterSource reportingAuthChangesTo(Runnable listener) {
     PolledClusterState polled = new PolledClusterState();
     ClusterStatePoller side = new ClusterStatePoller(connection, polled, options, clock);
     authListener.ifPresent(side::reportAuthChangesTo);
-if (base.isEmpty()) {
+    if (base.isEmpty()) {
       side.followLeases(polled.epoch(), List.copyOf(leases));
     }
     ResumingWatcher watcher =

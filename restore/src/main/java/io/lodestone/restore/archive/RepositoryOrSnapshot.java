@@ -71,6 +71,17 @@ public final class RepositoryOrSnapshot {
     return open(openStore(), store -> Repository.openOrCreate(store, cipher));
   }
 
+  /**
+   * Like {@link #openOrCreate}, on a store that {@linkplain ObjectStores#openReconnecting
+   * reconnects}.
+   */
+  public Repository openForBackup() throws IOException {
+    return open(
+        new SnapshotDetectingStore(
+            ObjectStores.openReconnecting(address, credentials), address, credentials),
+        store -> Repository.openOrCreate(store, cipher));
+  }
+
   /** Opens a repository, or else {@linkplain #openSnapshot the snapshot} at the address. */
   public Repository openToRead() throws IOException {
     try {
@@ -108,7 +119,8 @@ public final class RepositoryOrSnapshot {
    * {@link #open}.
    */
   public ObjectStore openStore() {
-    return new SnapshotDetectingStore(address, credentials);
+    return new SnapshotDetectingStore(
+        ObjectStores.open(address, credentials), address, credentials);
   }
 
   private static Repository fill(ObjectStore store, UnpackedSnapshot snapshot, SnapshotFacts facts)

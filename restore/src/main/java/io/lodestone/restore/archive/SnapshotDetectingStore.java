@@ -28,8 +28,9 @@ final class SnapshotDetectingStore extends ForwardingStore {
   private final Optional<ObjectStoreCredentials> credentials;
   private final AtomicBoolean unread = new AtomicBoolean(true);
 
-  SnapshotDetectingStore(String address, Optional<ObjectStoreCredentials> credentials) {
-    super(ObjectStores.open(address, credentials));
+  SnapshotDetectingStore(
+      ObjectStore store, String address, Optional<ObjectStoreCredentials> credentials) {
+    super(store);
     this.address = address;
     this.credentials = credentials;
   }

@@ -1,0 +1,75 @@
+package io.lodestone.backup.status;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** Finds the certificates in a cluster's settings that expire within two weeks. Stateless. */
+@NullMarked
+public final class CertificateExpiry {
+  public static final String HINT = "renew it, or the backup stops";
+  private static final Duration WARNING = Duration.ofDays(14);
+  private static final Pattern PEM =
+      Pattern.compile("-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----");
+
+  private CertificateExpiry() {}
+
+  /**
+   * A sentence for each such file. A chain ends with its first certificate to expire, a set of
+   * authorities with its last.
+   */
+  public static List<String> warnings(
+      Optional<Path> chain, Optional<Path> authorities, Instant now) {
+    return Stream.of(
+            chain.flatMap(
+                file -> warning(file, ends(file).stream().min(Comparator.naturalOrder()), now)),
+            authorities.flatMap(
+                file -> warning(file, ends(file).stream().max(Comparator.naturalOrder()), now)))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private static Optional<String> warning(Path file, Optional<Instant> end, Instant now) {
+    return end.filter(now.plus(WARNING)::isAfter)
+        .map(
+            at ->
+                "the certificate in "
+                    + file
+                    + (at.isAfter(now) ? " expires at " : " expired at ")
+                    + at);
+  }
+
+  private static List<Instant> ends(Path file) {
+    try {
+      List<Instant> ends = new ArrayList<>();
+      Matcher block = PEM.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
+      while (block.find()) {
+        X509Certificate certificate =
+            (X509Certificate)
+                CertificateFactory.getInstance("X.509")
+                    .generateCertificate(
+                        new ByteArrayInputStream(
+                            block.group().getBytes(StandardCharsets.ISO_8859_1)));
+        ends.add(certificate.getNotAfter().toInstant());
+      }
+      return ends;
+    } catch (IOException | CertificateException e) {
+      return List.of(); // The connection reports a file that it cannot use.
+    }
+  }
+}

@@ -1,0 +1,158 @@
+package io.lodestone.backup.daemon;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import io.lodestone.api.etcdserverpb.ClusterGrpc;
+import io.lodestone.api.etcdserverpb.KVGrpc;
+import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
+import io.lodestone.api.etcdserverpb.MemberRemoveRequest;
+import io.lodestone.api.etcdserverpb.PutRequest;
+import io.lodestone.api.etcdserverpb.StatusRequest;
+import io.lodestone.backup.StopCondition;
+import io.lodestone.backup.setup.AgentService;
+import io.lodestone.backup.setup.BackupSetup;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.restore.RecordedMembers;
+import io.lodestone.restore.machine.Machine;
+import io.lodestone.sandbox.EtcdCluster;
+import io.lodestone.sandbox.EtcdRelease;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Changes around an agent whose settings nobody updates. */
+@Tag("slow")
+final class UnattendedAgentTest {
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  @TempDir Path folder;
+
+  private EtcdCluster start(String name, int members) throws Exception {
+    return EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve(name))
+        .members(members)
+        .flags("--strict-reconfig-check=false")
+        .start();
+  }
+
+  private RunningDaemon agent(List<String> endpoints, String more) throws IOException {
+    return new RunningDaemon(
+        folder,
+        "agent",
+        "clusters:",
+        "  prod: {source: {endpoints: "
+            + endpoints
+            + "}, flush-interval: 100ms, repository: "
+            + folder.resolve("repository")
+            + more
+            + "}");
+  }
+
+  private static long put(EtcdCluster cluster, int member) {
+    PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).build();
+    return await()
+        .atMost(TIMEOUT)
+        .ignoreExceptions()
+        .until(
+            () ->
+                KVGrpc.newBlockingStub(cluster.channel(member))
+                    .withDeadlineAfter(2, TimeUnit.SECONDS)
+                    .put(put)
+                    .getHeader()
+                    .getRevision(),
+            revision -> true);
+  }
+
+  @Test
+  void followsRemainingMembersAlsoAfterRestart() throws Exception {
+    try (EtcdCluster etcd = start("etcd", 3)) {
+      List<String> first = List.of(etcd.member(0).endpoint());
+      try (RunningDaemon agent = agent(first, "")) {
+        agent.awaitDurable("prod", put(etcd, 0));
+        try (Repository repository =
+            Repository.open(ObjectStores.open(folder.resolve("repository").toString()))) {
+          await()
+              .atMost(TIMEOUT)
+              .until(
+                  () ->
+                      RecordedMembers.lastReported(repository.source(repository.lineages().get(0)))
+                          .isPresent());
+        }
+        long id =
+            MaintenanceGrpc.newBlockingStub(etcd.channel(0))
+                .status(StatusRequest.getDefaultInstance())
+                .getHeader()
+                .getMemberId();
+        assertThat(
+                ClusterGrpc.newBlockingStub(etcd.channel(1))
+                    .memberRemove(MemberRemoveRequest.newBuilder().setID(id).build())
+                    .getMembersList())
+            .hasSize(2);
+        etcd.member(0).kill();
+        agent.awaitDurable("prod", put(etcd, 1));
+      }
+      try (RunningDaemon restarted = agent(first, "")) {
+        restarted.awaitDurable("prod", put(etcd, 1));
+      }
+    }
+  }
+
+  @Test
+  void trustsMajorityOverFirstEndpoint() throws Exception {
+    try (EtcdCluster healthy = start("healthy", 2);
+        EtcdCluster emptied = start("emptied", 1);
+        RunningDaemon agent =
+            agent(
+                List.of(
+                    emptied.member(0).endpoint(),
+                    healthy.member(0).endpoint(),
+                    healthy.member(1).endpoint()),
+                "")) {
+      agent.awaitDurable("prod", put(healthy, 0));
+    }
+  }
+
+  @Test
+  void reportsMissingRepositoryUntilItIsMounted() throws Exception {
+    try (EtcdCluster etcd = start("etcd", 1);
+        RunningDaemon agent = agent(etcd.endpoints(), ", create-repository: false")) {
+      agent.awaitState("prod", "failing");
+      assertThat(agent.get("/health").body()).contains("is missing");
+      assertThat(folder.resolve("repository")).doesNotExist();
+
+      OneCapture.run(etcd, folder.resolve("disk").toString(), Duration.ZERO, StopCondition.BASE);
+      Files.move(folder.resolve("disk"), folder.resolve("repository"));
+      agent.awaitDurable("prod", put(etcd, 0));
+    }
+  }
+
+  @Test
+  void failsSetupWhoseUnitWritesNothing() throws Exception {
+    try (EtcdCluster etcd = start("etcd", 1)) {
+      Path settings = folder.resolve("agent.yaml");
+      BackupSetup.Result setup =
+          BackupSetup.of(
+                  ClientOptions.of(etcd.endpoints().get(0)),
+                  folder.resolve("repository").toString(),
+                  settings)
+              .withoutEtcdSearch()
+              .run();
+      AgentService unit =
+          new AgentService(
+              new Machine(folder, "host", Optional.empty()), folder.resolve("lodestone"), settings);
+      assertThatThrownBy(() -> unit.awaitWriting(setup, Duration.ZERO))
+          .hasMessageContaining("has written nothing");
+    }
+  }
+}
