@@ -49,6 +49,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Sends requests to one cluster, through any of its members.
@@ -84,21 +86,37 @@ public final class EtcdConnection implements AutoCloseable {
   static final ByteString UNUSED_KEY = ByteString.copyFrom(new byte[] {0});
 
   private final ClientOptions options;
+  private final Function<Endpoint, ClientOptions> ofMember;
   private final ClusterIdentity identity = new ClusterIdentity();
   private final Map<Endpoint, MemberChannel> channels = new LinkedHashMap<>();
   private final Map<Endpoint, Channel> loggedIn = new LinkedHashMap<>();
   private final ConnectionLogin tokens = new ConnectionLogin(this::login);
   private final AtomicInteger preferred = new AtomicInteger();
 
-  private EtcdConnection(ClientOptions options) {
+  private EtcdConnection(ClientOptions options, Function<Endpoint, ClientOptions> ofMember) {
+    this.ofMember = ofMember;
     this.options = options;
   }
 
   /** Reads the TLS files; fails if they are unusable. Does not connect yet. */
   public static EtcdConnection open(ClientOptions options) {
-    EtcdConnection connection = new EtcdConnection(options);
+    return open(options, endpoint -> options);
+  }
+
+  /** The same for one cluster whose {@code further} members need other TLS files. */
+  public static EtcdConnection open(ClientOptions options, ClientOptions further) {
+    List<Endpoint> all =
+        Stream.concat(options.endpoints().stream(), further.endpoints().stream()).toList();
+    return open(
+        options.withEndpoints(all),
+        endpoint -> further.endpoints().contains(endpoint) ? further : options);
+  }
+
+  private static EtcdConnection open(
+      ClientOptions options, Function<Endpoint, ClientOptions> ofMember) {
+    EtcdConnection connection = new EtcdConnection(options, ofMember);
     for (Endpoint endpoint : options.endpoints()) {
-      MemberChannel channel = Channels.open(endpoint, options);
+      MemberChannel channel = Channels.open(endpoint, ofMember.apply(endpoint));
       connection.channels.put(endpoint, channel);
       connection.loggedIn.put(
           endpoint,
@@ -111,7 +129,7 @@ public final class EtcdConnection implements AutoCloseable {
 
   /** Another connection, made in the same way, that leads to {@code member} alone. */
   public EtcdConnection alone(Endpoint member) {
-    return open(options.withEndpoints(List.of(member)));
+    return open(ofMember.apply(member).withEndpoints(List.of(member)));
   }
 
   /** How this connection was made. */
