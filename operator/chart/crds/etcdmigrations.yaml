@@ -264,6 +264,13 @@ spec:
                     description: 'The phase as shown by ''lodestone migrate status'',
                       or the outcome: DONE, ABORTED, ROLLED_BACK.'
                     type: string
+                  remainingClients:
+                    description: 'Who still uses the side that was left: leases with
+                      their keys, watchers and requests.'
+                    type: string
+                  rollbackWaitedMillis:
+                    description: The same for a rollback.
+                    type: integer
                   secondsToCatchUp:
                     description: The time to catch up at the current rates. Absent
                       if the source is faster.

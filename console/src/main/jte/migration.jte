@@ -24,6 +24,9 @@
         @if(migration.failure().isPresent())
           @template.part.failure(failure = migration.failure().get())
         @endif
+        @for(var warning : migration.warnings())
+          <div class="notice problem" role="alert">${Formats.sentence(warning)}</div>
+        @endfor
       </div>
       <dl class="card facts">
         @if(!migration.cutOver())
@@ -35,7 +38,29 @@
         <div><dt>Pre-cutover check</dt><dd>${migration.rehearsedMillis().isPresent() ? "passed in " + Formats.seconds(migration.rehearsedMillis().getAsLong() / 1000.0) : "not run yet"}</dd></div>
         <div><dt>Final check</dt><dd>${migration.proof().map(proof -> proof.equals("HASH_KV") ? "HashKV matches" : "digests match").orElse("not run yet")}</dd></div>
         <div><dt>Writes paused for</dt><dd>${migration.writersWaitedMillis().isPresent() ? Formats.seconds(migration.writersWaitedMillis().getAsLong() / 1000.0) : Formats.UNKNOWN}</dd></div>
+        @if(migration.cutOver())
+          <div><dt>Rollback pause</dt><dd>${migration.rollbackPause()}</dd></div>
+        @endif
       </dl>
+      <div>
+        @if(migration.clients().isPresent())
+          !{var clients = migration.clients().get();}
+          <section class="card" aria-labelledby="clients-title">
+            <h2 id="clients-title">Still at the ${clients.side()}</h2>
+            <p class="padded">${Formats.sentence(clients.summary())} ${clients.traffic().map(traffic -> "It has " + Formats.count(traffic.watchers(), "watcher") + " and " + Formats.decimal(traffic.requestsPerSecond()) + " requests a second.").orElse("")}</p>
+            @if(!clients.leases().isEmpty())
+              <table class="dense">
+                <thead><tr><th>Lease</th><th class="number">TTL</th><th>Keys</th></tr></thead>
+                <tbody>
+                  @for(var lease : clients.leases())
+                    <tr><td class="data">${lease.id()}</td><td class="number">${lease.ttlSeconds()} s</td><td class="data">${String.join(", ", lease.keys())}</td></tr>
+                  @endfor
+                </tbody>
+              </table>
+            @endif
+          </section>
+        @endif
+      </div>
       <div class="columns">
         <section class="card" aria-labelledby="phases-title">
           <h2 id="phases-title">Phases</h2>

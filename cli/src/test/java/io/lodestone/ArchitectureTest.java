@@ -178,6 +178,7 @@ final class ArchitectureTest {
             "kubernetes",
             "server",
             "backup",
+            "migrate",
             "console",
             "cli")
         .whereLayer("mvcc")
@@ -222,7 +223,9 @@ final class ArchitectureTest {
         .check(HOUSE);
   }
 
-  /** The repository's root package is its API: it calls the features, and they return its types. */
+  /**
+   * The root packages of repository and migrator are APIs: they call features that use their types.
+   */
   @Test
   void packagesFormNoCycles() {
     slices()
@@ -232,6 +235,9 @@ final class ArchitectureTest {
         .ignoreDependency(
             JavaClass.Predicates.resideInAPackage("io.lodestone.repository"),
             FEATURES_OF_THE_REPOSITORY)
+        .ignoreDependency(
+            JavaClass.Predicates.resideInAPackage("io.lodestone.migrate"),
+            JavaClass.Predicates.resideInAPackage("io.lodestone.migrate.*"))
         .check(HOUSE);
   }
 

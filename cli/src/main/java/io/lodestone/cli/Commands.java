@@ -34,6 +34,7 @@ import io.lodestone.cli.migrate.MigrateCommand;
 import io.lodestone.cli.migrate.MigrateCopyCommand;
 import io.lodestone.cli.migrate.MigrateCutoverCommand;
 import io.lodestone.cli.migrate.MigrateFinishCommand;
+import io.lodestone.cli.migrate.MigrateInitCommand;
 import io.lodestone.cli.migrate.MigratePlanCommand;
 import io.lodestone.cli.migrate.MigrateReceiveCommand;
 import io.lodestone.cli.migrate.MigrateRollbackCommand;
@@ -159,6 +160,7 @@ final class Commands {
           MigrateCommand.class,
           List.of(
               HelpCommand.class,
+              MigrateInitCommand.class,
               MigratePlanCommand.class,
               MigrateRunCommand.class,
               MigrateStatusCommand.class,

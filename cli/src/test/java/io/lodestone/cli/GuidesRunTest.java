@@ -92,6 +92,7 @@ final class GuidesRunTest {
 
         assertThat(migration.waitFor(30)).as(migration.output()).isZero();
         assertThat(marker("switched")).exists();
+        assertThat(marker("retired")).exists();
         assertThat(destination.etcdctl("get", "/config/", "--prefix"))
             .contains("hello", "meanwhile");
       }
@@ -105,6 +106,7 @@ final class GuidesRunTest {
     replacements.put("/var/lib/migration", folder.resolve("migration").toString());
     replacements.put("./copy-and-start.sh", "touch " + marker("started"));
     replacements.put("./switch-dns.sh", "touch " + marker("switched"));
+    replacements.put("./stop-old-members.sh", "touch " + marker("retired"));
     // The default grace for leases would only make the test wait for 30 s.
     String yaml = replace(guide.blockWith("# migration.yaml").code()) + "\nlease-grace: 1ms\n";
     replacements.put(

@@ -42,6 +42,25 @@ final class MigrateHostsTest {
 
       assertThat(destination.revision()).isEqualTo(2);
       assertThat(machine.run("stat -c %U /var/lib/etcd/member/snap/db")).contains("etcd");
+      assertSourceIsRetired(machine);
+    }
+  }
+
+  private void assertSourceIsRetired(SystemdMachine machine) throws Exception {
+    try (EtcdCluster next =
+        EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("next")).token("next").start()) {
+      Cli.run(
+              Cli.words(
+                  "migrate run --to-running --source-hosts 127.0.0.1 --cutover-when-steady --lease-grace 1ms",
+                  "--ssh="
+                      + SystemdMachine.ssh("bin", "ssh").orElseThrow()
+                      + " -F "
+                      + folder.resolve("ssh_config"),
+                  "--endpoints=" + client,
+                  "--to-endpoints=" + next.endpoints().get(0),
+                  "--dir=" + folder.resolve("second")))
+          .succeeded();
+      assertThat(machine.run("systemctl is-active etcd || true")).contains("inactive");
     }
   }
 

@@ -17,7 +17,7 @@ import io.lodestone.api.mvccpb.Event;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.migrate.lockstep.LeaseKeepAlive;
+import io.lodestone.migrate.leases.LeaseKeepAlive;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;

@@ -7,7 +7,7 @@ import io.lodestone.migrate.remedy.MigrationRemedy;
 public final class AbortedException extends LodestoneException {
   private static final long serialVersionUID = 1L;
 
-  AbortedException() {
+  public AbortedException() {
     super(
         "the migration was aborted on request; the source accepts writes",
         "stop the destination and remove its data; use a new directory for another attempt");

@@ -10,13 +10,17 @@ import io.lodestone.etcdfile.db.EtcdDatabase;
 import io.lodestone.etcdfile.db.SnapshotFileSink;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.migrate.MigrationDirectory.Lock;
+import io.lodestone.migrate.follow.HistorySynthesisProgress;
+import io.lodestone.migrate.follow.SnapshotFileBuffer;
 import io.lodestone.migrate.journal.Journal;
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.journal.MigrationOutcome;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.migrate.lockstep.HistorySynthesisOptions;
 import io.lodestone.migrate.lockstep.RevisionReplaySink;
+import io.lodestone.migrate.plan.RunningDestinationCheck;
 import io.lodestone.migrate.remedy.MigrationRemedy;
+import io.lodestone.migrate.run.MigrationStateTracker;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StoreImportOptions;
 import io.lodestone.revisions.StreamItem;
@@ -81,7 +85,7 @@ public final class ColdMigration {
       begin(journal, name);
       MigrationStateTracker tracker = new MigrationStateTracker(journal, directory, listener);
       tracker.enter(Phase.PREFLIGHT);
-      Preflight.requireNoProblem(
+      PreflightCheck.requireNoProblem(
           new RunningDestinationCheck(Optional.empty(), destination, journal.state().synthesizing())
               .checks());
       tracker.enter(Phase.SEED);

@@ -11,7 +11,7 @@ public enum HashTiming {
 
   private static final long SMALL_BYTES = 2 << 20;
 
-  boolean isInFence(long databaseBytes) {
+  public boolean isInFence(long databaseBytes) {
     return this == IN_FENCE || (this == BY_SIZE && databaseBytes <= SMALL_BYTES);
   }
 }

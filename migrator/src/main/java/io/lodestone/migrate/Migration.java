@@ -1,33 +1,22 @@
 package io.lodestone.migrate;
 
-import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.api.authpb.Role;
 import io.lodestone.client.ClientOptions;
-import io.lodestone.client.Credentials;
-import io.lodestone.client.Endpoint;
-import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.concurrent.Interrupts;
 import io.lodestone.concurrent.RunningJob;
-import io.lodestone.migrate.MigrationDirectory.Lock;
-import io.lodestone.migrate.journal.Journal;
-import io.lodestone.migrate.journal.JournalEntry;
-import io.lodestone.migrate.journal.JournalEntry.Event;
-import io.lodestone.migrate.journal.MigrationOutcome;
-import io.lodestone.migrate.journal.MigrationState;
-import io.lodestone.migrate.journal.Phase;
+import io.lodestone.migrate.clients.ClientSwitches;
+import io.lodestone.migrate.clients.HookRunner;
+import io.lodestone.migrate.control.LocalControl;
+import io.lodestone.migrate.control.RemoteControl;
+import io.lodestone.migrate.control.StateChecks;
+import io.lodestone.migrate.control.TransferMethods;
 import io.lodestone.migrate.remedy.MigrationRemedy;
+import io.lodestone.migrate.rollback.MergeFiles;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Moves a running cluster to a new one. Move into a cluster that runs and is empty:
@@ -58,25 +47,17 @@ import org.slf4j.LoggerFactory;
  * {@link #abort}, it sends a request to the running one.
  */
 public final class Migration {
-  private static final Logger log = LoggerFactory.getLogger(Migration.class);
-  private static final long POLL_MILLIS = 100;
 
   /** What is left to do after a cutover, which no migration does by itself. */
   public static final String BACKUP_REMINDER =
       "point the backup agent at the destination: an agent on the source will not see"
           + " new writes";
 
-  static final String MERGE_HINT =
-      "stay on the destination; or roll back with a merge, which copies its changes to"
-          + " the source key by key and saves conflicts in a file";
-
   private final MigrationOptions options;
-  private final MigrationListener listener;
-  private final HookRunner hooks;
-  private final ClientSwitch clients;
+  private final ClientSwitches clients;
   private final MigrationDirectory directory;
-  private volatile Optional<MigrationStateTracker> running = Optional.empty();
-  private volatile boolean stopped;
+  private final LocalControl local;
+  private final RemoteControl remote;
 
   /**
    * @deprecated use {@link #builder(MigrationOptions)}
@@ -99,18 +80,13 @@ public final class Migration {
    */
   Migration(
       MigrationOptions options, MigrationListener listener, Optional<ClientSwitch> ownSwitch) {
-    this.hooks =
-        new HookRunner(
-            new MigrationDirectory(options.directory()).hooksLog(), Map.of(), options.timeout());
-    ClientSwitch clients = ownSwitch.orElse(new HookClientSwitch(hooks, options.hooks()));
-    this.clients =
-        options
-            .proxies()
-            .map(proxies -> proxies.before(clients, options.source(), options.destination()))
-            .orElse(clients);
     this.options = options;
-    this.listener = listener;
     this.directory = new MigrationDirectory(options.directory());
+    this.clients =
+        new ClientSwitches(
+            options, new HookRunner(directory.hooksLog(), Map.of(), options.timeout()), ownSwitch);
+    this.local = new LocalControl(options, listener, clients);
+    this.remote = new RemoteControl(directory, listener, options.leaseGrace());
   }
 
   /**
@@ -139,18 +115,7 @@ public final class Migration {
 
   /** Checks whether the migration can succeed. Changes nothing. */
   public List<PreflightCheck> plan() throws IOException, InterruptedException {
-    if (replacesMembers()) {
-      return new MemberReplacementChecks(options).run();
-    }
-    try (EtcdConnection source = EtcdConnection.open(options.source());
-        EtcdConnection destination = EtcdConnection.open(options.destination())) {
-      List<PreflightCheck> checks =
-          new ArrayList<>(new Preflight(source, destination, options, Optional.empty()).run());
-      if (options.fence() == FenceKind.AUTH) {
-        checks.add(explained(authFence(source)));
-      }
-      return List.copyOf(checks);
-    }
+    return TransferMethods.plan(options);
   }
 
   /**
@@ -168,7 +133,7 @@ public final class Migration {
    */
   public void run() throws IOException, InterruptedException {
     try {
-      run(options.cutoverWhenSteady());
+      local.run(options.cutoverWhenSteady());
     } catch (SourceFencedException e) {
       throw e; // Writers are still blocked, which an interrupt must not hide.
     } catch (IOException | RuntimeException e) {
@@ -195,8 +160,7 @@ public final class Migration {
 
   /** Makes {@link #run} end soon, so that another run can continue. From any thread. */
   public void stop() {
-    stopped = true;
-    running.ifPresent(MigrationStateTracker::stop);
+    local.stop();
   }
 
   /**
@@ -204,14 +168,14 @@ public final class Migration {
    * if there is none.
    */
   public void cutOver() throws IOException, InterruptedException {
-    if (!askAndWait(MigrationRequest.CUTOVER)) {
-      run(true);
+    if (!remote.tryRequest(MigrationRequest.CUTOVER)) {
+      local.run(true);
     }
   }
 
   /** Like {@link #cutOver}, but fails if no other process runs the migration. */
   public void requestCutover() throws IOException, InterruptedException {
-    if (!askAndWait(MigrationRequest.CUTOVER)) {
+    if (!remote.tryRequest(MigrationRequest.CUTOVER)) {
       throw new LodestoneException("no process is running the migration", "start the migration")
           .remediedBy(MigrationRemedy.RUN);
     }
@@ -222,440 +186,74 @@ public final class Migration {
    * has begun.
    */
   public void abort() throws IOException, InterruptedException {
-    if (isAborted(MigrationState.of(directory.entries()))) {
-      return;
+    if (!StateChecks.checkAborted(report().state())) {
+      boolean unused = remote.tryRequest(MigrationRequest.ABORT);
     }
-    askAndWait(MigrationRequest.ABORT);
-    if (replacesMembers()) {
-      undoReplacement(Migration::isAborted);
-      return;
+    if (!StateChecks.checkAborted(report().state())) {
+      local.abort();
     }
-    try (Lock lock = directory.lock();
-        Journal journal = lock.journal();
-        EtcdConnection source = EtcdConnection.open(options.source())) {
-      if (!isAborted(journal.state())) {
-        requireSameMethod(journal);
-        requireSource(journal, source);
-        giveUp(journal, fence(source));
-      }
-    }
-  }
-
-  private boolean replacesMembers() {
-    return options.strategy().method() == MigrationMethod.BY_MEMBERS;
-  }
-
-  /** Removes the new members, unless the process that ran the migration has {@code done} so. */
-  private void undoReplacement(Predicate<MigrationState> done)
-      throws IOException, InterruptedException {
-    try (Lock lock = directory.lock();
-        Journal journal = lock.journal();
-        EtcdConnection source = openSource();
-        EtcdConnection destination = EtcdConnection.open(options.destination())) {
-      if (!done.test(journal.state())) {
-        requireSource(journal, source);
-        new MemberReplacement(
-                context(
-                    source,
-                    destination,
-                    false,
-                    new MigrationStateTracker(journal, directory, listener)))
-            .undo();
-      }
-    }
-  }
-
-  /** Connects to the source; if its members are replaced, to the old and the new ones. */
-  private EtcdConnection openSource() {
-    List<Endpoint> endpoints = new ArrayList<>(options.source().endpoints());
-    if (replacesMembers()) {
-      endpoints.addAll(options.destination().endpoints());
-    }
-    return EtcdConnection.open(options.source().withEndpoints(endpoints));
-  }
-
-  private MigrationContext context(
-      EtcdConnection source,
-      EtcdConnection destination,
-      boolean cutoverAtOnce,
-      MigrationStateTracker tracker) {
-    return new MigrationContext(
-        options,
-        directory,
-        source,
-        destination,
-        fence(source),
-        hooks,
-        clients,
-        cutoverAtOnce,
-        tracker);
-  }
-
-  /** Whether the migration was aborted already. Fails if it is too late to abort. */
-  private static boolean isAborted(MigrationState state) {
-    if (state.outcome().equals(Optional.of(MigrationOutcome.ABORTED))) {
-      return true;
-    }
-    requireNotOver(state);
-    requireNotOpened(state);
-    return false;
-  }
-
-  private static void requireNotOpened(MigrationState state) {
-    if (state.opened()) {
-      throw new LodestoneException(
-              "the cutover has started: clients may already be writing to the destination",
-              "resume the migration, or roll it back")
-          .remediedBy(MigrationRemedy.RUN, MigrationRemedy.ROLLBACK);
-    }
-  }
-
-  private void giveUp(Journal journal, Fence fence) throws IOException, InterruptedException {
-    reopen(journal, fence);
-    journal.record(Event.ENDED, Map.of("outcome", MigrationOutcome.ABORTED.name()));
   }
 
   /**
    * Takes a cutover back: when this returns, the source takes writes and the destination does not.
-   * If a process keeps the way back open, it repeats the destination's changes on the source.
-   * Without such a process, this is refused once the destination has been written to.
+   * If a process keeps the way back open, it repeats the destination's changes on the source, and
+   * keeps running if that fails. Without such a process, this is refused once the destination has
+   * been written to, and it waits until no client renews a lease there.
    */
   public void rollback() throws IOException, InterruptedException {
-    requireCutover(MigrationState.of(directory.entries()));
-    if (replacesMembers()) {
-      askAndWait(MigrationRequest.ROLLBACK);
-      undoReplacement(state -> state.outcome().equals(Optional.of(MigrationOutcome.ROLLED_BACK)));
-      return;
-    }
-    try {
-      options.proxies().ifPresent(ProxyFleet::holdWrites);
-      if (!hasReverseReplication()) {
-        Optional<MergeReport> unused = rollbackAlone(false);
-      }
-    } finally {
-      options.proxies().ifPresent(ProxyFleet::releaseWrites);
-    }
+    rollBack(MigrationRequest.ROLLBACK);
   }
 
   /**
-   * Like {@link #rollback}, but also works if the source cannot repeat the destination's revisions,
-   * since no process kept the way back open or since clients wrote to the source too. The source
-   * then gets the destination's changes key by key, see {@link RollbackMerge}. Its revision
-   * continues above the destination's, and the history below that is marked as compacted.
+   * Like {@link #rollback}, but also works if the source cannot repeat the destination's revisions.
+   * The source then gets the destination's changes key by key. Its revision continues above the
+   * destination's, and the history below that is marked as compacted.
    *
-   * @return a report of the merged changes; empty if the source has repeated all of them, or if
-   *     there were none
+   * @return a report of the merged changes; empty if no merge was needed
    */
   public Optional<MergeReport> rollbackMerging() throws IOException, InterruptedException {
-    if (replacesMembers()) {
-      rollback();
-      return Optional.empty();
-    }
-    requireCutover(MigrationState.of(directory.entries()));
-    try {
-      options.proxies().ifPresent(ProxyFleet::holdWrites);
-      return replayOrMerge();
-    } finally {
-      options.proxies().ifPresent(ProxyFleet::releaseWrites);
-    }
+    rollBack(MigrationRequest.MERGE);
+    return new MergeFiles(options.directory()).readReport();
   }
 
-  private Optional<MergeReport> replayOrMerge() throws IOException, InterruptedException {
-    try {
-      if (hasReverseReplication()) {
-        return Optional.empty();
-      }
-    } catch (LodestoneException e) {
-      log.atWarn()
-          .addKeyValue("reason", FailureText.reason(e))
-          .log("the source cannot replay the destination's writes; merging");
+  private void rollBack(MigrationRequest request) throws IOException, InterruptedException {
+    StateChecks.requireCutover(report().state());
+    if (!remote.tryRequest(request) || !report().state().isRolledBack()) {
+      local.rollBack(request);
     }
-    return rollbackAlone(true);
-  }
-
-  /** Lets the process that keeps the way back open roll back. False if there is no such process. */
-  private boolean hasReverseReplication() throws IOException, InterruptedException {
-    if (askAndWait(MigrationRequest.ROLLBACK) && isRolledBack()) {
+    // The other process may have no rollback command, or its command may have failed.
+    if (directory.entries().stream()
+        .noneMatch(entry -> clients.fingerprint().equals(entry.facts().get("switch")))) {
       clients.toSource();
-      return true;
-    }
-    return false;
-  }
-
-  private Optional<MergeReport> rollbackAlone(boolean merging)
-      throws IOException, InterruptedException {
-    try (Lock lock = directory.lock();
-        Journal journal = lock.journal();
-        EtcdConnection source = EtcdConnection.open(options.source());
-        EtcdConnection destination = EtcdConnection.open(options.destination())) {
-      MigrationState state = journal.state();
-      requireCutover(state);
-      requireSource(journal, source);
-      long last = state.finalRevision().orElseThrow();
-      MigrationRollback rollback =
-          new MigrationRollback(source, destination, fence(source), journal, directory);
-      Optional<MergeReport> merged =
-          merging ? rollback.merge(last, options.timeout()) : rollback.takeUnchanged(last);
-      clients.toSource();
-      journal.record(Event.ENDED, Map.of("outcome", MigrationOutcome.ROLLED_BACK.name()));
-      return merged;
     }
   }
 
-  private static void requireCutover(MigrationState state) {
-    if (!state.opened() || state.outcome().equals(Optional.of(MigrationOutcome.ROLLED_BACK))) {
-      throw new LodestoneException("there is no cutover to undo", "check the migration's status")
-          .remediedBy(MigrationRemedy.STATUS);
-    }
-  }
-
-  private boolean isRolledBack() throws IOException {
-    return MigrationState.of(directory.entries())
-        .outcome()
-        .equals(Optional.of(MigrationOutcome.ROLLED_BACK));
-  }
-
-  /** Asks the process that keeps the way back open to end, since it is not needed any more. */
+  /**
+   * Ends the migration, and retires the source if the options say how. Refused while clients renew
+   * leases on the side that was left.
+   */
   public void finish() throws IOException, InterruptedException {
-    if (!askAndWait(MigrationRequest.FINISH)) {
+    requestEnd(MigrationRequest.FINISH);
+  }
+
+  /**
+   * Like {@link #finish}, although clients remain. Unless the source is retired, they keep trusting
+   * leases that then expire.
+   */
+  public void forceFinish() throws IOException, InterruptedException {
+    requestEnd(MigrationRequest.FORCE_FINISH);
+  }
+
+  private void requestEnd(MigrationRequest request) throws IOException, InterruptedException {
+    if (!remote.tryRequest(request)) {
       throw new LodestoneException(
-              "no process is recording writes for a rollback", "check the migration's status")
-          .remediedBy(MigrationRemedy.STATUS);
+              "no process is recording writes for a rollback or waiting for clients",
+              "check the migration's status, and resume it unless it is over")
+          .remediedBy(MigrationRemedy.STATUS, MigrationRemedy.RUN);
     }
-  }
-
-  /**
-   * Sends a request to the process that runs the migration, and waits until that has carried it out
-   * or ended. False if there is no such process.
-   */
-  private boolean askAndWait(MigrationRequest request) throws IOException, InterruptedException {
-    Optional<Lock> free = directory.tryLock();
-    if (free.isPresent()) {
-      free.get().close();
-      return false;
-    }
-    directory.ask(request);
-    boolean announced = request != MigrationRequest.CUTOVER;
-    while (free.isEmpty() && !isDone(request)) {
-      if (!announced && MigrationReport.of(directory.entriesIfBegun()).clientsMayMove()) {
-        listener.opened(options.leaseGrace());
-        announced = true;
-      }
-      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-      free = directory.tryLock();
-    }
-    if (free.isPresent()) {
-      free.get().close();
-    }
-    requireNoFailure(request);
-    return true;
-  }
-
-  /** Fails with the message and the hint with which the other process has failed. */
-  private void requireNoFailure(MigrationRequest request) throws IOException {
-    List<JournalEntry> entries = directory.entries();
-    if (MigrationReport.of(entries).lastFailure().isPresent()) {
-      throw JournaledFailure.of(entries.get(entries.size() - 1).facts(), request);
-    }
-  }
-
-  /**
-   * Whether a process that is still running has carried out the request. One that replicates back
-   * to the source continues after the cutover.
-   */
-  private boolean isDone(MigrationRequest request) throws IOException {
-    return request == MigrationRequest.CUTOVER
-        && MigrationState.of(directory.entries()).phase().equals(Optional.of(Phase.REVERSE_SYNC));
-  }
-
-  private void run(boolean cutoverAtOnce) throws IOException, InterruptedException {
-    try (Lock lock = directory.lock();
-        Journal journal = lock.journal();
-        EtcdConnection source = openSource();
-        EtcdConnection destination = EtcdConnection.open(options.destination())) {
-      requireNotOver(journal.state());
-      requireSameMethod(journal);
-      requireSource(journal, source);
-      if (options.fence() == FenceKind.AUTH && !journal.state().opened()) {
-        List<Role> unused = authFence(source).requirePossible();
-      }
-      directory.clearRequests();
-      MigrationStateTracker tracker = new MigrationStateTracker(journal, directory, listener);
-      running = Optional.of(tracker);
-      if (stopped) {
-        tracker.stop();
-      }
-      MigrationContext context = context(source, destination, cutoverAtOnce, tracker);
-      try {
-        if (replacesMembers()) {
-          new MemberReplacement(context).advance();
-        } else {
-          new MigrationRun(context).advance();
-        }
-        if (journal.state().outcome().isEmpty()) {
-          tracker.enter(Phase.DONE);
-          journal.record(Event.ENDED, Map.of("outcome", MigrationOutcome.DONE.name()));
-        }
-      } catch (AbortedException e) {
-        if (replacesMembers()) {
-          new MemberReplacement(context).undo();
-        } else {
-          giveUp(journal, fence(source));
-        }
-        throw e;
-      } catch (IOException | InterruptedException | RuntimeException e) {
-        endRun(journal, fence(source), e);
-        throw e;
-      }
-    }
-  }
-
-  private void requireSameMethod(Journal journal) {
-    boolean replacing = journal.last(Event.REPLACING_MEMBERS).isPresent();
-    if ((replacing || journal.state().seeded().isPresent()) && replacing != replacesMembers()) {
-      throw new LodestoneException(
-              "the migration in "
-                  + directory
-                  + (replacing ? " replaces members" : " fills a new cluster"),
-              "resume it with the settings that it was started with, or use another directory")
-          .remediedBy(MigrationRemedy.DIRECTORY);
-    }
-  }
-
-  private static void requireNotOver(MigrationState state) {
-    state
-        .outcome()
-        .ifPresent(
-            outcome -> {
-              throw new LodestoneException(
-                      "this migration is over: " + outcome, "start a new one in another directory")
-                  .remediedBy(MigrationRemedy.DIRECTORY);
-            });
-  }
-
-  /**
-   * Allows writes again, and records the failure. Whatever failed, writers must not wait for the
-   * next run. So a pending interrupt, which would cancel both steps, waits until they are done.
-   */
-  private void endRun(Journal journal, Fence fence, Exception failure)
-      throws IOException, InterruptedException {
-    boolean interrupted = Thread.interrupted();
-    try {
-      reopen(journal, fence);
-      journal.record(Event.FAILED, JournaledFailure.facts(failure));
-    } catch (LodestoneException e) {
-      journal.record(Event.FAILED, JournaledFailure.facts(e));
-      e.addSuppressed(failure);
-      throw e;
-    } finally {
-      if (interrupted) {
-        Thread.currentThread().interrupt();
-      }
-    }
-  }
-
-  /**
-   * Allows writes on the source again. If it cannot be reached, tries until the timeout in the
-   * options.
-   */
-  private void reopen(Journal journal, Fence fence) throws IOException, InterruptedException {
-    MigrationState state = journal.state();
-    if (!state.fenced() || state.opened()) {
-      return;
-    }
-    long deadline = System.nanoTime() + options.timeout().toNanos();
-    while (!isLowered(fence, stopped || System.nanoTime() - deadline > 0)) {
-      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-    }
-    options.proxies().ifPresent(ProxyFleet::releaseWrites);
-    journal.record(Event.UNFENCED, Map.of());
-  }
-
-  private static boolean isLowered(Fence fence, boolean lastAttempt)
-      throws IOException, InterruptedException {
-    try {
-      fence.lower();
-      return true;
-    } catch (LodestoneException e) {
-      if (!UnavailableException.isAbsence(e)) {
-        throw e;
-      }
-      if (lastAttempt) {
-        throw new SourceFencedException(e);
-      }
-      log.atWarn()
-          .addKeyValue("reason", FailureText.reason(e))
-          .log("cannot reach the fenced source to lift its fence; retrying");
-      return false;
-    }
-  }
-
-  /** Fails if the journal is of another source, whose fence must not be applied to this one. */
-  private void requireSource(Journal journal, EtcdConnection cluster) throws IOException {
-    String source = Long.toHexString(cluster.clusterId());
-    Optional<String> begunWith = journal.state().source();
-    if (begunWith.isEmpty()) {
-      journal.begin(source);
-    } else if (!begunWith.get().equals(source)) {
-      throw new LodestoneException(
-              "the migration in "
-                  + directory
-                  + " moves cluster "
-                  + begunWith.get()
-                  + ", but the endpoints belong to cluster "
-                  + source,
-              "use the endpoints that it was started with, or another directory")
-          .remediedBy(MigrationRemedy.DIRECTORY);
-    }
-  }
-
-  private Fence fence(EtcdConnection source) {
-    Fence ofCluster = clusterFence(source);
-    return options.proxies().map(proxies -> proxies.around(ofCluster)).orElse(ofCluster);
-  }
-
-  private Fence clusterFence(EtcdConnection source) {
-    MigrationOptions.Hooks commands = options.hooks();
-    return switch (options.fence()) {
-      case ALARM -> new AlarmFence(source);
-      case AUTH -> authFence(source);
-      case HOOK -> new HookFence(source, hooks, commands.fence(), commands.unfence());
-      case NONE -> new HookFence(source, hooks, Optional.empty(), Optional.empty());
-    };
-  }
-
-  private static PreflightCheck explained(AuthFence fence) {
-    try {
-      String roles =
-          fence.requirePossible().stream()
-              .map(role -> role.getName().toStringUtf8())
-              .collect(Collectors.joining(", "));
-      return PreflightCheck.warning(
-          "fence",
-          "at the cutover these roles lose their write permissions: " + roles,
-          "make sure that root does not write and no lease expires then, since roles"
-              + " cannot fence either; an abort or a rollback restores the permissions");
-    } catch (LodestoneException e) {
-      return PreflightCheck.problem("fence", e);
-    }
-  }
-
-  private AuthFence authFence(EtcdConnection source) {
-    String user = options.source().credentials().map(Credentials::user).orElse("");
-    return new AuthFence(source, user, directory.revokedRoles());
-  }
-
-  /** Runs the user's cutover and rollback commands. */
-  private record HookClientSwitch(HookRunner runner, MigrationOptions.Hooks commands)
-      implements ClientSwitch {
-    @Override
-    public void toDestination() throws IOException, InterruptedException {
-      runner.run("cutover", commands.cutover());
-    }
-
-    @Override
-    public void toSource() throws IOException, InterruptedException {
-      runner.run("rollback", commands.rollback());
+    MigrationReport ended = report();
+    if (options.strategy().retiresSource() && !ended.sourceRetired() && ended.clientsMayMove()) {
+      clients.retireSource(); // The other process was started without these options.
     }
   }
 }

@@ -49,6 +49,8 @@ public final class MigrationBuilder {
   private Optional<TlsOptions> peerTls = Optional.empty();
   private List<MemberSpec> newMembers = List.of();
   private Optional<MemberHosts> hosts = Optional.empty();
+  private Optional<String> retireCommand = Optional.empty();
+  private Optional<SourceRetirement> retirement = Optional.empty();
   private MigrationListener listener = MigrationListener.SILENT;
 
   MigrationBuilder(ClientOptions source, ClientOptions destination) {
@@ -66,6 +68,8 @@ public final class MigrationBuilder {
     peerTls = options.strategy().peerTls();
     newMembers = options.strategy().newMembers();
     hosts = options.strategy().hosts();
+    retireCommand = options.strategy().retireCommand();
+    retirement = options.strategy().retirement();
     running = seed.isEmpty() && method != MigrationMethod.BY_MEMBERS;
     lateSeed = options.lateSeed();
     fence = options.fence();
@@ -159,6 +163,20 @@ public final class MigrationBuilder {
   @CanIgnoreReturnValue
   public MigrationBuilder hosts(MemberHosts hosts) {
     this.hosts = Optional.of(hosts);
+    return this;
+  }
+
+  /** Ends the migration with a shell command that stops the source, or disconnects its clients. */
+  @CanIgnoreReturnValue
+  public MigrationBuilder retireCommand(String command) {
+    retireCommand = Optional.of(command);
+    return this;
+  }
+
+  /** Ends the migration by letting {@code retirement} stop the source. */
+  @CanIgnoreReturnValue
+  public MigrationBuilder retirement(SourceRetirement retirement) {
+    this.retirement = Optional.of(retirement);
     return this;
   }
 
@@ -298,6 +316,7 @@ public final class MigrationBuilder {
         pollInterval,
         leaseGrace,
         proxies,
-        new MigrationStrategy(method, hashTiming, copyUsers, peerTls, newMembers, hosts));
+        new MigrationStrategy(
+            method, hashTiming, copyUsers, peerTls, newMembers, hosts, retireCommand, retirement));
   }
 }

@@ -6,7 +6,9 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.json.JsonMappers;
 import io.lodestone.migrate.journal.Journal;
 import io.lodestone.migrate.journal.JournalEntry;
+import io.lodestone.migrate.journal.MigrationState;
 import io.lodestone.migrate.remedy.MigrationRemedy;
+import io.lodestone.migrate.run.ActivityFile;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.revisions.files.PrivateFiles;
 import java.io.CharConversionException;
@@ -46,7 +48,7 @@ public final class MigrationDirectory {
   private static final ObjectMapper JSON = JsonMappers.plain();
 
   /** The folder for changes of the source that wait. */
-  static final String SPOOL = "spool";
+  public static final String SPOOL = "spool";
 
   private final Path path;
 
@@ -55,7 +57,7 @@ public final class MigrationDirectory {
   }
 
   /** The lock of the one process that may write here. Closing releases it. */
-  interface Lock extends AutoCloseable {
+  public interface Lock extends AutoCloseable {
     /** Opens the journal, to continue it. The caller closes it before this lock. */
     Journal journal() throws IOException;
 
@@ -64,7 +66,7 @@ public final class MigrationDirectory {
   }
 
   /** Makes the directory if needed, and locks it; empty if another process has locked it. */
-  Optional<Lock> tryLock() throws IOException {
+  public Optional<Lock> tryLock() throws IOException {
     PrivateFiles.claimDirectory(path);
     FileChannel channel =
         PrivateFiles.open(
@@ -81,7 +83,7 @@ public final class MigrationDirectory {
     return Optional.empty();
   }
 
-  Lock lock() throws IOException {
+  public Lock lock() throws IOException {
     return tryLock()
         .orElseThrow(
             () ->
@@ -135,16 +137,45 @@ public final class MigrationDirectory {
     return Files.exists(path.resolve(request.fileName()));
   }
 
+  /** Deletes a request that has been answered. */
+  public void withdraw(MigrationRequest request) throws IOException {
+    Files.deleteIfExists(path.resolve(request.fileName()));
+  }
+
+  /** What the process that runs the migration is doing; empty if there is none. */
+  public Optional<MigrationActivity> activity() throws IOException {
+    return new ActivityFile(path).read();
+  }
+
+  /** What can go wrong unless the operator acts. */
+  public List<String> warnings() throws IOException {
+    Optional<MigrationActivity> activity = activity();
+    if (activity.isPresent()) {
+      return activity.get().warnings();
+    }
+    MigrationReport report = MigrationReport.of(entriesIfBegun());
+    boolean unfinished =
+        (report.state().opened() && report.state().outcome().isEmpty()) || awaitsReturn();
+    return unfinished && !report.sameCluster()
+        ? List.of(
+            "no process protects the leases of clients that have not moved, or records writes for a rollback; resume the migration now")
+        : List.of();
+  }
+
+  /** Whether the migration was rolled back, and clients may still use the destination. */
+  public boolean awaitsReturn() throws IOException {
+    List<JournalEntry> entries = entriesIfBegun();
+    List<JournalEntry.Event> events = entries.stream().map(JournalEntry::event).toList();
+    return MigrationState.of(entries).isRolledBack()
+        && events.contains(JournalEntry.Event.FENCING_DESTINATION)
+        && !events.contains(JournalEntry.Event.CLIENTS_LEFT);
+  }
+
   /** Deletes requests from before this run. */
-  void clearRequests() throws IOException {
+  public void clearRequests() throws IOException {
     for (MigrationRequest request : MigrationRequest.values()) {
       Files.deleteIfExists(path.resolve(request.fileName()));
     }
-  }
-
-  /** The file with the source's values that a merging rollback has replaced. */
-  Path overwrittenValues() {
-    return path.resolve("overwritten.jsonl");
   }
 
   Path hooksLog() {
@@ -156,18 +187,14 @@ public final class MigrationDirectory {
     return path.resolve("source.db");
   }
 
-  OriginalRoles revokedRoles() {
-    return new OriginalRoles(path.resolve("revoked-roles"));
-  }
-
   /** Makes an empty directory of this name. */
-  Path fresh(String name) throws IOException {
+  public Path fresh(String name) throws IOException {
     Path directory = path.resolve(name);
     DurableFiles.deleteTree(directory);
     return PrivateFiles.createDirectories(directory);
   }
 
-  void write(MigrationStatus status) throws IOException {
+  public void write(MigrationStatus status) throws IOException {
     Path temporary = path.resolve("status.json.new");
     JSON.writeValue(temporary.toFile(), status.toMap());
     Files.move(

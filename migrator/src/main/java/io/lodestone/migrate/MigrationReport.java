@@ -24,6 +24,10 @@ import java.util.OptionalLong;
  * @param proof how both clusters were proved equal: {@code HASH_KV}, {@code DIGEST}, or {@code
  *     RUNNING_DIGEST} until HashKV has followed; or {@link #FAILED_PROOF}
  * @param lastFailure the failure of the newest run; empty if it has not failed
+ * @param rollbackWaitedMillis how long writers waited for the rollback
+ * @param lastRefusal why the last request has failed, if the migration has not moved on since
+ * @param sameCluster whether the members of one cluster are replaced
+ * @param sourceRetired whether the migration has stopped the source, or disconnected its clients
  */
 public record MigrationReport(
     MigrationState state,
@@ -31,13 +35,38 @@ public record MigrationReport(
     OptionalLong writersWaitedMillis,
     OptionalLong rehearsedMillis,
     Optional<String> proof,
-    Optional<String> lastFailure) {
+    Optional<String> lastFailure,
+    OptionalLong rollbackWaitedMillis,
+    Optional<String> lastRefusal,
+    boolean sameCluster,
+    boolean sourceRetired) {
 
   /** The proof of a migration whose sides were found to differ after the cutover. */
   public static final String FAILED_PROOF = "FAILED";
 
   public MigrationReport {
     phases = List.copyOf(phases);
+  }
+
+  /** A report of a move to a new cluster, without a rollback. */
+  public MigrationReport(
+      MigrationState state,
+      List<PhaseTime> phases,
+      OptionalLong writersWaitedMillis,
+      OptionalLong rehearsedMillis,
+      Optional<String> proof,
+      Optional<String> lastFailure) {
+    this(
+        state,
+        phases,
+        writersWaitedMillis,
+        rehearsedMillis,
+        proof,
+        lastFailure,
+        OptionalLong.empty(),
+        Optional.empty(),
+        false,
+        false);
   }
 
   /**
@@ -54,7 +83,15 @@ public record MigrationReport(
         last(entries, Event.DIFFERED).isPresent()
             ? Optional.of(FAILED_PROOF)
             : last(entries, Event.PROVED).map(entry -> entry.facts().get("proof")),
-        lastFailure(entries));
+        lastFailure(entries),
+        last(entries, Event.RETURNED).stream()
+            .mapToLong(entry -> Long.parseLong(entry.fact("millis")))
+            .findFirst(),
+        last(entries, Event.REFUSED)
+            .filter(entry -> entry.equals(entries.get(entries.size() - 1)))
+            .map(entry -> entry.fact("message")),
+        last(entries, Event.REPLACING_MEMBERS).isPresent(),
+        last(entries, Event.RETIRED).isPresent());
   }
 
   /**

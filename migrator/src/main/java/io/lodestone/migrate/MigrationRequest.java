@@ -9,7 +9,11 @@ public enum MigrationRequest {
   /** The way back is not needed any more. */
   FINISH,
   /** The cutover is to be undone. */
-  ROLLBACK;
+  ROLLBACK,
+  /** Like {@link #ROLLBACK}, but with a merge if an exact rollback fails. */
+  MERGE,
+  /** Like {@link #FINISH}, although clients remain. */
+  FORCE_FINISH;
 
   String fileName() {
     return name().toLowerCase(Locale.ROOT) + ".request";

@@ -15,6 +15,8 @@ import org.jspecify.annotations.NullMarked;
  * @param newMembers for {@link MigrationMethod#BY_MEMBERS}, in the order of the destination's
  *     endpoints
  * @param hosts take the place of a start command
+ * @param retireCommand stops the source, or disconnects its clients
+ * @param retirement does the same, after that command
  */
 @NullMarked
 public record MigrationStrategy(
@@ -23,7 +25,9 @@ public record MigrationStrategy(
     boolean copyUsers,
     Optional<TlsOptions> peerTls,
     List<MemberSpec> newMembers,
-    Optional<MemberHosts> hosts) {
+    Optional<MemberHosts> hosts,
+    Optional<String> retireCommand,
+    Optional<SourceRetirement> retirement) {
   public static final MigrationStrategy DEFAULT =
       new MigrationStrategy(
           MigrationMethod.BY_API,
@@ -35,5 +39,29 @@ public record MigrationStrategy(
 
   public MigrationStrategy {
     newMembers = List.copyOf(newMembers);
+  }
+
+  /** A strategy that leaves the source running. */
+  public MigrationStrategy(
+      MigrationMethod method,
+      HashTiming hashTiming,
+      boolean copyUsers,
+      Optional<TlsOptions> peerTls,
+      List<MemberSpec> newMembers,
+      Optional<MemberHosts> hosts) {
+    this(
+        method,
+        hashTiming,
+        copyUsers,
+        peerTls,
+        newMembers,
+        hosts,
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  /** Whether the migration ends by retiring the source. */
+  public boolean retiresSource() {
+    return retireCommand.isPresent() || retirement.isPresent();
   }
 }

@@ -30,24 +30,33 @@ public record PreflightCheck(
     PROBLEM
   }
 
-  static PreflightCheck fine(String name, String detail) {
+  public static PreflightCheck fine(String name, String detail) {
     return new PreflightCheck(name, Verdict.FINE, detail, "");
   }
 
-  static PreflightCheck warning(String name, String detail, String hint) {
+  public static PreflightCheck warning(String name, String detail, String hint) {
     return new PreflightCheck(name, Verdict.WARNING, detail, hint);
   }
 
-  static PreflightCheck problem(String name, String detail, String hint) {
+  public static PreflightCheck problem(String name, String detail, String hint) {
     return new PreflightCheck(name, Verdict.PROBLEM, detail, hint);
   }
 
-  static PreflightCheck problem(String name, LodestoneException failure) {
+  public static PreflightCheck problem(String name, LodestoneException failure) {
     return new PreflightCheck(
         name, Verdict.PROBLEM, failure.getMessage(), failure.hint(), failure.remedies());
   }
 
-  PreflightCheck remediedBy(Remedy... advised) {
+  public PreflightCheck remediedBy(Remedy... advised) {
     return new PreflightCheck(name, verdict, detail, hint, List.of(advised));
+  }
+
+  /** Fails with the first problem of {@code checks}. */
+  public static void requireNoProblem(List<PreflightCheck> checks) {
+    for (PreflightCheck check : checks) {
+      if (check.verdict() == Verdict.PROBLEM) {
+        throw new PreflightException(check);
+      }
+    }
   }
 }

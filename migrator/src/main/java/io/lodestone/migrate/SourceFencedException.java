@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
 public final class SourceFencedException extends LodestoneException {
   private static final long serialVersionUID = 1L;
 
-  SourceFencedException(LodestoneException cause) {
+  public SourceFencedException(LodestoneException cause) {
     super(
         "the source is still fenced and refuses writes, because it cannot be reached: "
             + cause.getMessage(),

@@ -7,7 +7,7 @@ import io.lodestone.migrate.remedy.MigrationRemedy;
 public final class StoppedException extends LodestoneException {
   private static final long serialVersionUID = 1L;
 
-  StoppedException() {
+  public StoppedException() {
     super("the migration was stopped", "run it again to resume");
     remediedBy(MigrationRemedy.RUN);
   }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
 public final class VerificationException extends LodestoneException {
   private static final long serialVersionUID = 1L;
 
-  VerificationException(String message, String hint) {
+  public VerificationException(String message, String hint) {
     super(message, hint);
   }
 }

@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.lodestone.api.LeaseId;
+import io.lodestone.api.etcdserverpb.AlarmRequest;
+import io.lodestone.api.etcdserverpb.AlarmRequest.AlarmAction;
+import io.lodestone.api.etcdserverpb.AlarmType;
 import io.lodestone.api.etcdserverpb.LeaseGrantRequest;
 import io.lodestone.api.etcdserverpb.LeaseGrpc;
+import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
 import io.lodestone.client.CompactionProbe;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.sandbox.EtcdCluster;
@@ -128,6 +132,19 @@ final class CutoverGuardsTest {
   @Test
   void refusesDestinationWithAnotherValue() throws Exception {
     assertRefused(cutOver(Phase.CONSISTENCY_CHECK, this::corruptDestination), "victim");
+  }
+
+  @Test
+  void refusesDestinationWithNospaceAlarm() throws Exception {
+    AlarmRequest full =
+        AlarmRequest.newBuilder()
+            .setAction(AlarmAction.ACTIVATE)
+            .setAlarm(AlarmType.NOSPACE)
+            .setMemberID(1)
+            .build();
+    assertRefused(
+        cutOver(Phase.ALIGN, () -> move.fresh().write(MaintenanceGrpc.getAlarmMethod(), full)),
+        "NOSPACE");
   }
 
   private void corruptDestination() throws IOException {

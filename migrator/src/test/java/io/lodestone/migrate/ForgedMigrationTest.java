@@ -47,6 +47,7 @@ final class ForgedMigrationTest {
           .noneMatch(check -> check.verdict() == PreflightCheck.Verdict.PROBLEM)
           .anyMatch(check -> check.detail().contains("transactions"));
       move.onPhase(phase -> assertMoved(move, phase, kept));
+      move.leavingAtCutover(kept);
       CompletableFuture<Void> run = move.start(move.migration(false));
       try (Acknowledged writer = Acknowledged.start(move.old)) {
         move.awaitPhase(run, Phase.STEADY);
@@ -80,6 +81,7 @@ final class ForgedMigrationTest {
       move.old.compact(move.old.revision() - 30);
       move.intoRunning();
       move.onPhase(phase -> assertMoved(move, phase, kept));
+      move.leavingAtCutover(kept);
       move.start(move.migration(true)).join();
       assertThat(move.report().proof()).isEqualTo(Optional.of("HASH_KV"));
     }

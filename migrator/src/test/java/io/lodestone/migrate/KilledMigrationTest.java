@@ -25,7 +25,12 @@ final class KilledMigrationTest {
 
   /** Phases that only a migration of another kind comes to. */
   private static final Set<Phase> OTHERWISE =
-      Set.of(Phase.LATE_SEED, Phase.HANDOVER, Phase.REMOVE_MEMBERS, Phase.REVERSE_SYNC);
+      Set.of(
+          Phase.LATE_SEED,
+          Phase.HANDOVER,
+          Phase.REMOVE_MEMBERS,
+          Phase.REVERSE_SYNC,
+          Phase.AWAIT_CLIENTS);
 
   @TempDir Path folder;
 
@@ -53,6 +58,9 @@ final class KilledMigrationTest {
         }
         for (Phase phase : Phase.values()) {
           if (phase.compareTo(Phase.CATCH_UP) >= 0 && !OTHERWISE.contains(phase)) {
+            if (phase == Phase.DONE) {
+              lease.stop();
+            }
             HaltingMigration.runUntil(move, folder, phase);
           }
         }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.migrate.MigrationOptions.Hooks;
+import io.lodestone.migrate.fence.AlarmFence;
 import io.lodestone.migrate.journal.JournalEntry;
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.journal.MigrationOutcome;
@@ -50,6 +51,16 @@ final class LateSeedTest {
     try (Move move = move(from, to, members).seededLate();
         KeptLease lease = KeptLease.grant(move.source.channel(0), 10);
         WatchRecorder before = WatchRecorder.from(move.source.channel(0), 2)) {
+      move.leavingAtCutover(lease);
+      move.onPhase(
+          phase -> {
+            if (phase == Phase.CUTOVER) {
+              assertThat(move.fresh().leases()).contains(lease.id()).isEqualTo(move.old.leases());
+              move.assertEqualAtEveryRevision();
+              assertThat(Move.put(move.fresh(), "first", "there"))
+                  .isEqualTo(move.old.revision() + 1);
+            }
+          });
       CompletableFuture<Void> run = move.start(move.migration(false));
       try (Acknowledged writer = Acknowledged.start(move.old);
           Workload workload =
@@ -66,12 +77,8 @@ final class LateSeedTest {
         writer.stop();
         writer.assertAllAt(move.fresh());
       }
-      // At once, since nobody keeps the lease alive on the destination.
-      assertThat(move.fresh().leases()).contains(lease.id()).isEqualTo(move.old.leases());
       long last = move.report().state().finalRevision().orElseThrow();
       await().atMost(Move.TIMEOUT).until(() -> before.lastRevision() == last);
-      move.assertEqualAtEveryRevision();
-      assertThat(Move.put(move.fresh(), "first", "there")).isEqualTo(last + 1);
       assertThat(move.report().phases()).anyMatch(time -> time.phase() == Phase.LATE_SEED);
       assertThat(move.report().proof()).isEqualTo(Optional.of("HASH_KV"));
     }

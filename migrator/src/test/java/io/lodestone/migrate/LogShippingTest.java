@@ -9,7 +9,7 @@ import io.lodestone.api.etcdserverpb.LeaseGrantRequest;
 import io.lodestone.api.etcdserverpb.LeaseGrpc;
 import io.lodestone.client.TlsOptions;
 import io.lodestone.migrate.journal.Phase;
-import io.lodestone.migrate.lockstep.LeaseKeepAlive;
+import io.lodestone.migrate.leases.LeaseKeepAlive;
 import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.sandbox.EtcdCluster;
@@ -73,6 +73,7 @@ final class LogShippingTest {
   void threeMembersGetEveryRevisionOfWritersThatCompactAndUseLeases() throws Exception {
     try (Move move = move("3.5", 3);
         KeptLease lease = KeptLease.grant(move.source.channel(0), 30)) {
+      move.leavingAtCutover(lease);
       move.onPhase(
           phase -> {
             if (phase == Phase.CUTOVER) {
@@ -127,6 +128,7 @@ final class LogShippingTest {
             if (phase == Phase.CUTOVER) {
               assertThat(move.fresh().leases()).containsExactly(lease);
               assertTakenOver(move);
+              client.drop(lease);
             }
           });
       move.migration(true).run();

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.authpb.Role;
 import io.lodestone.api.mvccpb.KeyValue;
+import io.lodestone.migrate.fence.OriginalRoles;
 import io.lodestone.migrate.journal.Phase;
+import io.lodestone.migrate.rollback.OverwrittenValues;
 import io.lodestone.testkit.CrashDisk;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,8 +32,9 @@ final class MigrationPowerLossTest {
       MigrationDirectory directory = new MigrationDirectory(disk.root());
       for (int crash = 1; crash <= 8; crash++) {
         Role role = Role.newBuilder().setName(ByteString.copyFromUtf8("role" + crash)).build();
-        directory.revokedRoles().remember(List.of(role));
-        try (OverwrittenValues saved = OverwrittenValues.open(directory.overwrittenValues())) {
+        new OriginalRoles(disk.root().resolve("revoked-roles")).remember(List.of(role));
+        try (OverwrittenValues saved =
+            OverwrittenValues.open(disk.root().resolve("overwritten.jsonl"))) {
           saved.add(KeyValue.newBuilder().setModRevision(crash).build());
           directory.write(status);
           KeyValue large =
@@ -40,10 +43,11 @@ final class MigrationPowerLossTest {
         }
         disk.recover();
 
-        assertThat(Files.readAllLines(directory.overwrittenValues()))
+        assertThat(Files.readAllLines(disk.root().resolve("overwritten.jsonl")))
             .filteredOn(line -> line.startsWith("{\"key\":\"\",\"value\":\"\","))
             .hasSize(crash);
-        assertThat(directory.revokedRoles().remembered()).containsExactly(role);
+        assertThat(new OriginalRoles(disk.root().resolve("revoked-roles")).remembered())
+            .containsExactly(role);
         assertThat(directory.status()).isIn(Optional.empty(), Optional.of(status));
       }
     }

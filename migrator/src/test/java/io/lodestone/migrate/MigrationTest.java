@@ -80,6 +80,8 @@ final class MigrationTest {
       Move.put(move.old, "first", "write");
       List<KeptLease> kept = new ArrayList<>(List.of(early));
       move.onPhase(phase -> assertMoved(move, phase, kept, before));
+      move.leavingAtCutover(early);
+      move.leavingAtCutover(held);
       CompletableFuture<Void> run = move.start(move.migration(false));
       // One revision after the other is repeated: two writers that do not rest are faster than that
       // on a slow disk.
@@ -89,6 +91,7 @@ final class MigrationTest {
         move.awaitPhase(run, Phase.STEADY);
         try (KeptLease late = KeptLease.grant(move.source.channel(0), 4)) {
           kept.add(late);
+          move.leavingAtCutover(late);
           long target = workload.writes() + 250;
           await().atMost(Move.TIMEOUT).until(() -> workload.writes() >= target);
           // At the head it might pass by what a busy machine has not read yet.

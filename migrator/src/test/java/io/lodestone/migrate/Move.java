@@ -14,6 +14,7 @@ import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.etcdfile.member.MemberSpec;
+import io.lodestone.migrate.fence.AlarmFence;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -53,6 +55,7 @@ final class Move implements AutoCloseable {
   private Consumer<Phase> onPhase = phase -> {};
   private boolean ownsSource = true;
   private boolean wayBack;
+  private final List<KeptLease> leaving = new CopyOnWriteArrayList<>();
   private boolean running;
   private boolean late;
   private UnaryOperator<MigrationBuilder> tuning = UnaryOperator.identity();
@@ -107,6 +110,11 @@ final class Move implements AutoCloseable {
   Move onPhase(Consumer<Phase> action) {
     onPhase = action;
     return this;
+  }
+
+  /** Stops this client of the source at the cutover, since the migration would wait for it. */
+  void leavingAtCutover(KeptLease client) {
+    leaving.add(client);
   }
 
   Move fencedBy(FenceKind kind) {
@@ -262,6 +270,9 @@ final class Move implements AutoCloseable {
     public void entered(Phase phase) {
       entered.put(phase, true);
       onPhase.accept(phase);
+      if (phase == Phase.CUTOVER) {
+        leaving.forEach(KeptLease::stop);
+      }
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.compare.ClusterComparison;
 import io.lodestone.compare.ComparisonResult;
 import io.lodestone.migrate.MigrationOptions.Hooks;
+import io.lodestone.migrate.fence.AlarmFence;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdMember;

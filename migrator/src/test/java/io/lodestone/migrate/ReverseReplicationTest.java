@@ -11,6 +11,7 @@ import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.LeaseGrantRequest;
 import io.lodestone.api.etcdserverpb.LeaseGrpc;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.migrate.fence.AlarmFence;
 import io.lodestone.migrate.journal.MigrationOutcome;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.sandbox.EtcdCluster;
@@ -72,9 +73,9 @@ final class ReverseReplicationTest {
           leased.stop(); // its client has moved: only the migration keeps it at the source
           Move.put(move.fresh(), "a", "2");
           move.migration(false).rollback();
-          run.join();
           assertThat(move.old.leases()).contains(moved.id(), later.id());
         }
+        run.join();
       }
       long last = move.fresh().revision();
       assertThat(Move.get(move.old, "a")).isEqualTo("2");
@@ -189,9 +190,21 @@ final class ReverseReplicationTest {
           .hasMessageContaining("another client wrote")
           .hasMessageContaining(": 1 write up to revision ")
           .hasMessageEndingWith(", to stray");
-      assertThat(Move.failure(run)).hasMessageContaining("another client wrote");
+      assertThat(run).isNotDone();
       Move.put(move.fresh(), "a", "3");
       assertThatThrownBy(() -> Move.put(move.old, "a", "4")).isInstanceOf(StoreException.class);
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(
+                          new MigrationDirectory(move.directory)
+                              .activity()
+                              .orElseThrow()
+                              .warnings())
+                      .contains(
+                          "an exact rollback is impossible: the source has changed since the cutover"));
+      move.migration(false).finish();
+      run.join();
     }
   }
 
@@ -229,6 +242,7 @@ final class ReverseReplicationTest {
             .hasMessageContaining("53 writes up to revision " + seen + ", to a, both, gone, new");
       }
       MergeReport merged = move.migration(false).rollbackMerging().orElseThrow();
+      run.join();
 
       assertThat(merged.kept()).extracting(ByteString::toStringUtf8).contains("stray", "theirs");
       assertThat(merged.overwritten()).extracting(ByteString::toStringUtf8).contains("both");
@@ -269,10 +283,8 @@ final class ReverseReplicationTest {
       try (EtcdCluster larger = small.flags("--quota-backend-bytes=100000000").start()) {
         larger.etcdctl("alarm", "disarm");
         Move.awaitAnswer(move.old);
-        CompletableFuture<Void> next = move.start(move.migration(false));
-        await().atMost(Move.TIMEOUT).until(() -> move.report().lastFailure().isEmpty());
         move.migration(false).rollback();
-        next.join();
+        run.join();
         assertThat(Move.get(move.old, "a")).isEqualTo(large);
       }
     }

@@ -10,6 +10,7 @@ import io.lodestone.api.etcdserverpb.AuthRoleAddRequest;
 import io.lodestone.api.etcdserverpb.LeaseGrantRequest;
 import io.lodestone.api.etcdserverpb.LeaseGrpc;
 import io.lodestone.client.CompactionProbe;
+import io.lodestone.migrate.fence.AlarmFence;
 import io.lodestone.migrate.journal.JournalEntry;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.migrate.proof.RunningProof;

@@ -16,6 +16,7 @@ final class MigrationRemedies {
       case ABORT -> "'lodestone migrate abort' aborts it";
       case ROLLBACK -> "'lodestone migrate rollback' reverts the cutover";
       case MERGE -> "'lodestone migrate rollback --merge' rolls back key by key";
+      case FORCE_FINISH -> "'lodestone migrate finish --force' ends it anyway";
       case VERIFY -> "'lodestone migrate verify' compares both sides";
       case COPY -> "'lodestone migrate copy' copies keys";
       case DIRECTORY -> "--dir sets the migration directory";
@@ -23,8 +24,8 @@ final class MigrationRemedies {
       case ALARM_FENCE -> "use --fence alarm";
       case WRITE_DATA -> "use --to-data-dir or --to-store-dir";
       case LATE_SEED -> "use --late-seed";
-      case BY_LOG -> "use --by-log";
-      case BY_MEMBERS -> "use --by-members";
+      case BY_LOG -> "--by-log ships the log";
+      case BY_MEMBERS -> "--by-members replaces the members";
       case PEER_CERTIFICATE ->
           "pass the files with --to-peer-cacert, --to-peer-cert and --to-peer-key";
       case START_COMMAND -> "set it with --start-command";

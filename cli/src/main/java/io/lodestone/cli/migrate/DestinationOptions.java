@@ -3,7 +3,6 @@ package io.lodestone.cli.migrate;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.CommaList;
 import io.lodestone.client.ClientOptions;
-import io.lodestone.client.TlsOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -41,14 +40,6 @@ final class DestinationOptions {
   private Optional<Path> keyFile = Optional.empty();
 
   ClientOptions toClientOptions(ClusterOptions source) throws IOException {
-    ClientOptions options = source.toClientOptions("--to-endpoints", endpoints);
-    TlsOptions tls = options.tls();
-    return options.withTls(
-        new TlsOptions(
-            caFile.or(tls::caFile),
-            certificateFile.or(tls::certificateFile),
-            keyFile.or(tls::keyFile),
-            tls.serverName(),
-            tls.insecureSkipVerify()));
+    return source.toClientOptions("--to-endpoints", endpoints, caFile, certificateFile, keyFile);
   }
 }

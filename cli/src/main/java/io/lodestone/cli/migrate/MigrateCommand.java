@@ -17,6 +17,7 @@ import picocli.CommandLine.ParentCommand;
     synopsisSubcommandLabel = "COMMAND",
     footerHeading = "%nExamples:%n",
     footer = {
+      "  lodestone migrate init --endpoints 10.0.0.1:2379 --to-endpoints 10.0.1.1:2379",
       "  lodestone migrate plan --config migration.yaml",
       "  lodestone migrate run --config migration.yaml        # until steady; continues until it is stopped",
       "  lodestone migrate status",

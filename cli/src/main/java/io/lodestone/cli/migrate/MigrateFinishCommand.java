@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /**
  * Implements {@code migrate finish}, which ends a migration after its cutover, when no rollback is
@@ -18,8 +19,8 @@ import picocli.CommandLine.Mixin;
     description = {
       "Completes a migration, which ends the option to roll back that --keep-rollback"
           + " provides.",
-      "The source stays fenced, and you can shut it down. Point the backup agent at"
-          + " the destination if you have not done so yet."
+      "Refuses while clients renew leases at the source. Then retires the source, with --retire-command or --source-hosts;",
+      "otherwise it stays fenced, and you stop it."
     },
     footerHeading = "%nExample:%n",
     footer = "  lodestone migrate finish --config migration.yaml")
@@ -27,10 +28,20 @@ public final class MigrateFinishCommand implements Callable<Integer> {
   @Mixin private final MigrationSettings settings = new MigrationSettings();
   @Mixin private final OutputOption output = new OutputOption();
 
+  @Option(
+      names = "--force",
+      description =
+          "finish although clients remain; unless the source is retired, a lock can then get two holders")
+  private boolean force;
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     Migration migration = settings.builder().build();
-    migration.finish();
+    if (force) {
+      migration.forceFinish();
+    } else {
+      migration.finish();
+    }
     output.print(MigrateStatusCommand.report(migration.report()));
     return ExitCodes.DONE;
   }

@@ -6,6 +6,7 @@ import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.migrate.PreflightCheck;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -33,7 +34,10 @@ public final class MigratePlanCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    List<PreflightCheck> checks = settings.builder().build().plan();
+    List<PreflightCheck> checks = new ArrayList<>(settings.builder().build().plan());
+    settings
+        .unusedOptions()
+        .forEach(unused -> checks.add(PreflightCheck.warning("options", unused, "remove it")));
     boolean possible =
         checks.stream().noneMatch(check -> check.verdict() == PreflightCheck.Verdict.PROBLEM);
     Report report = new Report().fact("possible", possible).list("checks");

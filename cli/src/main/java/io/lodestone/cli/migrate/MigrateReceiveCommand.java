@@ -3,6 +3,7 @@ package io.lodestone.cli.migrate;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.MemberDelivery;
+import io.lodestone.restore.machine.MemberRetirement;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -34,10 +35,19 @@ public final class MigrateReceiveCommand implements Callable<Integer> {
       description = "which member, if the machine has several")
   private Optional<String> installation = Optional.empty();
 
+  @Option(
+      names = "--retire",
+      description = "instead, stop and disable an old member, for --source-hosts")
+  private boolean retire;
+
   @Override
   public Integer call() throws IOException, InterruptedException {
-    MemberDelivery.receive(
-        Machine.local(), installation, System.in, command.commandLine().getOut());
+    if (retire) {
+      MemberRetirement.retire(Machine.local(), installation, System.in);
+    } else {
+      MemberDelivery.receive(
+          Machine.local(), installation, System.in, command.commandLine().getOut());
+    }
     return ExitCodes.DONE;
   }
 }

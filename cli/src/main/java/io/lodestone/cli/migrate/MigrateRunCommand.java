@@ -8,6 +8,8 @@ import io.lodestone.migrate.MigrationBuilder;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,6 +31,8 @@ import picocli.CommandLine.ParentCommand;
       "  lodestone migrate run --config migration.yaml --listen 127.0.0.1:9380"
     })
 public final class MigrateRunCommand implements Callable<Integer> {
+  private static final Logger LOG = LoggerFactory.getLogger(MigrateRunCommand.class);
+
   @ParentCommand private MigrateCommand parent;
 
   @Mixin private final MigrationSettings settings;
@@ -50,6 +54,9 @@ public final class MigrateRunCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     MigrationBuilder builder = settings.builder();
+    settings
+        .unusedOptions()
+        .forEach(unused -> LOG.atWarn().addKeyValue("reason", unused).log("an option is not used"));
     if (cutover) {
       builder.cutoverWhenSteady();
     }

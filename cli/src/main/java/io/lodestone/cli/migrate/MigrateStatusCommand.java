@@ -4,16 +4,22 @@ import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.migrate.Migration;
+import io.lodestone.migrate.MigrationActivity;
 import io.lodestone.migrate.MigrationDirectory;
 import io.lodestone.migrate.MigrationReport;
 import io.lodestone.migrate.MigrationReport.PhaseTime;
 import io.lodestone.migrate.MigrationStatus;
 import io.lodestone.migrate.journal.MigrationState;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * Implements {@code migrate status}, which shows the state of a migration. It reads the migration's
@@ -21,6 +27,7 @@ import picocli.CommandLine.Mixin;
  */
 @Command(
     name = "status",
+    modelTransformer = MigrateStatusCommand.OptionsOfRun.class,
     mixinStandardHelpOptions = true,
     description = {
       "Shows the phase of a migration, and how far the destination lags behind.",
@@ -40,17 +47,25 @@ public final class MigrateStatusCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     MigrationDirectory opened = new MigrationDirectory(directory.path());
-    Report report = report(MigrationReport.of(opened.entries()));
+    MigrationReport journal = MigrationReport.of(opened.entries());
+    Optional<MigrationActivity> activity = opened.activity();
+    Report report = report(journal, activity.isPresent());
     Optional<MigrationStatus> status = opened.status();
     if (status.isPresent()) {
       add(report, status.get());
     }
+    ActivityFacts.add(report, activity);
+    opened.warnings().forEach(warning -> report.row("warnings", "warning", warning));
     output.print(report);
     return ExitCodes.DONE;
   }
 
   /** The part of the report that comes from a journal. */
   static Report report(MigrationReport told) {
+    return report(told, false);
+  }
+
+  private static Report report(MigrationReport told, boolean running) {
     MigrationState state = told.state();
     Report report = new Report().fact("source", state.source().orElse("-"));
     report.fact("phase", state.phase().map(Enum::name).orElse("-"));
@@ -61,15 +76,37 @@ public final class MigrateStatusCommand implements Callable<Integer> {
     told.rehearsedMillis().ifPresent(millis -> report.fact("rehearsedMillis", millis));
     told.proof().ifPresent(proof -> report.fact("proof", proof));
     told.writersWaitedMillis().ifPresent(millis -> report.fact("writersWaitedMillis", millis));
+    told.rollbackWaitedMillis().ifPresent(millis -> report.fact("rollbackWaitedMillis", millis));
+    told.lastRefusal().ifPresent(message -> report.fact("lastRefusal", message));
     told.lastFailure().ifPresent(message -> report.fact("lastFailure", message));
     report.fact("clientsMayMove", told.clientsMayMove());
     if (told.clientsMayMove()) {
-      report.fact("reminder", Migration.BACKUP_REMINDER);
+      report.fact(
+          "reminder",
+          told.sameCluster()
+              ? "give the backup agent the new members' endpoints"
+              : Migration.BACKUP_REMINDER);
+      report.fact("sourceIsRetired", told.sourceRetired());
+      if (state.outcome().isEmpty()) {
+        report.fact(
+            "next",
+            "keep 'migrate run' running until all clients have moved; 'migrate status' lists those that have not");
+      }
     }
     report.list("phases");
     for (PhaseTime phase : told.phases()) {
+      boolean current =
+          running
+              && state.outcome().isEmpty()
+              && phase.equals(told.phases().get(told.phases().size() - 1));
       report.row(
-          "phases", "phase", phase.phase(), "begun", phase.begun(), "millis", phase.millis());
+          "phases",
+          "phase",
+          phase.phase(),
+          "begun",
+          phase.begun(),
+          "millis",
+          current ? Duration.between(phase.begun(), Instant.now()).toMillis() : phase.millis());
     }
     return report;
   }
@@ -85,5 +122,25 @@ public final class MigrateStatusCommand implements Callable<Integer> {
         .fact("leases", status.leases())
         .fact("asOf", status.at());
     status.secondsToCatchUp().ifPresent(seconds -> report.fact("secondsToCatchUp", seconds));
+  }
+
+  /** Accepts the options of {@code migrate run}, so that one list of them serves every command. */
+  static final class OptionsOfRun implements CommandLine.IModelTransformer {
+    @Override
+    public CommandSpec transform(CommandSpec status) {
+      for (OptionSpec option :
+          new CommandLine(new MigrateRunCommand()).getCommandSpec().options()) {
+        if (status.findOption(option.longestName()) == null) {
+          status.addOption(
+              OptionSpec.builder(option.names())
+                  .type(option.typeInfo().isBoolean() ? boolean.class : String[].class)
+                  .arity(option.arity())
+                  .description(option.description())
+                  .hidden(true)
+                  .build());
+        }
+      }
+      return status;
+    }
   }
 }

@@ -1,7 +1,6 @@
 package io.lodestone.cli.migrate;
 
 import io.lodestone.cli.output.ProgressDisplay;
-import io.lodestone.migrate.Migration;
 import io.lodestone.migrate.MigrationListener;
 import io.lodestone.migrate.MigrationStatus;
 import io.lodestone.migrate.journal.Phase;
@@ -32,7 +31,7 @@ final class MigrationProgress implements MigrationListener, AutoCloseable {
   public void opened(Duration leaseGrace) {
     LOG.atInfo()
         .addKeyValue("leaseGraceSeconds", leaseGrace.toSeconds())
-        .addKeyValue("hint", Migration.BACKUP_REMINDER)
+        .addKeyValue("hint", "point the backup agent at the destination")
         .log(
             "the destination accepts writes and clients can switch; keeping their leases"
                 + " alive meanwhile");

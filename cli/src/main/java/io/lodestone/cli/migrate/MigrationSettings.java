@@ -15,6 +15,7 @@ import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.MigrationOptions.Hooks;
 import io.lodestone.migrate.ProxyFleet;
 import io.lodestone.migrate.metrics.MigrationPages;
+import io.lodestone.migrate.plan.MethodChoice;
 import io.lodestone.restore.InitialCluster;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.settings.TextFile;
@@ -244,12 +245,10 @@ public final class MigrationSettings {
             .pollInterval(pollInterval)
             .leaseGrace(leaseGrace);
     requireConsistentFlags();
-    List<MemberSpec> members =
-        initialCluster.isEmpty()
-            ? List.of()
-            : InitialCluster.parse(token, initialCluster).members();
+    List<MemberSpec> members = newMembers();
     requireOneForEachMember(members.size(), to.endpoints().size());
     strategy.applyTo(migration, members, to.tls());
+    strategy.applyRetirement(migration, to);
     dataDir.ifPresent(
         parent -> migration.toDataDir(parent, InitialCluster.parse(token, initialCluster)));
     storeDir.ifPresent(migration::toStoreDir);
@@ -264,6 +263,26 @@ public final class MigrationSettings {
     }
     proxies().ifPresent(migration::proxies);
     return migration;
+  }
+
+  List<MemberSpec> newMembers() {
+    return initialCluster.isEmpty()
+        ? List.of()
+        : InitialCluster.parse(token, initialCluster).members();
+  }
+
+  MethodChoice chooseMethod() throws IOException, InterruptedException {
+    return MethodChoice.inspect(
+        source.toClientOptions(), destination.toClientOptions(source), newMembers());
+  }
+
+  ClientOptions source() throws IOException {
+    return source.toClientOptions();
+  }
+
+  /** One sentence for each option that has no effect. */
+  List<String> unusedOptions() {
+    return UnusedOptions.of(command, fence);
   }
 
   private Optional<ProxyFleet> proxies() throws IOException {

@@ -3,12 +3,15 @@ package io.lodestone.cli.migrate;
 import com.google.common.base.Enums;
 import io.lodestone.cli.option.CommaList;
 import io.lodestone.cli.option.SshOptions;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.TlsOptions;
 import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.migrate.HashTiming;
 import io.lodestone.migrate.MigrationBuilder;
 import io.lodestone.migrate.MigrationStrategy;
 import io.lodestone.restore.machine.MemberDelivery;
+import io.lodestone.restore.machine.MemberRetirement;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -58,7 +61,8 @@ final class StrategyOptions {
   @Option(
       names = "--to-peer-cacert",
       paramLabel = "FILE",
-      description = "for --by-log: the CA of the new members' peer ports; default: --to-cacert")
+      description =
+          "for --by-log and --by-members: the CA of the new members' peer ports; default: --to-cacert")
   private Optional<Path> peerCa = Optional.empty();
 
   @Option(
@@ -83,6 +87,23 @@ final class StrategyOptions {
               + " --to-initial-cluster; their data is copied there over ssh, and their systemd"
               + " units are started")
   private List<String> hosts = List.of();
+
+  @Option(
+      names = "--retire-command",
+      paramLabel = "COMMAND",
+      description =
+          "the last step: a command that stops the source, or disconnects its clients for good")
+  private Optional<String> retireCommand = Optional.empty();
+
+  @Option(
+      names = "--source-hosts",
+      split = ",",
+      preprocessor = CommaList.class,
+      paramLabel = "[USER@]HOST",
+      description =
+          "the last step: stop and disable the old members' systemd units on these hosts,"
+              + " over ssh; their data stays")
+  private List<String> sourceHosts = List.of();
 
   @Mixin private final SshOptions ssh = new SshOptions();
 
@@ -113,18 +134,38 @@ final class StrategyOptions {
     return hosts.size();
   }
 
+  void applyRetirement(MigrationBuilder migration, ClientOptions destination) {
+    retireCommand.ifPresent(migration::retireCommand);
+    if (!sourceHosts.isEmpty()) {
+      migration.retirement(
+          () -> {
+            List<String> inUse;
+            try (EtcdConnection cluster = EtcdConnection.open(destination)) {
+              inUse =
+                  cluster.memberList().stream()
+                      .flatMap(member -> member.getPeerURLsList().stream())
+                      .toList();
+            }
+            for (String host : sourceHosts) {
+              MemberRetirement.request(host, ssh.command(host, "migrate receive --retire"), inUse);
+            }
+          });
+    }
+  }
+
   void applyTo(MigrationBuilder migration, List<MemberSpec> members, TlsOptions ofClients) {
     migration.hashTiming(hashTiming);
     if (byLog) {
-      migration
-          .byLog()
-          .peerTls(
-              new TlsOptions(
-                  peerCa.or(ofClients::caFile),
-                  peerCertificate.or(ofClients::certificateFile),
-                  peerKey.or(ofClients::keyFile),
-                  Optional.empty(),
-                  false));
+      migration.byLog();
+    }
+    if (byLog || peerCa.isPresent() || peerCertificate.isPresent() || peerKey.isPresent()) {
+      migration.peerTls(
+          new TlsOptions(
+              peerCa.or(ofClients::caFile),
+              peerCertificate.or(ofClients::certificateFile),
+              peerKey.or(ofClients::keyFile),
+              Optional.empty(),
+              false));
     }
     if (byMembers) {
       migration.byMembers(members);

@@ -125,7 +125,41 @@ public final class ClusterOptions {
     EtcdctlVariables all = EtcdctlVariables.ofProcess();
     EtcdctlVariables variables = endpoints.isEmpty() ? all : all.forEndpoints(endpoints);
     return toClientOptions(
-        variables, tls(variables), endpoints(option, elsewhere, TlsOptions.ofPlatform()));
+        variables,
+        tls(variables),
+        endpoints(option, elsewhere, hasTlsOption() ? tls(variables) : TlsOptions.ofPlatform()));
+  }
+
+  /**
+   * The same for servers with TLS files of their own. Each file that is given replaces this
+   * cluster's.
+   */
+  public ClientOptions toClientOptions(
+      String option,
+      List<String> elsewhere,
+      Optional<Path> ca,
+      Optional<Path> certificate,
+      Optional<Path> key)
+      throws IOException {
+    boolean secured = ca.isPresent() || certificate.isPresent() || key.isPresent();
+    ClientOptions options =
+        toClientOptions(
+            option,
+            elsewhere.stream()
+                .map(
+                    text ->
+                        secured && !text.contains("://") && !Endpoint.isSocket(text)
+                            ? "https://" + text.strip()
+                            : text)
+                .toList());
+    TlsOptions tls = options.tls();
+    return options.withTls(
+        new TlsOptions(
+            ca.or(tls::caFile),
+            certificate.or(tls::certificateFile),
+            key.or(tls::keyFile),
+            tls.serverName(),
+            tls.insecureSkipVerify()));
   }
 
   private ClientOptions toClientOptions(

@@ -38,6 +38,7 @@ final class ProductionMigrationTest {
         Applications applications =
             new Applications(source.connectAsApp(0), Duration.ofSeconds(15))) {
       source.grow();
+      applications.addContenderAt(source.connectAsApp(1));
       applications.start();
       applications.register(100);
       Path seeded = folder.resolve("seeded");
@@ -64,7 +65,15 @@ final class ProductionMigrationTest {
         applications.moveTo(destination.connectAsApp(0));
         cutover.get();
 
+        await()
+            .during(Duration.ofSeconds(20))
+            .atMost(Duration.ofSeconds(30))
+            .untilAsserted(() -> assertThat(applications.violations()).isEmpty());
         applications.verify(PATIENCE);
+        assertThat(migrate.run("migrate status").out()).contains("AWAIT_CLIENTS", "/apps/lock");
+        assertThat(migrate.attempt("migrate finish").err()).contains("/apps/lock", "--force");
+        source.destroy();
+        assertThat(run.waitFor(30)).as(run.output()).isZero();
       }
     }
   }

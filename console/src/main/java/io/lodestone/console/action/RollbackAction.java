@@ -52,7 +52,7 @@ public record RollbackAction(Cluster cluster) implements Action {
                 ? "The destination's writes are replayed here first, and both clusters are compared."
                 : "Writes to the destination have not been copied back. If there are any, the rollback is refused, and you must run the command with --merge.",
             options.hooks().rollback().isPresent()
-                ? "The console then runs the rollback command, which switches clients back."
+                ? "The rollback command then switches clients back."
                 : "No rollback command is set, so you must switch clients back yourself.")
         .withCommand(
             new ShellCommand("lodestone migrate rollback")

@@ -6,11 +6,13 @@ import io.lodestone.client.Endpoint;
 import io.lodestone.console.request.Failure;
 import io.lodestone.console.text.Formats;
 import io.lodestone.migrate.FenceKind;
+import io.lodestone.migrate.MigrationActivity;
 import io.lodestone.migrate.MigrationDirectory;
 import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.MigrationReport;
 import io.lodestone.migrate.MigrationReport.PhaseTime;
 import io.lodestone.migrate.MigrationStatus;
+import io.lodestone.migrate.RemainingClients;
 import io.lodestone.migrate.journal.MigrationOutcome;
 import io.lodestone.migrate.journal.MigrationState;
 import io.lodestone.migrate.journal.Phase;
@@ -43,7 +45,10 @@ public record MigrationOverview(
     OptionalLong rehearsedMillis,
     Optional<String> proof,
     OptionalLong writersWaitedMillis,
-    Optional<Failure> failure) {
+    Optional<Failure> failure,
+    OptionalLong rollbackWaitedMillis,
+    Optional<MigrationActivity> activity,
+    List<String> warnings) {
   /** A process that replays writes its status more often than this. */
   private static final Duration FRESH = Duration.ofSeconds(10);
 
@@ -85,14 +90,17 @@ public record MigrationOverview(
                       Failure.of(
                           new LodestoneException(
                               message, "fix the cause and run 'lodestone migrate run' again")));
-      return of(options, source, report, replay, failure);
+      return of(
+          options, source, report, replay, failure, directory.activity(), directory.warnings());
     } catch (IOException | LodestoneException e) {
       return of(
           options,
           source,
           MigrationReport.of(List.of()),
           Optional.empty(),
-          Optional.of(Failure.of(e)));
+          Optional.of(Failure.of(e)),
+          Optional.empty(),
+          List.of());
     }
   }
 
@@ -110,7 +118,9 @@ public record MigrationOverview(
       ClusterStatus source,
       MigrationReport report,
       Optional<Replay> replay,
-      Optional<Failure> failure) {
+      Optional<Failure> failure,
+      Optional<MigrationActivity> activity,
+      List<String> warnings) {
     MigrationState state = report.state();
     return new MigrationOverview(
         options.destination().endpoints().stream().map(Endpoint::toString).toList(),
@@ -123,7 +133,10 @@ public record MigrationOverview(
         report.rehearsedMillis(),
         report.proof(),
         report.writersWaitedMillis(),
-        failure);
+        failure,
+        report.rollbackWaitedMillis(),
+        activity,
+        warnings);
   }
 
   /**
@@ -144,6 +157,23 @@ public record MigrationOverview(
   public boolean gaveUpRollback() {
     return outcome.equals(Optional.of(MigrationOutcome.DONE))
         && phases.stream().anyMatch(passed -> passed.phase() == Phase.REVERSE_SYNC);
+  }
+
+  /** Who still uses the side that was left; empty unless a process watches it. */
+  public Optional<RemainingClients> clients() {
+    return activity.flatMap(MigrationActivity::clients);
+  }
+
+  /** How long writers waited for the rollback, or would wait for one now, in words. */
+  public String rollbackPause() {
+    if (rollbackWaitedMillis.isPresent()) {
+      return Formats.seconds(rollbackWaitedMillis.getAsLong() / 1000.0);
+    }
+    return activity
+        .flatMap(MigrationActivity::rollback)
+        .filter(forecast -> forecast.obstacle().isEmpty())
+        .map(forecast -> "about " + Formats.seconds(forecast.waitMillis() / 1000.0))
+        .orElse(Formats.UNKNOWN);
   }
 
   /** When the destination will have caught up, in words. */

@@ -25,7 +25,12 @@ public record MigrationPage(
   /** The phases that every migration passes. */
   private static final Set<Phase> USUAL =
       EnumSet.complementOf(
-          EnumSet.of(Phase.LATE_SEED, Phase.HANDOVER, Phase.REVERSE_SYNC, Phase.REMOVE_MEMBERS));
+          EnumSet.of(
+              Phase.LATE_SEED,
+              Phase.HANDOVER,
+              Phase.REVERSE_SYNC,
+              Phase.AWAIT_CLIENTS,
+              Phase.REMOVE_MEMBERS));
 
   /**
    * One phase in the page's list.

@@ -6,7 +6,7 @@ import io.lodestone.api.etcdserverpb.LeaseGrantRequest;
 import io.lodestone.api.etcdserverpb.LeaseGrpc;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.RetryingCalls;
-import io.lodestone.migrate.lockstep.LeaseKeepAlive;
+import io.lodestone.migrate.leases.LeaseKeepAlive;
 import java.util.HashSet;
 import java.util.OptionalLong;
 import java.util.Set;

@@ -71,6 +71,19 @@ public record JournalEntry(Instant at, Event event, Map<String, String> facts) {
     ROLLING_BACK,
     /** The hook of the cutover has run: clients write to the destination. */
     OPENED,
+    /** A request has failed, and the run goes on: {@code request}, {@code message}. */
+    REFUSED,
+    /** The destination is about to be fenced for a rollback. */
+    FENCING_DESTINATION,
+    /**
+     * A rollback is complete: {@code millis} that writers waited, and the {@code switch} that moved
+     * them.
+     */
+    RETURNED,
+    /** After a rollback, no client of the destination is waited for any more. */
+    CLIENTS_LEFT,
+    /** The source was stopped, or its clients were disconnected. */
+    RETIRED,
     /** A run ended with a failure, and can be repeated: {@code message}. */
     FAILED,
     /** The migration is over: {@code outcome}. */

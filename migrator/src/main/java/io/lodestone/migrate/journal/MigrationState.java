@@ -83,6 +83,11 @@ public record MigrationState(
           DIFFERED,
           REPLACING_MEMBERS,
           ROLLING_BACK,
+          REFUSED,
+          FENCING_DESTINATION,
+          RETURNED,
+          CLIENTS_LEFT,
+          RETIRED,
           FAILED ->
           this;
     };
@@ -137,5 +142,14 @@ public record MigrationState(
   private MigrationState ended(MigrationOutcome how) {
     return new MigrationState(
         source, phase, synthesizing, late, seeded, fenced, opened, finalRevision, Optional.of(how));
+  }
+
+  public boolean isRolledBack() {
+    return outcome.equals(Optional.of(MigrationOutcome.ROLLED_BACK));
+  }
+
+  /** Whether the last phase is {@code first} or a later one. */
+  public boolean hasReached(Phase first) {
+    return phase.filter(last -> last.compareTo(first) >= 0).isPresent();
   }
 }

@@ -32,6 +32,8 @@ public enum Phase {
   CUTOVER,
   /** Keeps the way back open, if that was requested. */
   REVERSE_SYNC,
+  /** Waits for clients that still renew leases at the source. */
+  AWAIT_CLIENTS,
   /** Removes the old members, if the members of one cluster are replaced. */
   REMOVE_MEMBERS,
   /** The source stays fenced until it is switched off, or until a rollback. */

@@ -16,7 +16,7 @@ enum ReplayDirection {
       "destination",
       "source",
       "keep clients away from it, and run etcdctl alarm disarm, which also lifts its"
-          + " fence; then resume the migration, and roll back again",
+          + " fence; then roll back again",
       "roll back with a merge");
 
   private final String origin;
@@ -53,9 +53,7 @@ enum ReplayDirection {
 
   /** The remedies that {@link #afterQuota} advises. */
   Remedy[] afterQuotaRemedies() {
-    return this == ROLLBACK
-        ? new Remedy[] {MigrationRemedy.RUN, MigrationRemedy.ROLLBACK}
-        : new Remedy[0];
+    return this == ROLLBACK ? new Remedy[] {MigrationRemedy.ROLLBACK} : new Remedy[0];
   }
 
   /** The remedies that {@link #lastResort} advises. */

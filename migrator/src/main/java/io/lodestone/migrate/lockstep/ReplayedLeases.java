@@ -1,22 +1,19 @@
 package io.lodestone.migrate.lockstep;
 
-import io.lodestone.api.ErrorCode;
+import com.google.common.collect.Sets;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.api.etcdserverpb.LeaseGrantRequest;
-import io.lodestone.api.etcdserverpb.LeaseGrpc;
-import io.lodestone.api.etcdserverpb.LeaseRevokeRequest;
-import io.lodestone.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.lodestone.api.etcdserverpb.LeaseTimeToLiveResponse;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.RetryingCalls;
+import io.lodestone.migrate.leases.LeaseBatch;
+import io.lodestone.migrate.leases.LeaseCalls;
+import io.lodestone.migrate.leases.LeaseKeepAlive;
 import io.lodestone.migrate.remedy.MigrationRemedy;
-import java.time.Duration;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,18 +32,17 @@ final class ReplayedLeases implements AutoCloseable {
   private static final long FALLBACK_TTL_SECONDS = 60;
   private static final long SETTLE_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private static final Duration RENEWAL_TIMEOUT = Duration.ofSeconds(30);
-
   private final EtcdConnection destination;
   private final GrantedTtls source;
   private final RetryingCalls calls;
   private final ReplayDirection direction;
   private final LeaseKeepAlive keeper;
-  private final Set<LeaseId> known = new HashSet<>();
-  private final Set<LeaseId> keptAlive = new HashSet<>();
+  private final LeaseCalls leaseCalls;
+  private final Set<LeaseId> known = ConcurrentHashMap.newKeySet();
+  private final Set<LeaseId> keptAlive = ConcurrentHashMap.newKeySet();
 
   /** Leases that have ended at the source, but still have keys on the destination. */
-  private final Set<LeaseId> ending = new LinkedHashSet<>();
+  private final Set<LeaseId> ending = ConcurrentHashMap.newKeySet();
 
   private long settledNanos = System.nanoTime();
 
@@ -59,33 +55,70 @@ final class ReplayedLeases implements AutoCloseable {
     this.destination = destination;
     this.source = source;
     this.calls = calls;
+    this.leaseCalls = new LeaseCalls(destination);
     this.keeper = new LeaseKeepAlive(destination);
   }
 
   /** Reads the destination's leases, and begins to renew those that need it. */
   void load() throws InterruptedException {
-    for (LeaseId lease : destination.leases()) {
-      LeaseTimeToLiveResponse found = timeToLive(lease);
-      known.add(lease);
-      if (isHeld(found)) {
-        keptAlive.add(lease);
-      } else if (found.getTTL() >= 0) {
-        keeper.keep(lease, found.getGrantedTTL());
-      }
-    }
+    keeper.start();
+    LeaseBatch.forEach(
+        destination.leases(),
+        lease -> {
+          LeaseTimeToLiveResponse found = timeToLive(lease);
+          known.add(lease);
+          if (isHeld(found)) {
+            keptAlive.add(lease);
+          } else if (found.getTTL() >= 0) {
+            keeper.keep(lease, found.getGrantedTTL());
+          }
+        });
     if (!keptAlive.isEmpty()) {
       warnUnlessReleasable(keptAlive.iterator().next());
     }
+  }
+
+  /** Renews only the leases that are granted from now on. The caller keeps the others alive. */
+  void loadIds() throws InterruptedException {
+    reloadIds();
     keeper.start();
   }
 
-  /** The same with a single request, for a time at which writers wait. It renews every lease. */
-  void loadIds() {
-    for (LeaseId lease : destination.leases()) {
-      known.add(lease);
-      keeper.keep(lease);
-    }
-    keeper.start();
+  void reloadIds() throws InterruptedException {
+    stopRenewing();
+    known.clear();
+    known.addAll(calls.insist(destination::leases));
+  }
+
+  void stopRenewing() {
+    known.forEach(keeper::drop);
+  }
+
+  private LeaseTimeToLiveResponse timeToLive(LeaseId lease) throws InterruptedException {
+    return calls.insist(() -> leaseCalls.describe(lease));
+  }
+
+  /**
+   * Grants those of {@code leases} that are missing, concurrently.
+   *
+   * @param ttls in seconds; the source is asked for any other
+   */
+  void requireAll(Set<LeaseId> leases, Map<LeaseId, Long> ttls) throws InterruptedException {
+    ending.removeAll(ttls.keySet());
+    LeaseBatch.forEach(
+        leases.stream().filter(lease -> !knows(lease)).toList(),
+        lease -> {
+          if (ttls.containsKey(lease)) {
+            grant(lease, ttls.get(lease));
+          } else {
+            require(lease);
+          }
+        });
+  }
+
+  /** Revokes the known leases that are not among {@code live}, unless they have keys. */
+  void revokeOthers(Set<LeaseId> live) throws InterruptedException {
+    LeaseBatch.forEach(Sets.difference(known, live), this::revokeIfEmpty);
   }
 
   /**
@@ -93,7 +126,7 @@ final class ReplayedLeases implements AutoCloseable {
    * lease to the years that it has left.
    */
   private void warnUnlessReleasable(LeaseId lease) throws InterruptedException {
-    keeper.renewOnce(Set.of(lease), RENEWAL_TIMEOUT);
+    leaseCalls.renew(lease, calls);
     LeaseTimeToLiveResponse renewed = timeToLive(lease);
     if (isHeld(renewed)) {
       LOG.atWarn()
@@ -115,12 +148,6 @@ final class ReplayedLeases implements AutoCloseable {
     return lease.getTTL() - lease.getGrantedTTL() > LeaseKeepAlive.HELD_SECONDS;
   }
 
-  private LeaseTimeToLiveResponse timeToLive(LeaseId lease) throws InterruptedException {
-    LeaseTimeToLiveRequest request =
-        LeaseTimeToLiveRequest.newBuilder().setID(lease.value()).setKeys(true).build();
-    return calls.insist(() -> destination.read(LeaseGrpc.getLeaseTimeToLiveMethod(), request));
-  }
-
   /** Whether a key may be attached to {@code lease} now. */
   boolean knows(LeaseId lease) {
     return lease.value() == 0 || known.contains(lease);
@@ -133,19 +160,8 @@ final class ReplayedLeases implements AutoCloseable {
     }
   }
 
-  /** Called when the source has {@code lease}. Grants it if it is missing. */
-  void granted(LeaseId lease, long ttlSeconds) throws InterruptedException {
-    ending.remove(lease);
-    if (!known.contains(lease)) {
-      grant(lease, ttlSeconds);
-    }
-  }
-
   private void grant(LeaseId lease, long ttlSeconds) throws InterruptedException {
-    LeaseGrantRequest request =
-        LeaseGrantRequest.newBuilder().setID(lease.value()).setTTL(ttlSeconds).build();
-    calls.insist(
-        ErrorCode.LEASE_EXISTS, () -> destination.write(LeaseGrpc.getLeaseGrantMethod(), request));
+    leaseCalls.grant(lease, ttlSeconds, calls);
     known.add(lease);
     keeper.keep(lease, ttlSeconds);
   }
@@ -161,9 +177,7 @@ final class ReplayedLeases implements AutoCloseable {
 
   /** Called when the source has exactly these leases, with their granted TTLs in seconds. */
   void become(Map<LeaseId, Long> live) throws InterruptedException {
-    for (Map.Entry<LeaseId, Long> lease : live.entrySet()) {
-      granted(lease.getKey(), lease.getValue());
-    }
+    requireAll(live.keySet(), live);
     known.stream().filter(lease -> !live.containsKey(lease)).forEach(ending::add);
   }
 
@@ -171,9 +185,7 @@ final class ReplayedLeases implements AutoCloseable {
   void settleIfDue() throws InterruptedException {
     if (!ending.isEmpty() && System.nanoTime() - settledNanos > SETTLE_EVERY_NANOS) {
       settledNanos = System.nanoTime();
-      for (LeaseId lease : List.copyOf(ending)) {
-        revokeIfEmpty(lease);
-      }
+      LeaseBatch.forEach(ending, this::revokeIfEmpty);
     }
   }
 
@@ -181,11 +193,8 @@ final class ReplayedLeases implements AutoCloseable {
     if (timeToLive(lease).getKeysCount() > 0) {
       return false;
     }
-    LeaseRevokeRequest request = LeaseRevokeRequest.newBuilder().setID(lease.value()).build();
-    calls.insist(
-        ErrorCode.LEASE_NOT_FOUND,
-        () -> destination.write(LeaseGrpc.getLeaseRevokeMethod(), request));
     keeper.drop(lease);
+    leaseCalls.revoke(lease, calls);
     known.remove(lease);
     keptAlive.remove(lease);
     ending.remove(lease);
@@ -194,13 +203,12 @@ final class ReplayedLeases implements AutoCloseable {
 
   /** Makes the destination's leases equal to {@code target}, after everything was replayed. */
   void align(Set<LeaseId> target) throws InterruptedException {
-    for (LeaseId lease : target) {
-      require(lease);
-    }
+    requireAll(target, Map.of());
     Set<LeaseId> surplus = new LinkedHashSet<>(calls.insist(destination::leases));
     surplus.removeAll(target);
+    Map<LeaseId, Boolean> revoked = LeaseBatch.map(surplus, this::revokeIfEmpty);
     for (LeaseId lease : surplus) {
-      if (!revokeIfEmpty(lease)) {
+      if (!revoked.get(lease)) {
         throw new LodestoneException(
                 "lease "
                     + lease
@@ -221,7 +229,7 @@ final class ReplayedLeases implements AutoCloseable {
   int release() throws InterruptedException {
     int released = keptAlive.size();
     if (released > 0) {
-      keeper.renewOnce(keptAlive, RENEWAL_TIMEOUT);
+      LeaseBatch.forEach(keptAlive, lease -> leaseCalls.renew(lease, calls));
       keptAlive.clear();
     }
     return released;

@@ -27,7 +27,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -57,6 +60,13 @@ public final class RevisionReplaySink implements RevisionSink {
   private final StreamOrder order;
   private final Optional<HistorySynthesisOptions> synthesis;
   private final Deque<Step> steps = new ArrayDeque<>();
+
+  // Leases change no revision. They are granted before the steps and ended after them, so that they
+  // split no batch.
+  private final Set<LeaseId> neededLeases = new HashSet<>();
+  private final Map<LeaseId, Long> grantedTtls = new HashMap<>();
+  private final Set<LeaseId> endedLeases = new HashSet<>();
+
   private Optional<RevisionSink> base = Optional.empty();
   private RevisionChanges open = new RevisionChanges();
   private long revision;
@@ -149,7 +159,12 @@ public final class RevisionReplaySink implements RevisionSink {
     if (direction == ReplayDirection.ROLLBACK) {
       leases.loadIds();
     } else {
-      leases.load();
+      try {
+        leases.load();
+      } catch (InterruptedException | RuntimeException e) {
+        leases.close();
+        throw e;
+      }
     }
     return new RevisionReplaySink(destination, calls, leases, revision, synthesis, direction);
   }
@@ -181,13 +196,16 @@ public final class RevisionReplaySink implements RevisionSink {
     }
     if (item instanceof RevisionRecord record) {
       open.add(record);
+      neededLeases.add(new LeaseId(record.lease()));
     } else if (item instanceof Complete mark && !open.isEmpty()) {
       steps.add(new RevisionStep(mark.revision(), open));
       open = new RevisionChanges();
     } else if (item instanceof LeaseState lease) {
-      steps.add(() -> leases.granted(lease.id(), lease.grantedTtlSeconds()));
+      neededLeases.add(lease.id());
+      grantedTtls.put(lease.id(), lease.grantedTtlSeconds());
+      endedLeases.remove(lease.id());
     } else if (item instanceof LeaseGone gone) {
-      steps.add(() -> leases.removed(gone.id()));
+      endedLeases.add(gone.id());
     } else if (item instanceof Compaction compaction) {
       steps.add(() -> compact(compaction.scheduled()));
     }
@@ -216,7 +234,14 @@ public final class RevisionReplaySink implements RevisionSink {
                                 MigrationRemedy.LARGER_HEAP, direction.lastResortRemedies())));
     closeBase();
     open = new RevisionChanges();
+    forgetLeaseChanges();
     base = Optional.of(options.snapshotBuffer().put());
+  }
+
+  private void forgetLeaseChanges() {
+    neededLeases.clear();
+    grantedTtls.clear();
+    endedLeases.clear();
   }
 
   private void buffer(StreamItem item, RevisionSink buffer)
@@ -330,6 +355,8 @@ public final class RevisionReplaySink implements RevisionSink {
    */
   @Override
   public long commit() throws IOException, InterruptedException {
+    leases.requireAll(neededLeases, grantedTtls);
+
     while (!steps.isEmpty()) {
       RevisionBatch run = run();
       if (run.size() > 1) {
@@ -339,6 +366,10 @@ public final class RevisionReplaySink implements RevisionSink {
         steps.removeFirst();
       }
     }
+    // A base among the steps has ended the leases that it lacks, also those granted after it.
+    leases.requireAll(neededLeases, grantedTtls);
+    endedLeases.forEach(leases::removed);
+    forgetLeaseChanges();
     leases.settleIfDue();
     return revision;
   }
@@ -417,6 +448,29 @@ public final class RevisionReplaySink implements RevisionSink {
    */
   public int releaseLeases() throws InterruptedException {
     return leases.release();
+  }
+
+  /** Grants those of {@code live} that the destination lacks. */
+  public void grantLeases(Set<LeaseId> live) throws InterruptedException {
+    leases.requireAll(live, Map.of());
+  }
+
+  /**
+   * Revokes the leases without keys that are not among {@code live}. Leaves those that other
+   * clients have granted.
+   */
+  public void revokeOtherLeases(Set<LeaseId> live) throws InterruptedException {
+    leases.revokeOthers(live);
+  }
+
+  /** Reads again which leases the destination has. The caller keeps those alive. */
+  public void reloadLeases() throws InterruptedException {
+    leases.reloadIds();
+  }
+
+  /** Leaves the leases that were granted so far to the caller. */
+  public void stopRenewingLeases() {
+    leases.stopRenewing();
   }
 
   /** Closes the sink. Changes that were accepted but not committed are not replayed. */

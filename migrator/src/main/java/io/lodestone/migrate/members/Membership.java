@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -53,12 +54,16 @@ public final class Membership {
   private final EtcdConnection cluster;
   private final Duration timeout;
   private final Runnable checkpoint;
+  private final Consumer<String> waiting;
 
   /**
    * @param cluster has an endpoint for every member, old or new
    * @param checkpoint called often while waiting; ends the wait by failing
+   * @param waiting is told which step is waited for, and why
    */
-  public Membership(EtcdConnection cluster, Duration timeout, Runnable checkpoint) {
+  public Membership(
+      EtcdConnection cluster, Duration timeout, Runnable checkpoint, Consumer<String> waiting) {
+    this.waiting = waiting;
     this.cluster = cluster;
     this.timeout = timeout;
     this.checkpoint = checkpoint;
@@ -253,14 +258,9 @@ public final class Membership {
         if (!passes(e)) {
           throw e;
         }
-        if (!reason.equals(e.getMessage())) {
-          reason = String.valueOf(e.getMessage());
-          LOG.atInfo()
-              .addKeyValue("step", what)
-              .addKeyValue("reason", reason)
-              .log("waiting for the cluster");
-        }
+        reason = String.valueOf(e.getMessage());
       }
+      waiting.accept(what + ": " + reason);
       checkpoint.run();
       TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
     } while (System.nanoTime() - deadline < 0);

@@ -67,13 +67,7 @@ final class MemberDigest implements AutoCloseable {
 
   private synchronized void add(WatchResponse response) {
     for (Event event : response.getEventsList()) {
-      byte[] row = event.getKv().toByteArray();
-      sha256.update(
-          ByteBuffer.allocate(2 * Integer.BYTES)
-              .putInt(event.getTypeValue())
-              .putInt(row.length)
-              .array());
-      sha256.update(row);
+      update(sha256, event);
       reached = event.getKv().getModRevision();
     }
     betweenRevisions = !response.getFragment();
@@ -106,7 +100,17 @@ final class MemberDigest implements AutoCloseable {
     return complete ? Optional.of(ByteString.copyFrom(sha256.digest())) : Optional.empty();
   }
 
-  private static MessageDigest newSha256() {
+  static void update(MessageDigest digest, Event event) {
+    byte[] row = event.getKv().toByteArray();
+    digest.update(
+        ByteBuffer.allocate(2 * Integer.BYTES)
+            .putInt(event.getTypeValue())
+            .putInt(row.length)
+            .array());
+    digest.update(row);
+  }
+
+  static MessageDigest newSha256() {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {

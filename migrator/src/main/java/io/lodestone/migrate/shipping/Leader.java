@@ -16,6 +16,7 @@ import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.migrate.shipping.LeaderState.ProbeAnswer;
 import io.lodestone.peer.PeerClient;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Leads the members of a destination that was seeded with {@link Placeholders}: finds out where
@@ -45,6 +47,7 @@ public final class Leader implements AutoCloseable {
   private final LeaderState state;
   private final LeaderNetwork network;
   private final Runnable checkpoint;
+  private final Consumer<String> waiting;
   private final List<Entry> removals;
   private Duration timeout;
 
@@ -54,13 +57,16 @@ public final class Leader implements AutoCloseable {
    * @param tls for peer URLs with https
    * @param timeout how long a member may be away
    * @param checkpoint called often while waiting; ends the wait by failing
+   * @param waiting is told which member is waited for, and why
    */
   public Leader(
       Placeholders cluster,
       TlsOptions tls,
       Journal journal,
       Duration timeout,
-      Runnable checkpoint) {
+      Runnable checkpoint,
+      Consumer<String> waiting) {
+    this.waiting = waiting;
     this.cluster = cluster;
     this.followers = cluster.followers();
     this.tls = tls;
@@ -226,7 +232,7 @@ public final class Leader implements AutoCloseable {
   /** Closes this leader, and returns one that is not started yet. */
   Leader successor() {
     close();
-    return new Leader(cluster, tls, journal, timeout, checkpoint);
+    return new Leader(cluster, tls, journal, timeout, checkpoint, waiting);
   }
 
   boolean isFollower(long member) {
@@ -244,6 +250,10 @@ public final class Leader implements AutoCloseable {
       checkpoint.run();
       long now = System.nanoTime();
       List<Long> behind = state.behind(index);
+      if (!behind.isEmpty() && now - begun > TimeUnit.SECONDS.toNanos(1)) {
+        waiting.accept(
+            "the destination's member at " + url(behind.get(0)) + lastError(behind.get(0)));
+      }
       Optional<Long> refusing = behind.stream().filter(this::refuses).findFirst();
       refusedSince = refusing.isPresent() ? refusedSince : now;
       if (now - refusedSince > REFUSAL.toNanos()) {
@@ -255,9 +265,25 @@ public final class Leader implements AutoCloseable {
                 + url(behind.get(0))
                 + " has not answered for "
                 + timeout.toSeconds()
-                + " s");
+                + " s"
+                + lastError(behind.get(0)));
       }
     }
+  }
+
+  /** etcd closes the connection after a good handshake if the certificate lacks our address. */
+  private String lastError(long member) {
+    return network
+        .link(member)
+        .lastFailure()
+        .map(
+            failure ->
+                ": "
+                    + reason(failure)
+                    + (url(member).startsWith("https") && !(failure instanceof ConnectException)
+                        ? "; check that the peer certificate lists this machine's address"
+                        : ""))
+        .orElse("");
   }
 
   private boolean refuses(long member) {

@@ -4,6 +4,7 @@ import io.lodestone.api.LeaseId;
 import io.lodestone.api.raftpb.Entry;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.RetryingCalls;
+import io.lodestone.migrate.leases.LeaseCalls;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
@@ -58,7 +59,10 @@ final class ShippedLeases {
     ended.remove(lease);
     if (lease.value() != 0 && !granted.contains(lease)) {
       grant(
-          lease, calls.insist(() -> source.grantedTtlSeconds(lease)).orElse(FALLBACK_TTL_SECONDS));
+          lease,
+          calls
+              .insist(() -> new LeaseCalls(source).grantedTtl(lease))
+              .orElse(FALLBACK_TTL_SECONDS));
     }
   }
 

@@ -41,5 +41,9 @@ public final class EtcdMigrationStatus extends RenewedStatus {
       @JsonPropertyDescription(
               "The time from the fence until the Service was changed and cutoverJob completed."
                   + " Nodes then need a moment to pick up the change.")
-          Optional<Long> writersWaitedMillis) {}
+          Optional<Long> writersWaitedMillis,
+      @JsonPropertyDescription("The same for a rollback.") Optional<Long> rollbackWaitedMillis,
+      @JsonPropertyDescription(
+              "Who still uses the side that was left: leases with their keys, watchers and requests.")
+          Optional<String> remainingClients) {}
 }

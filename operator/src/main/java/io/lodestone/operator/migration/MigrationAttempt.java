@@ -3,13 +3,11 @@ package io.lodestone.operator.migration;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.migrate.FenceKind;
-import io.lodestone.migrate.MergeReport;
 import io.lodestone.migrate.Migration;
 import io.lodestone.migrate.MigrationBuilder;
 import io.lodestone.migrate.MigrationDirectory;
 import io.lodestone.migrate.MigrationRequest;
 import io.lodestone.migrate.PreflightCheck;
-import io.lodestone.migrate.journal.MigrationOutcome;
 import io.lodestone.migrate.journal.MigrationState;
 import io.lodestone.operator.access.SecretEntry;
 import io.lodestone.operator.crd.ConditionException;
@@ -20,7 +18,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 
@@ -54,17 +51,14 @@ final class MigrationAttempt {
 
   /**
    * Starts the thread. The result says whether the migration is over; it is not after a dry run.
-   *
-   * @param replayFailed whether a rollback by replay has failed before
    */
-  Future<Boolean> start(MigrationView view, boolean replayFailed) {
-    FutureTask<Boolean> run = new FutureTask<>(() -> run(view, replayFailed));
+  Future<Boolean> start(MigrationView view) {
+    FutureTask<Boolean> run = new FutureTask<>(() -> run(view));
     Threads.daemon("migration", run).start();
     return run;
   }
 
-  private boolean run(MigrationView view, boolean replayFailed)
-      throws IOException, InterruptedException {
+  private boolean run(MigrationView view) throws IOException, InterruptedException {
     EtcdMigrationSpec spec = view.resource().getSpec();
     if (view.state().outcome().isEmpty()) {
       if (view.asksFor(MigrationRequest.ABORT)) {
@@ -73,10 +67,7 @@ final class MigrationAttempt {
         }
         return true;
       }
-      if (replayFailed && spec.merge()) {
-        Optional<MergeReport> unused = migration.rollbackMerging();
-        return true;
-      }
+
       if (view.state().source().isEmpty()) {
         check();
       }
@@ -84,11 +75,12 @@ final class MigrationAttempt {
         return false;
       }
       migration.run();
+    } else if (directory.awaitsReturn()) {
+      migration.run();
     }
     // The journal records a rollback before the clients have moved.
-    if (MigrationState.of(directory.entries())
-        .outcome()
-        .equals(Optional.of(MigrationOutcome.ROLLED_BACK))) {
+    if (MigrationState.of(directory.entries()).isRolledBack()
+        && directory.entries().stream().noneMatch(entry -> entry.facts().containsKey("switch"))) {
       clients.toSource();
     }
     return true;
@@ -97,7 +89,9 @@ final class MigrationAttempt {
   private void check() throws IOException, InterruptedException {
     List<PreflightCheck> checks = migration.plan();
     plan =
-        checks.stream().map(one -> one.verdict() + " " + one.name() + ": " + one.detail()).toList();
+        checks.stream()
+            .map(one -> one.verdict() + " " + one.name() + ": " + one.detail() + limitation(one))
+            .toList();
     for (PreflightCheck check : checks) {
       if (check.verdict() == PreflightCheck.Verdict.PROBLEM) {
         throw new ConditionException(
@@ -107,9 +101,33 @@ final class MigrationAttempt {
     clients.rehearse();
   }
 
+  private static String limitation(PreflightCheck check) {
+    return check.name().equals("rate") && check.verdict() != PreflightCheck.Verdict.FINE
+        ? "; an EtcdMigration cannot follow a faster source, so use 'lodestone migrate' with by-log"
+        : "";
+  }
+
   /** What the checks have found; nothing if this run continues another. */
   List<String> plan() {
     return plan;
+  }
+
+  /**
+   * Asks once for a rollback, on a thread of its own. The result fails if the rollback does, while
+   * the run goes on.
+   */
+  Future<Boolean> requestRollback(MigrationRequest request) {
+    FutureTask<Boolean> answer =
+        new FutureTask<>(
+            () -> {
+              if (request == MigrationRequest.MERGE) {
+                return migration.rollbackMerging().isPresent();
+              }
+              migration.rollback();
+              return false;
+            });
+    Threads.daemon("migration-rollback", answer).start();
+    return answer;
   }
 
   /** Passes a request to the run. A cutover is refused if the clients could not be moved. */

@@ -1,9 +1,11 @@
 package io.lodestone.operator.migration;
 
+import io.lodestone.migrate.MigrationActivity;
 import io.lodestone.migrate.MigrationDirectory;
 import io.lodestone.migrate.MigrationReport;
 import io.lodestone.migrate.MigrationRequest;
 import io.lodestone.migrate.MigrationStatus;
+import io.lodestone.migrate.RemainingClients;
 import io.lodestone.migrate.journal.MigrationOutcome;
 import io.lodestone.migrate.journal.MigrationState;
 import io.lodestone.migrate.journal.Phase;
@@ -14,14 +16,22 @@ import io.lodestone.operator.crd.MigrationResource;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Compares a migration's journal with what its resource asks for. Immutable. */
 record MigrationView(
-    MigrationResource resource, MigrationReport journal, Optional<MigrationStatus> numbers) {
+    MigrationResource resource,
+    MigrationReport journal,
+    Optional<MigrationStatus> numbers,
+    Optional<MigrationActivity> activity) {
   static MigrationView read(MigrationResource resource, MigrationDirectory directory)
       throws IOException {
     return new MigrationView(
-        resource, MigrationReport.of(directory.entriesIfBegun()), directory.status());
+        resource,
+        MigrationReport.of(directory.entriesIfBegun()),
+        directory.status(),
+        directory.activity());
   }
 
   MigrationState state() {
@@ -39,14 +49,24 @@ record MigrationView(
   /** The step that is asked for, and has not been taken. */
   Optional<MigrationRequest> request() {
     EtcdMigrationSpec spec = resource.getSpec();
+    if (state().isRolledBack()) {
+      return resource.isMarkedForDeletion()
+          ? Optional.of(MigrationRequest.FORCE_FINISH)
+          : Optional.empty();
+    }
     if (spec.rollback()) {
+      if (state().opened() && spec.merge()) {
+        return Optional.of(MigrationRequest.MERGE);
+      }
       return Optional.of(state().opened() ? MigrationRequest.ROLLBACK : MigrationRequest.ABORT);
     }
     if (resource.isMarkedForDeletion()) {
-      return Optional.of(state().opened() ? MigrationRequest.FINISH : MigrationRequest.ABORT);
+      return Optional.of(state().opened() ? MigrationRequest.FORCE_FINISH : MigrationRequest.ABORT);
     }
     if (state().opened()) {
-      return spec.finish() ? Optional.of(MigrationRequest.FINISH) : Optional.empty();
+      return spec.finish() && clients().filter(RemainingClients::haveLeft).isPresent()
+          ? Optional.of(MigrationRequest.FINISH)
+          : Optional.empty();
     }
     return spec.cutover() && resource.hasFinalizer(MigrationReconciler.FINALIZER)
         ? Optional.of(MigrationRequest.CUTOVER)
@@ -55,15 +75,17 @@ record MigrationView(
 
   /** The condition of a migration that runs. */
   Assessment running() {
-    if (asksFor(MigrationRequest.ROLLBACK) || asksFor(MigrationRequest.ABORT)) {
-      return Assessment.no("RollingBack", "rolling back to the source");
+    if (resource.getSpec().rollback() || asksFor(MigrationRequest.ABORT)) {
+      return Assessment.no("RollingBack", "rolling back to the source" + remarks());
     }
-    if (asksFor(MigrationRequest.FINISH)) {
-      return Assessment.no("Finishing", "waiting for leaseGrace to pass");
+    if (state().opened() && (resource.getSpec().finish() || resource.isMarkedForDeletion())) {
+      return Assessment.no(
+          "Finishing", "waiting for leaseGrace to pass, and for the clients to move" + remarks());
     }
     if (journal.writersWaitedMillis().isPresent()) {
       return Assessment.yes(
-          "CutOver", "the destination is in use; set finish to stay, or rollback to go back");
+          "CutOver",
+          "the destination is in use; set finish to stay, or rollback to go back" + remarks());
     }
     if (state().phase().filter(phase -> phase.compareTo(Phase.STEADY) >= 0).isEmpty()) {
       return Assessment.no("Copying", "the destination is catching up");
@@ -102,7 +124,37 @@ record MigrationView(
         following.map(MigrationStatus::lagRevisions),
         following.flatMap(status -> boxed(status.secondsToCatchUp())),
         boxed(state().finalRevision()),
-        boxed(journal.writersWaitedMillis()));
+        boxed(journal.writersWaitedMillis()),
+        boxed(journal.rollbackWaitedMillis()),
+        clients().map(MigrationView::describe));
+  }
+
+  private Optional<RemainingClients> clients() {
+    return activity.flatMap(MigrationActivity::clients);
+  }
+
+  private static String describe(RemainingClients clients) {
+    return clients.summary()
+        + clients
+            .traffic()
+            .map(
+                traffic ->
+                    "; watchers: "
+                        + traffic.watchers()
+                        + ", requests per second: "
+                        + Math.round(traffic.requestsPerSecond()))
+            .orElse("");
+  }
+
+  private String remarks() {
+    return Stream.concat(
+            clients()
+                .filter(remaining -> !remaining.haveLeft())
+                .map(RemainingClients::summary)
+                .stream(),
+            activity.stream().flatMap(now -> now.warnings().stream()).limit(3))
+        .map(remark -> "; " + remark)
+        .collect(Collectors.joining());
   }
 
   private static Optional<Long> boxed(OptionalLong value) {

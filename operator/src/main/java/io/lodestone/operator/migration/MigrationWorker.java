@@ -50,6 +50,7 @@ public final class MigrationWorker {
   private List<String> plan = List.of();
   private long nextAttemptNanos = System.nanoTime();
   private long generation;
+  private Optional<Future<Boolean>> rollback = Optional.empty();
   private boolean ended;
 
   /** The result of the last attempt, until another one gets somewhere or the spec changes. */
@@ -121,12 +122,7 @@ public final class MigrationWorker {
         MigrationAttempt attempt =
             new MigrationAttempt(
                 job.client(), resource.getSpec(), job.task(MigrationTask.class), DIRECTORY);
-        run =
-            Optional.of(
-                new Run(
-                    attempt,
-                    attempt.start(view, failedRollback.isPresent()),
-                    view.journal().phases().size()));
+        run = Optional.of(new Run(attempt, attempt.start(view), view.journal().phases().size()));
       }
     } catch (LodestoneException | KubernetesClientException e) {
       result = Optional.of(Assessment.failure("MigrationFailed", e));
@@ -134,16 +130,42 @@ public final class MigrationWorker {
     report(view);
   }
 
-  private void steer(Run current, MigrationView view) throws IOException {
+  private void steer(Run current, MigrationView view) throws IOException, InterruptedException {
     plan = current.attempt().plan().isEmpty() ? plan : current.attempt().plan();
     if (view.journal().phases().size() > current.phases() && !view.isIn(Phase.PREFLIGHT)) {
       result = Optional.empty();
     }
-    if (failedRollback.isEmpty() && view.request().isPresent()) {
+    collectRollback();
+    boolean rollsBack =
+        view.asksFor(MigrationRequest.ROLLBACK) || view.asksFor(MigrationRequest.MERGE);
+    if (failedRollback.isPresent() && view.resource().isMarkedForDeletion()) {
+      current.attempt().ask(MigrationRequest.FORCE_FINISH);
+    } else if (!rollsBack && view.request().isPresent()) {
       current.attempt().ask(view.request().get());
-    } else if (failedRollback.isPresent() && view.resource().isMarkedForDeletion()) {
-      current.attempt().ask(MigrationRequest.FINISH);
+    } else if (rollsBack
+        && failedRollback.isEmpty()
+        && rollback.isEmpty()
+        && view.activity().isPresent()) {
+      rollback = view.request().map(current.attempt()::requestRollback);
     }
+  }
+
+  private void collectRollback() throws InterruptedException {
+    if (rollback.filter(Future::isDone).isEmpty()) {
+      return;
+    }
+    try {
+      boolean unused = rollback.get().get();
+    } catch (ExecutionException e) {
+      failedRollback =
+          Optional.of(
+              Assessment.no(
+                  "RollbackFailed",
+                  "set rollback to false to stay or before retrying, or set merge to roll back key"
+                      + " by key: "
+                      + e.getCause().getMessage()));
+    }
+    rollback = Optional.empty();
   }
 
   private void collect(Run finished) throws IOException, InterruptedException {
@@ -160,17 +182,6 @@ public final class MigrationWorker {
       ended = state.outcome().equals(Optional.of(MigrationOutcome.ABORTED));
       result = Optional.of(Assessment.failure("MigrationFailed", e.getCause()));
       LOG.atWarn().addKeyValue("reason", result.get().message()).log("an attempt has ended");
-      if (directory.isAsked(MigrationRequest.ROLLBACK)
-          && state.outcome().isEmpty()
-          && state.phase().equals(Optional.of(Phase.REVERSE_SYNC))) {
-        failedRollback =
-            Optional.of(
-                Assessment.no(
-                    "RollbackFailed",
-                    "set rollback to false to stay or before retrying, or set merge to roll back key"
-                        + " by key: "
-                        + e.getCause().getMessage()));
-      }
     }
   }
 

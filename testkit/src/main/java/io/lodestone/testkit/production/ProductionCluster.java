@@ -18,6 +18,7 @@ import io.lodestone.sandbox.ProgramRunner;
 import io.lodestone.testkit.CertificateAuthority;
 import io.lodestone.testkit.CertificateAuthority.Identity;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -56,6 +57,7 @@ public final class ProductionCluster implements AutoCloseable {
   private final Identity root;
   private final Identity app;
   private final List<EtcdMember> members = new ArrayList<>();
+  private final List<List<String>> memberFlags = new ArrayList<>();
   private final List<ManagedChannel> channels = new ArrayList<>();
 
   /**
@@ -97,6 +99,7 @@ public final class ProductionCluster implements AutoCloseable {
       flags.add(port + "client-cert-auth");
     }
     flags.addAll(overrides);
+    memberFlags.add(flags);
     return new EtcdMember(release, name, clientPort, peerPort, dataRoot.resolve(name), flags);
   }
 
@@ -142,6 +145,27 @@ public final class ProductionCluster implements AutoCloseable {
       awaitReady(member);
     }
     channels.forEach(ManagedChannel::resetConnectBackoff);
+  }
+
+  /**
+   * Starts one member with further flags, such as those for joining another cluster. Does not wait
+   * for it.
+   */
+  public void startMember(int index, List<String> further) throws IOException {
+    EtcdMember old = member(index);
+    List<String> flags = new ArrayList<>(memberFlags.get(index));
+    flags.addAll(further);
+    Files.createDirectories(dataRoot);
+    members.set(
+        index,
+        new EtcdMember(
+            release,
+            old.name(),
+            URI.create(endpoints().get(index)).getPort(),
+            URI.create(old.peerUrl()).getPort(),
+            old.dataDir(),
+            flags));
+    member(index).start();
   }
 
   private void awaitReady(EtcdMember member) throws IOException, InterruptedException {

@@ -1,0 +1,74 @@
+package io.lodestone.cli.migrate;
+
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.migrate.MigrationOptions;
+import io.lodestone.revisions.files.DurableFiles;
+import io.lodestone.revisions.files.PrivateFiles;
+import io.lodestone.settings.InvalidConfigException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.NullMarked;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code migrate init}, which chooses a method and writes a migration's settings. */
+@NullMarked
+@Command(
+    name = "init",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Inspects source and destination, picks a method, and writes migration.yaml.",
+      "Changes neither cluster. The options that you give go into the file, except passwords."
+    },
+    footerHeading = "%nExample:%n",
+    footer = {
+      "  lodestone migrate init --endpoints 10.0.0.1:2379 --to-endpoints 10.0.1.1:2379 \\",
+      "    --to-initial-cluster m1=http://10.0.1.1:2380"
+    })
+public final class MigrateInitCommand implements Callable<Integer> {
+  @SuppressWarnings("NullAway.Init") // picocli sets it
+  @Spec
+  private CommandSpec command;
+
+  @Mixin private final MigrationSettings settings = new MigrationSettings();
+  @Mixin private final OutputOption output = new OutputOption();
+
+  @Option(
+      names = "--output-file",
+      paramLabel = "FILE",
+      description = "the file to write, which must be new; default: migration.yaml")
+  private Path file = Path.of("migration.yaml");
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    DurableFiles.requireAbsent(file);
+    MigrationDraft draft =
+        new MigrationDraft(
+            command,
+            settings.source(),
+            settings.chooseMethod(),
+            DurableFiles.parent(file.toAbsolutePath()));
+    Files.writeString(PrivateFiles.createFile(file), draft.text());
+    try {
+      MigrationOptions unused = MigrationSettings.read(file);
+    } catch (InvalidConfigException e) {
+      Files.delete(file);
+      throw new ParameterException(command.commandLine(), e.getMessage());
+    }
+    output.print(
+        new Report()
+            .fact("file", file)
+            .fact("method", draft.method())
+            .fact(
+                "next", "fill in its commands, then run: lodestone migrate plan --config " + file));
+    return ExitCodes.DONE;
+  }
+}

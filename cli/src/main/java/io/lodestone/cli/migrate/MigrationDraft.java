@@ -1,0 +1,171 @@
+package io.lodestone.cli.migrate;
+
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.migrate.plan.MethodChoice;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+
+/** The text of a new {@code migration.yaml}. Its comments are the options' own descriptions. */
+@NullMarked
+final class MigrationDraft {
+  private static final int WIDTH = 98;
+  private static final Pattern PLAIN =
+      Pattern.compile("true|false|(?=.*[/=])[\\w/.][\\w/.:=@-]*\\w");
+  private static final Set<String> NOT_WRITTEN =
+      Set.of("config", "output", "output-file", "user", "password");
+  private static final List<String> METHODS =
+      List.of("by-members", "by-log", "late-seed", "to-running", "to-store-dir");
+  private final CommandSpec command;
+  private final List<String> findings;
+
+  /** The values are YAML. */
+  private final Map<String, String> settings = new LinkedHashMap<>();
+
+  private final Map<String, String> suggestions = new LinkedHashMap<>();
+
+  /**
+   * @param folder where the migration's directories go, unless the options name them
+   */
+  MigrationDraft(CommandSpec command, ClientOptions source, MethodChoice choice, Path folder) {
+    this.command = command;
+    this.findings = new ArrayList<>(choice.findings());
+    addSource(source);
+    command.commandLine().getParseResult().matchedOptionsSet().forEach(this::addGiven);
+    if (METHODS.stream().anyMatch(settings::containsKey)) {
+      findings.add("The method below was given on the command line.");
+    } else {
+      addMethod(choice);
+    }
+    if (Stream.of("by-members", "to-running", "to-store-dir").noneMatch(this::isOn)) {
+      settings.putIfAbsent("to-data-dir", scalar(folder.resolve("new-members")));
+    }
+    settings.putIfAbsent("dir", scalar(folder.resolve("default.migration")));
+    settings.putIfAbsent("keep-rollback", String.valueOf(!choice.fromKine()));
+    suggestCommands(choice);
+  }
+
+  /** Includes what etcdctl's variables have set, since the next shell may not have them. */
+  private void addSource(ClientOptions source) {
+    settings.put("endpoints", list(source.endpoints()));
+    source.tls().caFile().ifPresent(file -> settings.put("cacert", scalar(file)));
+    source.tls().certificateFile().ifPresent(file -> settings.put("cert", scalar(file)));
+    source.tls().keyFile().ifPresent(file -> settings.put("key", scalar(file)));
+    source
+        .credentials()
+        .ifPresent(
+            login -> {
+              boolean hasFile =
+                  command.commandLine().getParseResult().hasMatchedOption("--password-file");
+              (hasFile ? settings : suggestions).put("user", scalar(login.user()));
+              suggestions.put("password-file", "/etc/lodestone/password");
+            });
+  }
+
+  private void addGiven(OptionSpec option) {
+    String name =
+        Stream.of(option.names())
+            .filter(one -> one.startsWith("--"))
+            .findFirst()
+            .orElseThrow()
+            .substring(2);
+    if (NOT_WRITTEN.contains(name) || option.inherited()) {
+      return;
+    }
+    Object given = option.getValue();
+    Object value = given instanceof Optional<?> optional ? optional.orElseThrow() : given;
+    settings.putIfAbsent(
+        name,
+        value instanceof List<?> values
+            ? list(values)
+            : scalar(
+                value instanceof Path || value instanceof Boolean
+                    ? value
+                    : option.originalStringValues().get(0)));
+  }
+
+  private void addMethod(MethodChoice choice) {
+    Optional<String> setting =
+        switch (choice.kind()) {
+          case INTO_RUNNING -> Optional.of("to-running");
+          case BY_LOG -> Optional.of("by-log");
+          case LATE_SEED -> Optional.of("late-seed");
+          case BY_API -> Optional.empty();
+        };
+    setting.ifPresent(name -> settings.put(name, "true"));
+    if (!isOn("to-running") && !isOn("to-initial-cluster")) {
+      throw new ParameterException(
+          command.commandLine(),
+          "the destination is not running, so name its members: --to-initial-cluster m1=http://10.0.1.1:2380,m2=...");
+    }
+    if (choice.copiesUsers()) {
+      settings.putIfAbsent("copy-users", "true");
+    }
+  }
+
+  private void suggestCommands(MethodChoice choice) {
+    if (!isOn("to-running") && !isOn("hosts")) {
+      suggestions.put("start-command", "./copy-and-start.sh");
+    }
+    if (choice.fromKine()) {
+      suggestions.put("fence", "hook");
+      suggestions.put("fence-command", "./stop-api-servers.sh");
+      suggestions.put("unfence-command", "./start-api-servers.sh");
+    }
+    suggestions.put("cutover-command", "./switch-clients.sh");
+    suggestions.put("rollback-command", "./switch-clients-back.sh");
+    suggestions.put("retire-command", "./stop-old-members.sh");
+    suggestions.keySet().removeAll(settings.keySet());
+  }
+
+  private boolean isOn(String name) {
+    return !settings.getOrDefault(name, "false").equals("false");
+  }
+
+  String method() {
+    return METHODS.stream().filter(this::isOn).findFirst().orElse("through the API");
+  }
+
+  String text() {
+    StringBuilder text = new StringBuilder();
+    findings.forEach(finding -> text.append(comment(finding)));
+    settings.forEach(
+        (name, value) -> text.append(describe(name)).append(name + ": " + value + "\n"));
+    suggestions.forEach(
+        (name, value) -> text.append(describe(name)).append("# " + name + ": " + value + "\n"));
+    return text.toString();
+  }
+
+  private String describe(String name) {
+    return "\n" + comment(String.join(" ", command.findOption("--" + name).description()));
+  }
+
+  private static String comment(String text) {
+    return Pattern.compile("\\S.{0," + WIDTH + "}(?= |$)")
+        .matcher(text)
+        .results()
+        .map(line -> "# " + line.group() + "\n")
+        .collect(Collectors.joining());
+  }
+
+  private static String list(List<?> values) {
+    return values.stream().map(MigrationDraft::scalar).collect(Collectors.joining(", ", "[", "]"));
+  }
+
+  private static String scalar(Object value) {
+    String text = (value instanceof Path path ? path.toAbsolutePath() : value).toString();
+    return PLAIN.matcher(text).matches() ? text : TextNode.valueOf(text).toString();
+  }
+}

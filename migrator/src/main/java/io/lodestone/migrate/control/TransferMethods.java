@@ -1,0 +1,85 @@
+package io.lodestone.migrate.control;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.migrate.MigrationMethod;
+import io.lodestone.migrate.MigrationOptions;
+import io.lodestone.migrate.PreflightCheck;
+import io.lodestone.migrate.journal.Journal;
+import io.lodestone.migrate.journal.JournalEntry.Event;
+import io.lodestone.migrate.lateseed.LateSeed;
+import io.lodestone.migrate.members.MemberReplacement;
+import io.lodestone.migrate.members.MemberReplacementChecks;
+import io.lodestone.migrate.plan.Preflight;
+import io.lodestone.migrate.remedy.MigrationRemedy;
+import io.lodestone.migrate.replay.ApiReplay;
+import io.lodestone.migrate.run.MigrationContext;
+import io.lodestone.migrate.run.TransferMethod;
+import io.lodestone.migrate.run.WaitNotice;
+import io.lodestone.migrate.shipping.LogShipping;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Chooses the method that the options and the journal call for. Stateless. */
+public final class TransferMethods {
+  private TransferMethods() {}
+
+  /** Checks whether the migration can succeed. Changes nothing. */
+  public static List<PreflightCheck> plan(MigrationOptions options)
+      throws IOException, InterruptedException {
+    WaitNotice notice =
+        WaitNotice.start(
+            () ->
+                Optional.of(
+                    "answers from "
+                        + options.source().endpoints()
+                        + " and "
+                        + options.destination().endpoints()));
+    try (notice) {
+      return switch (options.strategy().method()) {
+        case BY_MEMBERS -> new MemberReplacementChecks(options).run();
+        case BY_API, BY_LOG -> Preflight.check(options);
+      };
+    }
+  }
+
+  /** Connects to all members that the source has or will have. */
+  static EtcdConnection connectToSource(MigrationOptions options) {
+    return switch (options.strategy().method()) {
+      case BY_MEMBERS -> EtcdConnection.open(options.source(), options.destination());
+      case BY_API, BY_LOG -> EtcdConnection.open(options.source());
+    };
+  }
+
+  static TransferMethod choose(MigrationContext migration) {
+    MigrationMethod wanted = migration.options().strategy().method();
+    requireSameMethod(migration, wanted);
+    if (wanted == MigrationMethod.BY_MEMBERS) {
+      return new MemberReplacement(migration);
+    }
+    if (LateSeed.isNeeded(migration)) {
+      return new LateSeed(migration, Map.of());
+    }
+    boolean shipsLog =
+        migration.journal().state().seeded().isPresent()
+            ? LogShipping.isUnderWay(migration.journal())
+            : wanted == MigrationMethod.BY_LOG;
+    return shipsLog ? new LogShipping(migration) : new ApiReplay(migration);
+  }
+
+  private static void requireSameMethod(MigrationContext migration, MigrationMethod wanted) {
+    Journal journal = migration.journal();
+    boolean replacing = journal.last(Event.REPLACING_MEMBERS).isPresent();
+    if ((replacing || journal.state().seeded().isPresent())
+        && replacing != (wanted == MigrationMethod.BY_MEMBERS)) {
+      throw new LodestoneException(
+              "the migration in "
+                  + migration.directory()
+                  + (replacing ? " replaces members" : " fills a new cluster"),
+              "resume it with the settings that it was started with, or use another directory")
+          .remediedBy(MigrationRemedy.DIRECTORY);
+    }
+  }
+}

@@ -1,0 +1,94 @@
+package io.lodestone.migrate.cutover;
+
+import com.google.common.base.Throwables;
+import io.lodestone.concurrent.BackgroundTask;
+import io.lodestone.concurrent.Threads;
+import io.lodestone.migrate.fence.Fence;
+import io.lodestone.migrate.follow.CatchUpReplication;
+import io.lodestone.migrate.journal.JournalEntry.Event;
+import io.lodestone.migrate.run.MigrationStateTracker;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+
+/**
+ * Stops writes on the source, then replicates its last revisions to the destination. If anything
+ * fails, the caller allows writes again at once.
+ */
+public final class FenceAndDrain {
+  /** The longest time that writers wait for a side that cannot be reached. */
+  public static final Duration TIMEOUT = Duration.ofSeconds(15);
+
+  private static final Duration STEP = Duration.ofMillis(1);
+
+  private final CountDownLatch raised = new CountDownLatch(1);
+  private final Fence fence;
+  private final CatchUpReplication replication;
+  private final MigrationStateTracker tracker;
+
+  public FenceAndDrain(Fence fence, CatchUpReplication replication, MigrationStateTracker tracker) {
+    this.fence = fence;
+    this.replication = replication;
+    this.tracker = tracker;
+  }
+
+  /** Replicates the revisions up to the source's last. */
+  public void drain(long last) throws IOException, InterruptedException {
+    replication.drainTo(last, TIMEOUT);
+  }
+
+  /** Makes {@code call} as soon as the source refuses writes; never if that fails. */
+  <T> BackgroundTask<T> onceFenced(String threadName, Callable<T> call) {
+    return BackgroundTask.start(
+        threadName,
+        () -> {
+          raised.await();
+          return call.call();
+        });
+  }
+
+  /**
+   * Replication continues while the fence is being raised, so that little is left to do afterwards.
+   */
+  public long fence() throws IOException, InterruptedException {
+
+    tracker.journal().record(Event.FENCING, Map.of());
+    FutureTask<Long> raising = new FutureTask<>(this::raise);
+    Thread thread = Threads.named("migrate-fence", raising);
+    thread.start();
+    try {
+      while (!raising.isDone()) {
+        replication.carry(STEP);
+      }
+    } finally {
+      thread.join(); // a fence that is still on its way up could not be lowered
+    }
+    long last = outcome(raising);
+    tracker.journal().note(Event.FENCED, Map.of("revision", Long.toString(last)));
+    return last;
+  }
+
+  private long raise() throws IOException, InterruptedException {
+    long last = fence.raise();
+    raised.countDown();
+    return last;
+  }
+
+  private static long outcome(Future<Long> raised) throws IOException, InterruptedException {
+    try {
+      return raised.get();
+    } catch (ExecutionException e) {
+      Throwable cause = Objects.requireNonNull(e.getCause());
+      Throwables.throwIfInstanceOf(cause, IOException.class);
+      Throwables.throwIfInstanceOf(cause, InterruptedException.class);
+      Throwables.throwIfUnchecked(cause);
+      throw new IllegalStateException("could not fence the cluster", cause);
+    }
+  }
+}

@@ -1,0 +1,37 @@
+package io.lodestone.migrate.follow;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.migrate.remedy.MigrationRemedy;
+
+/**
+ * Thrown if the source writes faster than a running destination can replay, for half a minute. The
+ * migration then writes the destination's data anew while the destination is stopped, see {@link
+ * OfflineSeeding}.
+ */
+public final class SourceTooFastException extends LodestoneException {
+  private static final long serialVersionUID = 1;
+
+  private final long writtenPerSecond;
+  private final long replayedPerSecond;
+
+  SourceTooFastException(long writtenPerSecond, long replayedPerSecond) {
+    super(
+        "the source writes "
+            + writtenPerSecond
+            + " revisions per second, but the destination replays only "
+            + replayedPerSecond,
+        "start over and ship the log; or seed the destination late, or provide a stop"
+            + " command so that the migration can do that itself");
+    remediedBy(MigrationRemedy.BY_LOG, MigrationRemedy.LATE_SEED, MigrationRemedy.STOP_COMMAND);
+    this.writtenPerSecond = writtenPerSecond;
+    this.replayedPerSecond = replayedPerSecond;
+  }
+
+  public long writtenPerSecond() {
+    return writtenPerSecond;
+  }
+
+  public long replayedPerSecond() {
+    return replayedPerSecond;
+  }
+}

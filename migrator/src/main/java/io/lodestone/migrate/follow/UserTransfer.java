@@ -1,0 +1,94 @@
+package io.lodestone.migrate.follow;
+
+import com.google.common.collect.Lists;
+import io.lodestone.migrate.FenceKind;
+import io.lodestone.migrate.VerificationException;
+import io.lodestone.migrate.journal.JournalEntry.Event;
+import io.lodestone.migrate.remedy.MigrationRemedy;
+import io.lodestone.migrate.run.MigrationContext;
+import java.io.IOException;
+import java.util.List;
+import java.util.OptionalLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sees to it that the destination has the source's users, roles and passwords at the cutover. Their
+ * changes are not followed, since each would cost a snapshot. Confined to the migration's thread.
+ */
+public final class UserTransfer {
+  private static final Logger LOG = LoggerFactory.getLogger(UserTransfer.class);
+
+  private final MigrationContext migration;
+  private final RunningDestination destination;
+
+  /** The source's count of changes when the destination was last found to have them all. */
+  private OptionalLong confirmed = OptionalLong.empty();
+
+  public UserTransfer(MigrationContext migration, RunningDestination destination) {
+    this.migration = migration;
+    this.destination = destination;
+  }
+
+  private boolean isWanted() {
+    return migration.options().seed().isPresent() || migration.options().strategy().copyUsers();
+  }
+
+  /** Copies the users if they have changed. Returns false if there was nothing to do. */
+  public boolean copyIfChanged() throws IOException, InterruptedException {
+    if (!isWanted()) {
+      return false;
+    }
+    confirmed = migration.source().authRevision();
+    OptionalLong copied = copiedAuthRevision();
+    if (confirmed.isPresent() && confirmed.equals(copied)) {
+      return false;
+    }
+    // etcd 3.4 does not count changes, and earlier builds did not record the count.
+    boolean uncounted = confirmed.isEmpty() || copied.isEmpty();
+    List<String> differences = migration.comparison().users();
+    if (uncounted
+        && differences.isEmpty()
+        && (migration.options().seed().isPresent() || copied.isPresent())) {
+      return false;
+    }
+    if (destination instanceof DestinationReplay && !UserCopy.isPossible(migration.destination())) {
+      requireChangedByHand(differences);
+      return false;
+    }
+    LOG.atInfo().log("copying the source's users and roles");
+    destination.copyUsers(
+        new UserCopy(migration.snapshots(), migration.destination(), migration.tracker()));
+    return true;
+  }
+
+  private static void requireChangedByHand(List<String> differences) {
+    if (!differences.isEmpty()) {
+      throw new VerificationException(
+              "users and roles do not match the source's: " + String.join(", ", differences),
+              "etcd 3.4 does not accept password hashes: make the same change on the"
+                  + " destination, then resume the migration")
+          .remediedBy(MigrationRemedy.RUN);
+    }
+    LOG.atWarn()
+        .log("the source's passwords may have changed, and they cannot be copied to etcd 3.4");
+  }
+
+  private OptionalLong copiedAuthRevision() {
+    return Lists.reverse(migration.tracker().journal().entries()).stream()
+        .filter(entry -> entry.event() == Event.SEEDED || entry.event() == Event.USERS_COPIED)
+        .filter(entry -> entry.facts().containsKey("authRevision"))
+        .mapToLong(entry -> Long.parseLong(entry.fact("authRevision")))
+        .findFirst();
+  }
+
+  /**
+   * Whether the source's users are still as at the last {@link #copyIfChanged}, as far as it tells.
+   * May be called from any thread once that has returned.
+   */
+  public boolean areUnchanged() {
+    return confirmed.isEmpty()
+        || migration.options().fence() == FenceKind.AUTH
+        || confirmed.equals(migration.source().authRevision());
+  }
+}

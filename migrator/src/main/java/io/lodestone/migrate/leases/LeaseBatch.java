@@ -1,0 +1,70 @@
+package io.lodestone.migrate.leases;
+
+import com.google.common.base.Throwables;
+import io.lodestone.api.LeaseId;
+import io.lodestone.concurrent.Threads;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+
+/**
+ * Makes one blocking call for each of many leases, concurrently, so that round trips do not add up.
+ * Stateless.
+ */
+public final class LeaseBatch {
+  private static final int THREADS = 64;
+
+  /** A thread-safe call about one lease. */
+  public interface Query<T> {
+    T ask(LeaseId lease) throws InterruptedException;
+  }
+
+  /** A thread-safe change of one lease. */
+  public interface Change {
+    void apply(LeaseId lease) throws InterruptedException;
+  }
+
+  private LeaseBatch() {}
+
+  public static void forEach(Collection<LeaseId> leases, Change change)
+      throws InterruptedException {
+    Map<LeaseId, Boolean> unused =
+        map(
+            leases,
+            lease -> {
+              change.apply(lease);
+              return true;
+            });
+  }
+
+  /** Returns each lease's result. Fails as the first failed call has. */
+  public static <T> Map<LeaseId, T> map(Collection<LeaseId> leases, Query<T> query)
+      throws InterruptedException {
+    List<LeaseId> all = List.copyOf(leases);
+    if (all.size() <= 1) {
+      return all.isEmpty() ? Map.of() : Map.of(all.get(0), query.ask(all.get(0)));
+    }
+    ExecutorService threads =
+        Executors.newFixedThreadPool(THREADS, Threads.daemons("migrate-lease-batch"));
+    try {
+      List<Future<T>> calls =
+          all.stream().map(lease -> threads.submit(() -> query.ask(lease))).toList();
+      Map<LeaseId, T> results = new LinkedHashMap<>();
+      for (int i = 0; i < all.size(); i++) {
+        results.put(all.get(i), calls.get(i).get());
+      }
+      return results;
+    } catch (ExecutionException e) {
+      Throwables.throwIfUnchecked(Objects.requireNonNull(e.getCause()));
+      throw new IllegalStateException("a call about a lease has failed", e);
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+}

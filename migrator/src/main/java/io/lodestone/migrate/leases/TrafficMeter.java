@@ -1,0 +1,158 @@
+package io.lodestone.migrate.leases;
+
+import io.lodestone.client.ClientOptions;
+import io.lodestone.client.Endpoint;
+import io.lodestone.client.MetricsScraper;
+import io.lodestone.concurrent.PeriodicTasks;
+import io.lodestone.concurrent.Threads;
+import io.lodestone.migrate.RemainingClients;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads from some members' metrics how much clients still use them. Thread-safe. */
+public final class TrafficMeter implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(TrafficMeter.class);
+  private static final Duration INTERVAL = Duration.ofSeconds(2);
+
+  /** Rates cover so many samples, since a client may call only every ten seconds. */
+  private static final int WINDOW = 7;
+
+  private static final String KEEP_ALIVE = "grpc_method=\"LeaseKeepAlive\"";
+  private static final String KV = "grpc_service=\"etcdserverpb.KV\"";
+  private static final String STARTED = "grpc_server_started_total";
+  private static final String HANDLED = "grpc_server_handled_total";
+  private final ClientOptions members;
+  private final ScheduledExecutorService timer =
+      Executors.newSingleThreadScheduledExecutor(Threads.daemons("migrate-traffic"));
+  private final AtomicLong ownStreamsOpened = new AtomicLong();
+  private final AtomicLong ownStreamsClosed = new AtomicLong();
+
+  /** Confined to the timer's thread. */
+  private final Deque<Sample> samples = new ArrayDeque<>();
+
+  private volatile Optional<RemainingClients.Traffic> traffic = Optional.empty();
+  private volatile Optional<Instant> lastRenewal = Optional.empty();
+  private volatile boolean measured;
+
+  private record Sample(Instant at, int members, long requests, long refused, long renewals) {}
+
+  public TrafficMeter(ClientOptions members) {
+    this.members = members;
+  }
+
+  public void start() {
+    PeriodicTasks.withFixedDelay(timer, Duration.ofMillis(500), INTERVAL, this::measure);
+  }
+
+  /** Empty if no member serves metrics. */
+  public Optional<RemainingClients.Traffic> traffic() {
+    return traffic;
+  }
+
+  /** Whether a client has a stream for renewals open. True until the first measurement. */
+  public boolean hasKeepAliveStreams() {
+    return !measured || traffic.filter(now -> now.keepAliveStreams() > 0).isPresent();
+  }
+
+  /** A time after which these members have received a renewal, from anybody. */
+  public Optional<Instant> lastRenewal() {
+    return lastRenewal;
+  }
+
+  /** Makes a renewal whose stream is not to be taken for a client's. */
+  long excluding(LongSupplier renewal) {
+    ownStreamsOpened.incrementAndGet();
+    try {
+      return renewal.getAsLong();
+    } finally {
+      ownStreamsClosed.incrementAndGet();
+    }
+  }
+
+  private void measure() {
+    Instant at = Instant.now();
+    List<String> lines = new ArrayList<>();
+    long streams = 0;
+    int answered = 0;
+    for (Endpoint member : members.endpoints()) {
+      long closedBefore = ownStreamsClosed.get();
+      List<String> page = read(member);
+      long own = ownStreamsOpened.get() - closedBefore;
+      streams += Math.max(0, sum(page, STARTED, KEEP_ALIVE) - sum(page, HANDLED, KEEP_ALIVE) - own);
+      answered += page.isEmpty() ? 0 : 1;
+      lines.addAll(page);
+    }
+    add(
+        new Sample(
+            at,
+            answered,
+            sum(lines, STARTED, KV),
+            sum(lines, HANDLED, "grpc_code=\"DataLoss\""),
+            sum(lines, "grpc_server_msg_received_total", KEEP_ALIVE)));
+    traffic =
+        answered == 0
+            ? Optional.empty()
+            : Optional.of(
+                new RemainingClients.Traffic(
+                    sum(lines, "etcd_debugging_mvcc_watcher_total", ""),
+                    streams,
+                    perSecond(Sample::requests),
+                    perSecond(Sample::refused)));
+    measured = true;
+  }
+
+  private void add(Sample sample) {
+    samples.removeIf(earlier -> earlier.members() != sample.members());
+    if (!samples.isEmpty() && sample.renewals() > samples.getLast().renewals()) {
+      lastRenewal = Optional.of(samples.getLast().at());
+    }
+    samples.add(sample);
+    if (samples.size() > WINDOW) {
+      samples.removeFirst();
+    }
+  }
+
+  private double perSecond(ToLongFunction<Sample> counter) {
+    long count = counter.applyAsLong(samples.getLast()) - counter.applyAsLong(samples.getFirst());
+    long millis = Duration.between(samples.getFirst().at(), samples.getLast().at()).toMillis();
+    return Math.round(Math.max(0, count) * 10_000.0 / Math.max(1, millis)) / 10.0;
+  }
+
+  private List<String> read(Endpoint member) {
+    try {
+      return new MetricsScraper(members)
+          .page(member, "/metrics")
+          .lines()
+          .filter(line -> !line.startsWith("#") && !line.endsWith(" 0"))
+          .toList();
+    } catch (IOException e) {
+      LOG.atDebug().setCause(e).log("cannot read a member's metrics");
+      return List.of();
+    }
+  }
+
+  private static long sum(List<String> lines, String metric, String label) {
+    return lines.stream()
+        .filter(line -> line.startsWith(metric) && line.contains(label))
+        .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+        .sum();
+  }
+
+  @Override
+  public void close() {
+    timer.shutdownNow();
+  }
+}

@@ -1,0 +1,313 @@
+package io.lodestone.migrate.members;
+
+import com.google.common.base.Splitter;
+import com.google.common.base.Stopwatch;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.api.etcdserverpb.Member;
+import io.lodestone.api.etcdserverpb.StatusResponse;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.client.Endpoint;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.compare.ClusterComparison;
+import io.lodestone.compare.ComparisonResult;
+import io.lodestone.etcdfile.member.MemberSpec;
+import io.lodestone.migrate.MigrationOptions;
+import io.lodestone.migrate.MigrationRequest;
+import io.lodestone.migrate.PreflightCheck;
+import io.lodestone.migrate.RemainingClients;
+import io.lodestone.migrate.VerificationException;
+import io.lodestone.migrate.journal.Journal;
+import io.lodestone.migrate.journal.JournalEntry.Event;
+import io.lodestone.migrate.journal.MigrationOutcome;
+import io.lodestone.migrate.journal.Phase;
+import io.lodestone.migrate.remedy.MigrationRemedy;
+import io.lodestone.migrate.run.EtcdVersion;
+import io.lodestone.migrate.run.FencedSteps;
+import io.lodestone.migrate.run.MigrationContext;
+import io.lodestone.migrate.run.MigrationStateTracker;
+import io.lodestone.migrate.run.TransferMethod;
+import io.lodestone.migrate.run.Transition;
+import io.lodestone.migrate.seed.DestinationSeeding;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Moves a cluster by replacing its members. Each new one joins as a learner, is compared with the
+ * leader, and is promoted. The old ones leave only after the cutover, so both sets of addresses
+ * work while the clients move. The cluster itself tells how far an earlier run has come. Used once.
+ */
+public final class MemberReplacement implements TransferMethod, Transition {
+  private static final Logger LOG = LoggerFactory.getLogger(MemberReplacement.class);
+
+  private static final int COMPARISONS = 3;
+
+  private final MigrationContext migration;
+  private final MigrationOptions options;
+  private final MigrationStateTracker tracker;
+  private final Journal journal;
+
+  /** Has the endpoints of the old members and of the new ones. */
+  private final EtcdConnection cluster;
+
+  private volatile Optional<MemberClients> remaining = Optional.empty();
+
+  public MemberReplacement(MigrationContext migration) {
+    this.migration = migration;
+    this.options = migration.options();
+    this.tracker = migration.tracker();
+    this.journal = tracker.journal();
+    this.cluster = migration.source();
+  }
+
+  private Membership membership(Runnable checkpoint) {
+    return new Membership(cluster, options.timeout(), checkpoint, tracker::waitFor);
+  }
+
+  @Override
+  public void seed() throws IOException, InterruptedException {
+    Membership members = membership(tracker::checkRequests);
+    if (journal.last(Event.REPLACING_MEMBERS).isEmpty()) {
+      tracker.enter(Phase.PREFLIGHT);
+      tracker.require(new MemberReplacementChecks(options).run());
+      String ids =
+          members.list().stream()
+              .map(one -> Long.toHexString(one.getID()))
+              .collect(Collectors.joining(","));
+      journal.record(Event.REPLACING_MEMBERS, Map.of("members", ids));
+    }
+    List<MemberSpec> specs = options.strategy().newMembers();
+    for (int i = 0; i < specs.size(); i++) {
+      join(members, specs.get(i), options.destination().endpoints().get(i));
+    }
+  }
+
+  private void join(Membership members, MemberSpec spec, Endpoint endpoint)
+      throws IOException, InterruptedException {
+    Optional<Member> known = members.find(spec);
+    if (known.filter(one -> !one.getIsLearner() && isProved(one.getID())).isPresent()) {
+      return;
+    }
+    tracker.enter(Phase.SEED);
+    long id = members.add(spec).getID();
+    if (!DestinationSeeding.isRunning(cluster, endpoint)) {
+      start(spec, id, members.list());
+    }
+    tracker.enter(Phase.CATCH_UP);
+    long revision = members.revision();
+    StatusResponse status =
+        members.insist(
+            "starting " + spec.name() + " at " + endpoint,
+            () ->
+                Optional.of(cluster.status(endpoint))
+                    .filter(now -> now.getHeader().getRevision() >= revision));
+    if (status.getHeader().getMemberId() != id) {
+      throw new LodestoneException(
+          endpoint + " is not the new member " + spec.name(),
+          "list the new endpoints in the same order as the new members");
+    }
+    tracker.enter(Phase.CONSISTENCY_CHECK);
+    if (!EtcdVersion.of(status).snapshotsLearners()) {
+      members.promote(id); // A learner of etcd 3.4 gives no snapshot.
+    }
+    compare(members, spec, endpoint, revision);
+    journal.record(
+        Event.PROVED,
+        Map.of("proof", ComparisonResult.Proof.HASH_KV.name(), "member", Long.toHexString(id)));
+    members.promote(id);
+  }
+
+  private boolean isProved(long id) {
+    return journal.entries().stream()
+        .anyMatch(
+            entry ->
+                entry.event() == Event.PROVED
+                    && Long.toHexString(id).equals(entry.facts().get("member")));
+  }
+
+  private void start(MemberSpec spec, long id, List<Member> members)
+      throws IOException, InterruptedException {
+    String initialCluster =
+        members.stream()
+            .flatMap(
+                one ->
+                    one.getPeerURLsList().stream()
+                        .map(url -> (one.getID() == id ? spec.name() : one.getName()) + "=" + url))
+            .collect(Collectors.joining(","));
+    Map<String, String> settings =
+        new TreeMap<>(
+            Map.of(
+                "ETCD_NAME",
+                spec.name(),
+                "ETCD_INITIAL_CLUSTER",
+                initialCluster,
+                "ETCD_INITIAL_CLUSTER_STATE",
+                "existing",
+                "ETCD_INITIAL_ADVERTISE_PEER_URLS",
+                String.join(",", spec.peerUrls())));
+    LOG.atInfo().addKeyValue("settings", settings).log("start a new member with these settings");
+    migration.hooks().with(settings).run("start", options.hooks().start());
+  }
+
+  private void compare(Membership members, MemberSpec spec, Endpoint endpoint, long revision)
+      throws IOException, InterruptedException {
+    for (int attempt = 0; attempt < COMPARISONS; attempt++) {
+      Optional<ComparisonResult> found =
+          ClusterComparison.ofMembers(
+                  cluster, members.leader(), endpoint, migration.directory().fresh("work"))
+              .keysWithoutHalting(revision, Long.MAX_VALUE);
+      if (found.filter(ComparisonResult::equal).isPresent()) {
+        return;
+      }
+      if (found.isPresent()) {
+        throw new VerificationException(
+                "the new member "
+                    + spec.name()
+                    + " differs from the leader at revision "
+                    + found.get().revision()
+                    + ": "
+                    + found.get().shown(),
+                "abort, which removes the new members; then check that member's disk")
+            .remediedBy(MigrationRemedy.ABORT);
+      }
+    }
+    throw new LodestoneException(
+            "compactions have prevented every comparison of " + spec.name() + " with the leader",
+            "compact less often, then resume the migration")
+        .remediedBy(MigrationRemedy.RUN);
+  }
+
+  /** Does nothing, since each member has caught up before its promotion. */
+  @Override
+  public void catchUp() {}
+
+  @Override
+  public void followUntilCutover() throws InterruptedException {
+    LOG.atInfo()
+        .addKeyValue("endpoints", options.destination().endpoints())
+        .log(
+            "the new members are serving clients; the old ones keep serving until after the cutover");
+    tracker.idleUntil("a request to cut over");
+    while (!migration.isCutoverDue()) {
+      tracker.checkRequests();
+      tracker.pause();
+    }
+  }
+
+  @Override
+  public Optional<FencedSteps> prepareCutover() {
+    PreflightCheck.requireNoProblem(MemberReplacementChecks.alarms(cluster));
+    return Optional.empty();
+  }
+
+  @Override
+  public Transition transition() {
+    return this;
+  }
+
+  @Override
+  public void begin() throws InterruptedException {
+    membership(tracker::checkStopRequest).moveLeaderOff(oldMembers());
+    watchClients("source", options.source());
+  }
+
+  private void watchClients(String side, ClientOptions members) {
+    close();
+    remaining = Optional.of(MemberClients.watch(side, members, cluster));
+    tracker.showClients(this::clients);
+  }
+
+  @Override
+  public RemainingClients clients() {
+    return remaining.map(MemberClients::current).orElse(RemainingClients.none("source"));
+  }
+
+  /** Does nothing, since one cluster has no lag. */
+  @Override
+  public void refreshStatus() {}
+
+  /** Does nothing, since the leases were never held. */
+  @Override
+  public void endGrace() {}
+
+  @Override
+  public void detachSource() throws IOException, InterruptedException {
+    if (journal.last(Event.ROLLING_BACK).isPresent()) {
+      throw new LodestoneException(
+              "a rollback has begun, so the old members must stay", "complete the rollback")
+          .remediedBy(MigrationRemedy.ROLLBACK);
+    }
+    tracker.enter(Phase.REMOVE_MEMBERS);
+    membership(tracker::checkStopRequest).remove(oldMembers());
+    close();
+  }
+
+  /** Does nothing, since every renewal has reached the one cluster. */
+  @Override
+  public void end() {}
+
+  /**
+   * Sends the clients back, gives them the grace period to leave the new members, and removes
+   * these.
+   */
+  @Override
+  public void rollBack(MigrationRequest request) throws IOException, InterruptedException {
+    if (journal.state().hasReached(Phase.REMOVE_MEMBERS)) {
+      throw new LodestoneException(
+              "old members have already been removed, and cannot rejoin",
+              "complete this migration; another one can then move the cluster back")
+          .remediedBy(MigrationRemedy.RUN);
+    }
+    journal.record(Event.ROLLING_BACK, Map.of());
+    tracker.waitFor("the rollback command");
+    migration.clients().toSource();
+    watchClients("destination", options.destination());
+    Stopwatch grace = Stopwatch.createStarted();
+    while (!clients().haveLeft() && grace.elapsed().compareTo(options.leaseGrace()) < 0) {
+      tracker.waitFor("the clients to return; " + clients().summary());
+      tracker.pause();
+    }
+    removeNewMembers();
+    close();
+    journal.record(Event.ENDED, Map.of("outcome", MigrationOutcome.ROLLED_BACK.name()));
+    journal.record(
+        Event.RETURNED, Map.of("millis", "0", "switch", migration.clients().fingerprint()));
+  }
+
+  @Override
+  public void abort() throws IOException, InterruptedException {
+    journal.record(Event.ROLLING_BACK, Map.of());
+    if (journal.last(Event.REPLACING_MEMBERS).isPresent()) {
+      removeNewMembers();
+    }
+  }
+
+  private void removeNewMembers() throws InterruptedException {
+    Membership members = membership(tracker::checkStopRequest);
+    Set<Long> added = new HashSet<>();
+    for (MemberSpec spec : options.strategy().newMembers()) {
+      members.find(spec).ifPresent(member -> added.add(member.getID()));
+    }
+    members.remove(added);
+  }
+
+  @Override
+  public void close() {
+    remaining.ifPresent(MemberClients::close);
+    remaining = Optional.empty();
+  }
+
+  private Set<Long> oldMembers() {
+    return Splitter.on(',')
+        .splitToStream(journal.last(Event.REPLACING_MEMBERS).orElseThrow().fact("members"))
+        .map(id -> Long.parseUnsignedLong(id, 16))
+        .collect(Collectors.toSet());
+  }
+}

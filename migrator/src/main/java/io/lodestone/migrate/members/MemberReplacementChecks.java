@@ -1,0 +1,148 @@
+package io.lodestone.migrate.members;
+
+import io.lodestone.api.etcdserverpb.Member;
+import io.lodestone.api.etcdserverpb.StatusResponse;
+import io.lodestone.client.Endpoint;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.etcdfile.member.MemberSpec;
+import io.lodestone.migrate.MigrationOptions;
+import io.lodestone.migrate.PreflightCheck;
+import io.lodestone.migrate.fence.AlarmFence;
+import io.lodestone.migrate.plan.KineChecks;
+import io.lodestone.migrate.plan.TlsChecks;
+import io.lodestone.migrate.remedy.MigrationRemedy;
+import io.lodestone.migrate.run.EtcdVersion;
+import io.lodestone.migrate.seed.DestinationSeeding;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Checks whether the members of a cluster can be replaced. Changes nothing. */
+public final class MemberReplacementChecks {
+  private static final int WITH_A_SPARE_VOTE = 3;
+
+  private final MigrationOptions options;
+  private final List<PreflightCheck> checks = new ArrayList<>();
+
+  public MemberReplacementChecks(MigrationOptions options) {
+    this.options = options;
+  }
+
+  /** Fails if an old member cannot be reached. */
+  public List<PreflightCheck> run() throws InterruptedException {
+    try (EtcdConnection source = EtcdConnection.open(options.source());
+        EtcdConnection destination = EtcdConnection.open(options.destination())) {
+      if (source.isKine()) {
+        return KineChecks.of(options);
+      }
+      List<Member> members = source.memberList();
+      oldMembers(source, members);
+      newMembers(destination, members);
+      checks.addAll(TlsChecks.ofDestination(options));
+      checks.addAll(TlsChecks.ofOldPeers(options, members));
+    }
+    checks.add(
+        PreflightCheck.fine(
+            "wait",
+            "writers do not wait; clients must have the new endpoints by the end of the cutover"));
+    return List.copyOf(checks);
+  }
+
+  private void oldMembers(EtcdConnection source, List<Member> members) {
+    Set<Long> named = new HashSet<>();
+    for (Endpoint endpoint : source.endpoints()) {
+      StatusResponse status = source.status(endpoint);
+      named.add(status.getHeader().getMemberId());
+      if (EtcdVersion.mayStoreStaleMembers(status.getVersion())) {
+        checks.add(
+            PreflightCheck.warning(
+                    "release",
+                    endpoint
+                        + " is etcd "
+                        + status.getVersion()
+                        + ", whose stored member list may be stale; members of 3.6 would inherit it, and may not restart",
+                    "before you add members of 3.6, upgrade to 3.5.26 or later; or migrate to a new cluster")
+                .remediedBy(MigrationRemedy.BY_LOG));
+      }
+      String what = endpoint + " is etcd " + status.getVersion();
+      checks.add(
+          EtcdVersion.of(status).hasLearners()
+              ? PreflightCheck.fine("source", what)
+              : PreflightCheck.problem(
+                      "source",
+                      what + ", which does not support learners",
+                      "migrate to a new cluster instead")
+                  .remediedBy(MigrationRemedy.WRITE_DATA));
+    }
+    for (Member member : members) {
+      if (member.getIsLearner()) {
+        checks.add(
+            PreflightCheck.problem(
+                "source",
+                member.getName() + " is a learner, and etcd allows only one",
+                "promote or remove it first"));
+      } else if (!named.contains(member.getID())) {
+        checks.add(
+            PreflightCheck.problem(
+                "source",
+                "none of the endpoints belongs to member " + member.getName(),
+                "list every member; remove any that is permanently gone"));
+      }
+    }
+    checks.addAll(alarms(source));
+    source.authRevision(); // needs the root role, as changes of members do
+    if (members.size() < WITH_A_SPARE_VOTE) {
+      checks.add(
+          PreflightCheck.warning(
+              "source",
+              "with two voters, the cluster stops if either fails",
+              "take a backup first, and remove the old member as soon as possible"));
+    }
+  }
+
+  private void newMembers(EtcdConnection destination, List<Member> members) {
+    for (MemberSpec spec : options.strategy().newMembers()) {
+      if (members.stream()
+          .anyMatch(
+              old ->
+                  old.getName().equals(spec.name())
+                      || !Collections.disjoint(old.getPeerURLsList(), spec.peerUrls()))) {
+        checks.add(
+            PreflightCheck.problem(
+                "destination",
+                "an old member has the name or a peer URL of " + spec.name(),
+                "give the new members their own names and URLs"));
+      }
+    }
+    for (Endpoint endpoint : destination.endpoints()) {
+      checks.add(
+          DestinationSeeding.isRunning(destination, endpoint)
+              ? PreflightCheck.problem(
+                  "destination",
+                  endpoint + " is already running",
+                  "stop it and move its data away: a new member must start empty")
+              : PreflightCheck.fine("destination", endpoint + " is not running yet"));
+    }
+    if (options.hooks().start().isEmpty()) {
+      checks.add(
+          PreflightCheck.warning(
+                  "destination",
+                  "each new member must be started by hand, with the settings shown in the log",
+                  "provide a command that starts it")
+              .remediedBy(MigrationRemedy.START_COMMAND));
+    }
+  }
+
+  static List<PreflightCheck> alarms(EtcdConnection cluster) {
+    return AlarmFence.alarms(cluster).stream()
+        .map(
+            alarm ->
+                PreflightCheck.problem(
+                    "alarm",
+                    "the cluster has a " + alarm.getAlarm() + " alarm",
+                    "fix its cause, then run: etcdctl alarm disarm"))
+        .toList();
+  }
+}

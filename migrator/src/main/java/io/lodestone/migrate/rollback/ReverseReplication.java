@@ -1,0 +1,231 @@
+package io.lodestone.migrate.rollback;
+
+import com.google.common.base.Stopwatch;
+import io.lodestone.api.LeaseId;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Quantities;
+import io.lodestone.api.etcdserverpb.KVGrpc;
+import io.lodestone.api.etcdserverpb.RangeRequest;
+import io.lodestone.api.mvccpb.KeyValue;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.FollowOptions;
+import io.lodestone.migrate.leases.LeaseCalls;
+import io.lodestone.migrate.lockstep.DivergedException;
+import io.lodestone.migrate.lockstep.RevisionReplaySink;
+import io.lodestone.migrate.proof.ReplayProof;
+import io.lodestone.migrate.run.MigrationContext;
+import io.lodestone.revisions.RevisionRecord;
+import io.lodestone.revisions.RevisionSource;
+import io.lodestone.revisions.RevisionStream;
+import io.lodestone.revisions.StreamItem;
+import io.lodestone.revisions.StreamItem.Compaction;
+import io.lodestone.revisions.StreamItem.LeaseGone;
+import io.lodestone.revisions.StreamItem.LeaseState;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Records the destination's changes on disk, and replays them on the source for an exact rollback.
+ * Confined to one thread at a time, except for {@link #revision} and {@link #gap}.
+ */
+final class ReverseReplication implements Closeable {
+  private static final Duration WAIT = Duration.ofMillis(50);
+  private static final int BATCH_ITEMS = 512;
+  private static final long BATCH_BYTES = 1 << 20;
+  private final MigrationContext migration;
+  private final EtcdConnection source;
+  private final EtcdConnection destination;
+  private final RevisionStream stream;
+  private final AtomicBoolean broken;
+  private final OptionalLong authRevision;
+  private Optional<RevisionReplaySink> sink = Optional.empty();
+  private volatile long revision;
+  private long compaction;
+
+  private ReverseReplication(
+      MigrationContext migration,
+      RevisionStream stream,
+      AtomicBoolean broken,
+      OptionalLong authRevision,
+      long revision) {
+    this.authRevision = authRevision;
+    this.migration = migration;
+    this.source = migration.source();
+    this.destination = migration.destination();
+    this.stream = stream;
+    this.broken = broken;
+    this.revision = revision;
+  }
+
+  /** Begins to record the changes after {@code common}. Does not need the source. */
+  static ReverseReplication open(MigrationContext migration, long common)
+      throws IOException, InterruptedException {
+    OptionalLong authRevision = migration.destination().authRevision();
+    AtomicBoolean broken = new AtomicBoolean();
+    // The stream downloads a snapshot exactly when it cannot go on with changes.
+    FollowOptions follow =
+        migration.following("spool-back").withProgress((received, remaining) -> broken.set(true));
+    return new ReverseReplication(
+        migration,
+        MigrationContext.changesOf(migration.destination(), follow).openAfter(common),
+        broken,
+        authRevision,
+        common);
+  }
+
+  /** The revision at which the source must be. */
+  long revision() {
+    return revision;
+  }
+
+  /** Why the recorded changes do not lead to the destination's state. */
+  Optional<String> gap() {
+    return broken.get() || !authRevision.equals(destination.authRevision())
+        ? Optional.of(
+            "the destination has changed its users, or compacted changes that were not recorded")
+        : Optional.empty();
+  }
+
+  /** Reads the source's leases, and fails if the replay cannot succeed. */
+  void prepare() throws IOException, InterruptedException {
+    Optional<String> gap = gap();
+    if (gap.isPresent()) {
+      throw Rollback.needsMerge(gap.get());
+    }
+    if (source.revision() != revision) {
+      throw diverged();
+    }
+    if (sink.isPresent()) {
+      sink.get().reloadLeases();
+    } else {
+      sink =
+          Optional.of(
+              RevisionReplaySink.rollingBack(
+                  source, new LeaseCalls(destination)::grantedTtl, Rollback.TIMEOUT));
+    }
+  }
+
+  /** Brings the source to the fenced destination's revision and leases. */
+  void replay(long last, Set<LeaseId> live, ReplayProof proof)
+      throws IOException, InterruptedException {
+    RevisionReplaySink writer = sink.orElseThrow();
+    Stopwatch stalled = Stopwatch.createStarted();
+    try {
+      while (writer.revision() < last) {
+        migration
+            .tracker()
+            .waitFor("the source to replay " + Quantities.count(last - revision, "revision"));
+        acceptBatch(writer, proof);
+        if (writer.commit() > revision) {
+          revision = writer.revision();
+          stalled.reset().start();
+        }
+        if (stalled.elapsed().compareTo(Rollback.TIMEOUT) > 0) {
+          throw new LodestoneException(
+              "the destination's revision " + (revision + 1) + " did not arrive in time",
+              "check its members, then roll back again");
+        }
+        if (revision < last && compaction < proof.reached()) {
+          writer.compact(compaction); // A long backlog would fill the source's quota.
+        }
+      }
+      writer.grantLeases(live);
+    } catch (DivergedException e) {
+      revision = writer.revision();
+      LodestoneException failure = diverged();
+      failure.addSuppressed(e);
+      throw failure;
+    } finally {
+      revision = writer.revision();
+    }
+  }
+
+  /** Leaves out the history of leases: the source needs only those with keys, and the live ones. */
+  private void acceptBatch(RevisionReplaySink writer, ReplayProof proof)
+      throws IOException, InterruptedException {
+    long bytes = 0;
+    for (int items = 0; items < BATCH_ITEMS && bytes < BATCH_BYTES; items++) {
+      Optional<StreamItem> next = stream.poll(items == 0 ? WAIT : Duration.ZERO);
+      if (next.isEmpty()) {
+        return;
+      }
+      StreamItem item = next.get();
+      if (item instanceof RevisionRecord change) {
+        proof.expect(change);
+        bytes += change.value().size();
+      }
+      if (item instanceof Compaction compacted) {
+        compaction = compacted.scheduled();
+      } else if (!(item instanceof LeaseState || item instanceof LeaseGone)) {
+        writer.accept(item);
+      }
+    }
+  }
+
+  /** Does what writers need not wait for: ends the leases that have ended at the destination. */
+  void revokeOtherLeases(Set<LeaseId> live) throws InterruptedException {
+    sink.orElseThrow().revokeOtherLeases(live);
+  }
+
+  /** Call it after a failed attempt, or these renewals would be taken for a client's. */
+  void stopRenewingLeases() {
+    sink.ifPresent(RevisionReplaySink::stopRenewingLeases);
+  }
+
+  private LodestoneException diverged() throws IOException, InterruptedException {
+    long head = source.revision();
+    if (head <= revision) {
+      return Rollback.needsMerge(
+          "the source has lost a lease or a revision that the destination's changes need");
+    }
+    RevisionSource history =
+        MigrationContext.changesOf(
+            source, migration.following("spool-source").withOwnAuthChanges(() -> true));
+    AtomicBoolean hasPuts = new AtomicBoolean();
+    String written =
+        WritesAfterRevision.of(
+            history,
+            revision,
+            head,
+            row -> {
+              boolean foreign = isForeign(row);
+              if (foreign && !row.tombstone()) {
+                hasPuts.set(true);
+              }
+              return foreign;
+            });
+    return Rollback.needsMerge(
+        (hasPuts.get()
+                ? "another client wrote to the source"
+                : "keys expired or were deleted at the source")
+            + ", so it cannot replay the destination's revisions: "
+            + written);
+  }
+
+  /**
+   * Whether somebody else has written {@code row}. The destination also has the writes that were
+   * just being repeated.
+   */
+  private boolean isForeign(RevisionRecord row) {
+    RangeRequest key = RangeRequest.newBuilder().setKey(row.key()).build();
+    List<KeyValue> there = destination.read(KVGrpc.getRangeMethod(), key).getKvsList();
+    return row.tombstone()
+        ? !there.isEmpty()
+        : there.stream().noneMatch(found -> found.getValue().equals(row.keyValue().getValue()));
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (stream) {
+      if (sink.isPresent()) {
+        sink.get().close();
+      }
+    }
+  }
+}

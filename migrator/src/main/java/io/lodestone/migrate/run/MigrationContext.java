@@ -1,0 +1,80 @@
+package io.lodestone.migrate.run;
+
+import io.lodestone.client.ClusterSnapshotSource;
+import io.lodestone.client.EtcdClusterSource;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.FollowOptions;
+import io.lodestone.client.KineSource;
+import io.lodestone.compare.ClusterComparison;
+import io.lodestone.etcdfile.db.SnapshotFileSource;
+import io.lodestone.migrate.MigrationDirectory;
+import io.lodestone.migrate.MigrationOptions;
+import io.lodestone.migrate.MigrationRequest;
+import io.lodestone.migrate.clients.ClientSwitches;
+import io.lodestone.migrate.clients.HookRunner;
+import io.lodestone.migrate.fence.Fence;
+import io.lodestone.migrate.journal.Journal;
+import io.lodestone.revisions.RevisionSource;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+
+/**
+ * What all steps of one run work with. The connections are closed by whoever has made it.
+ *
+ * @param cutoverAtOnce whether the cutover follows without a request
+ */
+public record MigrationContext(
+    MigrationOptions options,
+    MigrationDirectory directory,
+    EtcdConnection source,
+    EtcdConnection destination,
+    Fence fence,
+    HookRunner hooks,
+    ClientSwitches clients,
+    boolean cutoverAtOnce,
+    MigrationStateTracker tracker) {
+
+  /** A comparison of both sides. It empties the folder of the one before. */
+  public ClusterComparison comparison() throws IOException {
+    return new ClusterComparison(source, destination, directory.fresh("work"));
+  }
+
+  /** Single snapshots of the source, beside the stream that is followed. */
+  public RevisionSource snapshots() throws IOException {
+    return new ClusterSnapshotSource(
+        source,
+        SnapshotFileSource::new,
+        FollowOptions.in(directory.fresh("snapshot")),
+        Clock.systemUTC());
+  }
+
+  /** Whether HashKV is compared while writers wait. */
+  public boolean hashesInFence() {
+    return options
+        .strategy()
+        .hashTiming()
+        .isInFence(source.status(source.endpoints().get(0)).getDbSizeInUse());
+  }
+
+  public Journal journal() {
+    return tracker.journal();
+  }
+
+  /** Whether the cutover is requested, or was under way when the last run ended. */
+  public boolean isCutoverDue() {
+    return cutoverAtOnce || tracker.isAsked(MigrationRequest.CUTOVER) || journal().state().fenced();
+  }
+
+  /** The settings for following a cluster. Empties the folder {@code spool}. */
+  public FollowOptions following(String spool) throws IOException {
+    return FollowOptions.in(directory.fresh(spool))
+        .withIntervals(options.pollInterval(), Duration.ofSeconds(10), Duration.ofHours(1));
+  }
+
+  public static RevisionSource changesOf(EtcdConnection cluster, FollowOptions follow) {
+    return cluster.isKine()
+        ? KineSource.following(cluster, follow, Clock.systemUTC())
+        : new EtcdClusterSource(cluster, SnapshotFileSource::new, follow, Clock.systemUTC());
+  }
+}
