@@ -40,7 +40,7 @@ final class ArchitectureTest {
 
   private static final DescribedPredicate<JavaClass> FEATURES_OF_THE_REPOSITORY =
       JavaClass.Predicates.resideInAPackage(
-          "io.lodestone.repository.[write|point|detour|lookup|lineage|retention|copy|verify|notes|moments|follow]");
+          "io.lodestone.repository.[write|point|detour|lookup|lineage|retention|copy|verify|notes|moments|follow|owner]");
 
   @Test
   void arrowsPointDown() {

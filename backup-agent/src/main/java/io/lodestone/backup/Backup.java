@@ -328,8 +328,8 @@ public final class Backup {
    * @throws io.lodestone.repository.RepositoryHeldException if another process backs this cluster
    *     up into the repository
    * @throws io.lodestone.repository.FencedException if another process has taken over meanwhile
-   * @throws io.lodestone.repository.owner.ForeignBackupException if the repository has the backup
-   *     of another cluster with the same id
+   * @throws io.lodestone.repository.ForeignBackupException if the repository has the backup of
+   *     another cluster with the same id
    * @throws BackupDamagedException if the backup is damaged, and new bases have not healed it
    * @throws InterruptedException if the thread is interrupted. The run drops what it has not
    *     flushed; the repository stays valid, and the next run continues it

@@ -6,7 +6,10 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.concurrent.Backoff;
+import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.OptionalWrites;
+import io.lodestone.repository.Ownership;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryWriter;
 import io.lodestone.repository.ResumePosition;
@@ -15,10 +18,7 @@ import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.format.WriterIdentity;
-import io.lodestone.repository.notes.Notes;
 import io.lodestone.repository.objects.UnreachableStoreException;
-import io.lodestone.repository.owner.ConfiguredCluster;
-import io.lodestone.repository.owner.Ownership;
 import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem.Reason;
@@ -329,11 +329,11 @@ public final class BackupAgent {
   }
 
   private void baseTaken(Lineage lineage, StopCondition stopCondition) {
-    Notes.tryWrite("the repair", LOG::warn, () -> guard.orElseThrow().baseTaken(lineage));
+    OptionalWrites.tryWrite("the repair", LOG::warn, () -> guard.orElseThrow().baseTaken(lineage));
     if (stopCondition == StopCondition.FOLLOW) {
       requestMemberComparison();
     }
-    Notes.tryWrite("the owner", LOG::warn, () -> ownership().record(lineage));
+    OptionalWrites.tryWrite("the owner", LOG::warn, () -> ownership().record(lineage));
 
     monitor.ifPresent(running -> running.watch(lineage));
     comparisons.ifPresent(scheduler -> scheduler.compareSoon(lineage));

@@ -7,10 +7,10 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.OptionalWrites;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.divergence.DivergedMember;
 import io.lodestone.repository.divergence.MemberFindings;
-import io.lodestone.repository.notes.Notes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Clock;
@@ -198,7 +198,7 @@ final class MemberGuard implements AutoCloseable {
   void snapshotCompared() {
     synchronized (lock) {
       if (!findings.divergences().isEmpty()) {
-        Notes.tryWrite(
+        OptionalWrites.tryWrite(
             "the comparison", LOG::warn, repository.memberChecks(lineage)::applySnapshotComparison);
       }
     }

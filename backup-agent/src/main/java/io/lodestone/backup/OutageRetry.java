@@ -2,7 +2,7 @@ package io.lodestone.backup;
 
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.repository.write.StoreRetry;
+import io.lodestone.repository.StoreRetry;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

@@ -2,9 +2,9 @@ package io.lodestone.backup;
 
 import com.google.common.util.concurrent.Striped;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Ownership;
 import io.lodestone.repository.RepositoryWriter;
 import io.lodestone.repository.TakeoverTimeout;
-import io.lodestone.repository.owner.Ownership;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -10,16 +10,16 @@ import io.lodestone.concurrent.Interrupts;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.mvcc.rocks.DiskFullException;
 import io.lodestone.replica.remedy.ReplicaRemedy;
+import io.lodestone.repository.ClusterStart;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.LogFeed;
+import io.lodestone.repository.OptionalWrites;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.Successor;
 import io.lodestone.repository.chain.Damage;
-import io.lodestone.repository.lineage.ClusterStart;
-import io.lodestone.repository.notes.Notes;
 import io.lodestone.repository.objects.RefusedStoreException;
 import io.lodestone.repository.objects.UnreachableStoreException;
 import java.io.IOException;
@@ -500,7 +500,7 @@ final class StandbyFollower implements SourceFollower, Promotable {
     Threads.daemon(
             "standby-record-start",
             () ->
-                Notes.tryWrite(
+                OptionalWrites.tryWrite(
                     "the revision bump",
                     LOG::warn,
                     () -> repository.get().source(copy.lineage()).recordStart(start, LOG::warn)))

@@ -20,7 +20,6 @@ import io.lodestone.repository.objects.UnreachableStoreException;
 import io.lodestone.repository.write.BaseSynthesis;
 import io.lodestone.repository.write.PacedStore;
 import io.lodestone.repository.write.PartUploader;
-import io.lodestone.repository.write.StoreRetry;
 import io.lodestone.revisions.BrokenStreamException;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionStream;

@@ -24,8 +24,6 @@ import io.lodestone.repository.notes.DrillProofs;
 import io.lodestone.repository.notes.InspectionRecords;
 import io.lodestone.repository.notes.LineageOrigin;
 import io.lodestone.repository.notes.Marks;
-import io.lodestone.repository.notes.MemberChecks;
-import io.lodestone.repository.notes.Notes;
 import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.notes.OwnerRecords;
 import io.lodestone.repository.notes.SecondRepositories;
@@ -35,9 +33,6 @@ import io.lodestone.repository.objects.BallotStore;
 import io.lodestone.repository.objects.BucketProtection;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ReadCachingStore;
-import io.lodestone.repository.owner.ConfiguredCluster;
-import io.lodestone.repository.owner.LineageOwner;
-import io.lodestone.repository.owner.Ownership;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
 import io.lodestone.repository.recovery.RecoveryRecords;
@@ -46,7 +41,6 @@ import io.lodestone.repository.retention.CompactionNotice;
 import io.lodestone.repository.retention.Expiry;
 import io.lodestone.repository.retention.ExpiryPlanner;
 import io.lodestone.repository.retention.LogCompactor;
-import io.lodestone.repository.retention.PredecessorRetention;
 import io.lodestone.repository.retention.SpanMerge;
 import io.lodestone.repository.verify.CopyComparison;
 import io.lodestone.repository.verify.RepositoryDescriber;
@@ -350,14 +344,14 @@ public final class Repository implements AutoCloseable {
 
   /** Records damage that was met, so that the verdict shows it. A failure to write is a warning. */
   public void recordDamage(Lineage lineage, Damage found) {
-    Notes.tryWrite(
+    OptionalWrites.tryWrite(
         "the damage", warnings, () -> new CheckResults(log(lineage)).addDamage(List.of(found)));
   }
 
   /** Like {@link #recordDamage}, unless no entry needs the object, such as a part of a draft. */
   public void recordDamageIfNeeded(Lineage lineage, Damage found) {
     EntryLog log = log(lineage);
-    Notes.tryWrite(
+    OptionalWrites.tryWrite(
         "the damage",
         warnings,
         () -> {
@@ -397,13 +391,13 @@ public final class Repository implements AutoCloseable {
    * the lineage, and not as a loss of the later revisions. A failure to write is a warning.
    */
   public void recordRestore(Lineage lineage, long revision, Clock clock) {
-    Notes.tryWrite(
+    OptionalWrites.tryWrite(
         "the restore", warnings, () -> origins().recordRestore(lineage, revision, clock.instant()));
   }
 
   /** Records where a copy of a lineage is, for readers that meet damage. */
   public void recordCopy(Lineage lineage, String address) {
-    Notes.tryWrite(
+    OptionalWrites.tryWrite(
         "the address of the copy",
         warnings,
         () -> SecondRepositories.record(log(lineage), address));
@@ -718,7 +712,8 @@ public final class Repository implements AutoCloseable {
   public void recordFailedDrill(Lineage lineage, long revision, String reason, Clock clock) {
     CheckResults.Drill failed =
         new CheckResults.Drill(clock.instant(), revision, Optional.empty(), Optional.of(reason));
-    Notes.tryWrite("the failed drill", warnings, () -> new CheckResults(log(lineage)).set(failed));
+    OptionalWrites.tryWrite(
+        "the failed drill", warnings, () -> new CheckResults(log(lineage)).set(failed));
   }
 
   /** The newest proof; empty if there is none. */
@@ -885,7 +880,8 @@ public final class Repository implements AutoCloseable {
     root.check().ifPresent(verifier::add);
     for (Lineage lineage : lineages) {
       List<Damage> found = verifier.verify(lineage);
-      Notes.tryWrite("the result", warnings, () -> new CheckResults(log(lineage)).verified(found));
+      OptionalWrites.tryWrite(
+          "the result", warnings, () -> new CheckResults(log(lineage)).verified(found));
     }
     return verifier.report();
   }

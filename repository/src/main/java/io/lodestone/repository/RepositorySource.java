@@ -5,11 +5,7 @@ import io.lodestone.repository.detour.DetouringStream;
 import io.lodestone.repository.detour.LineageReader;
 import io.lodestone.repository.detour.RestorePlanner;
 import io.lodestone.repository.format.LogState;
-import io.lodestone.repository.lineage.ClusterStart;
-import io.lodestone.repository.lineage.UsedRevisions;
 import io.lodestone.repository.notes.ClusterStarts;
-import io.lodestone.repository.notes.LineageNotes;
-import io.lodestone.repository.notes.Notes;
 import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.point.LogStream;
 import io.lodestone.repository.point.RecoveryPointIndex;
@@ -133,7 +129,8 @@ public final class RepositorySource implements RevisionSource {
 
   /** Records a revision bump, so that the next one starts above it. A failure is a warning. */
   public void recordStart(ClusterStart start, Consumer<String> warnings) {
-    Notes.tryWrite("the revision bump", warnings, () -> new ClusterStarts(log()).add(start));
+    OptionalWrites.tryWrite(
+        "the revision bump", warnings, () -> new ClusterStarts(log()).add(start));
   }
 
   /** The bases of the whole lineage with their logs, wherever this source is cut. */

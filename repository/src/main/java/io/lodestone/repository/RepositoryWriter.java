@@ -25,7 +25,6 @@ import io.lodestone.repository.write.BaseSynthesis;
 import io.lodestone.repository.write.Heartbeat;
 import io.lodestone.repository.write.PartUploader;
 import io.lodestone.repository.write.ResumePositionFinder;
-import io.lodestone.repository.write.StoreRetry;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionSink;
 import io.lodestone.revisions.StreamItem;

@@ -10,7 +10,6 @@ import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.divergence.Divergence;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.StoredObject;
-import io.lodestone.repository.owner.ConfiguredCluster;
 import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.revisions.StreamItem.Reason;
 import java.io.IOException;

@@ -7,7 +7,6 @@ import com.google.common.collect.Iterables;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.objects.MemoryObjectStore;
-import io.lodestone.repository.retention.PredecessorRetention;
 import io.lodestone.revisions.StreamItem.Reason;
 import java.io.IOException;
 import java.time.Clock;

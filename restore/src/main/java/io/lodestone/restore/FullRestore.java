@@ -2,8 +2,8 @@ package io.lodestone.restore;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.repository.lineage.ClusterStart;
-import io.lodestone.repository.lineage.UsedRevisions;
+import io.lodestone.repository.ClusterStart;
+import io.lodestone.repository.UsedRevisions;
 import io.lodestone.restore.leases.LaterLog;
 import io.lodestone.revisions.LeasePolicy;
 import io.lodestone.revisions.RevisionSink;

@@ -1,7 +1,7 @@
 package io.lodestone.restore;
 
+import io.lodestone.repository.ClusterStart;
 import io.lodestone.repository.RepositorySource;
-import io.lodestone.repository.lineage.ClusterStart;
 import io.lodestone.restore.leases.LaterLog;
 import io.lodestone.revisions.PrefetchedStream;
 import io.lodestone.revisions.RevisionRecord;

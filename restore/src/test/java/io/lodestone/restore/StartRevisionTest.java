@@ -3,10 +3,10 @@ package io.lodestone.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.etcdfile.member.ClusterSpec;
+import io.lodestone.repository.ClusterStart;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LogTail;
-import io.lodestone.repository.lineage.ClusterStart;
-import io.lodestone.repository.lineage.UsedRevisions;
+import io.lodestone.repository.UsedRevisions;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;

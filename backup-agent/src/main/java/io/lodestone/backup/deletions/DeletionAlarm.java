@@ -10,12 +10,12 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.OptionalWrites;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.deletions.DeclineTracker;
 import io.lodestone.repository.deletions.DeletionJudge;
 import io.lodestone.repository.deletions.DeletionReports;
 import io.lodestone.repository.deletions.MassDeletion;
-import io.lodestone.repository.notes.Notes;
 import io.lodestone.revisions.RevisionRecord;
 import java.io.IOException;
 import java.time.Clock;
@@ -173,7 +173,7 @@ public final class DeletionAlarm implements AgentListener, AutoCloseable {
     Instant until = found.at().plus(policy.keep()).truncatedTo(ChronoUnit.SECONDS);
     try {
       repository.markUntil(found.lineage(), revision, until, clock);
-      Notes.tryWrite(
+      OptionalWrites.tryWrite(
           "the deletion",
           LOG::warn,
           () ->

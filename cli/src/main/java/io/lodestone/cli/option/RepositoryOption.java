@@ -2,8 +2,8 @@ package io.lodestone.cli.option;
 
 import io.lodestone.api.KeyText;
 import io.lodestone.cli.process.Program;
+import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.Repository;
-import io.lodestone.repository.owner.ConfiguredCluster;
 import io.lodestone.restore.archive.RepositoryOrSnapshot;
 import java.io.IOException;
 import java.io.PrintWriter;

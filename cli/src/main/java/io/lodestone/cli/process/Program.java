@@ -1,8 +1,8 @@
 package io.lodestone.cli.process;
 
 import io.lodestone.backup.config.SettingsLocation;
+import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
-import io.lodestone.repository.owner.ConfiguredCluster;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Model.CommandSpec;

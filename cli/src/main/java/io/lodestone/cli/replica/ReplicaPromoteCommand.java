@@ -14,10 +14,7 @@ import io.lodestone.client.QuorumProbe;
 import io.lodestone.client.ReplicaControl;
 import io.lodestone.client.ReplicaState;
 import io.lodestone.replica.ReplicaDirectorySource;
-import io.lodestone.repository.Repository;
-import io.lodestone.repository.format.ContentCipher;
-import io.lodestone.repository.lineage.UsedRevisions;
-import io.lodestone.repository.notes.Origins;
+import io.lodestone.repository.UsedRevisions;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.restore.BackupPoint;
@@ -163,9 +160,7 @@ public final class ReplicaPromoteCommand implements Callable<Integer> {
     String address = aboveRepository.get();
     try (ObjectStore store =
         ObjectStores.open(address, Program.of(command).credentialsFor(address))) {
-      return UsedRevisions.read(
-              new Origins(store, ContentCipher.NONE), Repository.open(store).lineages())
-          .highest();
+      return UsedRevisions.ofAllLineages(store).highest();
     }
   }
 

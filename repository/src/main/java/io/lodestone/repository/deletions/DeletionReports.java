@@ -1,9 +1,9 @@
 package io.lodestone.repository.deletions;
 
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LineageNotes;
 import io.lodestone.repository.Mark;
 import io.lodestone.repository.Repository;
-import io.lodestone.repository.notes.LineageNotes;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -2,6 +2,7 @@ package io.lodestone.repository.lineage;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LineageOwner;
 import io.lodestone.repository.RestorePlan;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
@@ -16,7 +17,6 @@ import io.lodestone.repository.notes.LineageOrigin.Loss;
 import io.lodestone.repository.notes.LineageOrigin.Relation;
 import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.notes.OwnerRecords;
-import io.lodestone.repository.owner.LineageOwner;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
 import java.io.IOException;

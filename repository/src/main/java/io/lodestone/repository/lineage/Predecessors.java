@@ -1,9 +1,9 @@
 package io.lodestone.repository.lineage;
 
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LineageOwner;
 import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.notes.OwnerRecords;
-import io.lodestone.repository.owner.LineageOwner;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

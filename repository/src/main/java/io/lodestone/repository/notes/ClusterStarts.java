@@ -1,7 +1,8 @@
 package io.lodestone.repository.notes;
 
+import io.lodestone.repository.ClusterStart;
+import io.lodestone.repository.LineageNotes;
 import io.lodestone.repository.chain.EntryLog;
-import io.lodestone.repository.lineage.ClusterStart;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.lodestone.repository.notes;
 
+import io.lodestone.repository.OptionalWrites;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import java.util.List;
@@ -35,7 +36,7 @@ public final class DamageListener {
   public void record(EntryLog log, List<Damage> damage) {
     List<Damage> news = damage.stream().filter(one -> recorded.add(one.object())).toList();
     if (!news.isEmpty()) {
-      Notes.tryWrite("the damage", warnings, () -> new CheckResults(log).addDamage(news));
+      OptionalWrites.tryWrite("the damage", warnings, () -> new CheckResults(log).addDamage(news));
     }
   }
 }

@@ -1,10 +1,10 @@
 package io.lodestone.repository.notes;
 
 import com.google.common.base.Splitter;
+import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LineageOwner;
 import io.lodestone.repository.chain.EntryLog;
-import io.lodestone.repository.owner.ConfiguredCluster;
-import io.lodestone.repository.owner.LineageOwner;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;

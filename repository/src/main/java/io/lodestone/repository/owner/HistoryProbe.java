@@ -28,12 +28,12 @@ import org.slf4j.LoggerFactory;
  * change in the cluster, and for a sample of the cluster's older keys in the lineage. The sample
  * also works after the cluster has compacted. Used once.
  */
-final class HistoryProbe {
+public final class HistoryProbe {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryProbe.class);
   private static final int KEYS_LISTED = 256;
   private static final int KEYS_COMPARED = 16;
 
-  enum Result {
+  public enum Result {
     SAME,
     /** The cluster has the history up to a revision that was restored from the lineage. */
     RESTORED,
@@ -50,14 +50,15 @@ final class HistoryProbe {
   private final Lineage lineage;
   private final Function<RangeRequest, RangeResponse> cluster;
 
-  HistoryProbe(Origins origins, Lineage lineage, Function<RangeRequest, RangeResponse> cluster) {
+  public HistoryProbe(
+      Origins origins, Lineage lineage, Function<RangeRequest, RangeResponse> cluster) {
     this.origins = origins;
     this.lineage = lineage;
     this.cluster = cluster;
   }
 
   /** Fails if the cluster or the object store does not answer. */
-  Result run() throws IOException {
+  public Result run() throws IOException {
     RecoveryPointIndex index = RecoveryPointIndex.read(origins.log(lineage));
     if (index.newest().isEmpty() || index.newestRevision() <= 1) {
       return index.damage().isEmpty() ? Result.EMPTY : Result.UNREADABLE;

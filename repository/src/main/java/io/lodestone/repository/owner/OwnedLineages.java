@@ -1,12 +1,13 @@
 package io.lodestone.repository.owner;
 
 import com.google.common.collect.Comparators;
+import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LineageOwner.Fit;
 import io.lodestone.repository.lineage.LineageFamily;
 import io.lodestone.repository.lineage.LineageOutline;
 import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.notes.OwnerRecords;
-import io.lodestone.repository.owner.LineageOwner.Fit;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -54,7 +54,7 @@ public final class ExpiryPlanner {
   }
 
   /** Plans for a lineage that has ended, as if it and its successor were one log. */
-  ExpiryPlan planBefore(RecoveryPointIndex successor, RetentionPolicy policy, Instant now)
+  public ExpiryPlan planBefore(RecoveryPointIndex successor, RetentionPolicy policy, Instant now)
       throws IOException {
     Instant present = endOrNow(successor, now);
     Instant from =

@@ -2,6 +2,7 @@ package io.lodestone.repository.write;
 
 import com.google.common.base.Suppliers;
 import io.lodestone.concurrent.Threads;
+import io.lodestone.repository.StoreRetry;
 import io.lodestone.repository.chain.IdempotentCreate;
 import io.lodestone.repository.format.PartMemory;
 import io.lodestone.repository.format.SealedObject;

@@ -3,7 +3,7 @@ package io.lodestone.restore.recover;
 import com.google.common.collect.Lists;
 import io.grpc.Status;
 import io.lodestone.etcdfile.member.LogEnd;
-import io.lodestone.repository.notes.MemberList;
+import io.lodestone.repository.MemberList;
 import io.lodestone.restore.DataDirectories;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreSource;

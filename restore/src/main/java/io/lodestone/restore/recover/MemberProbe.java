@@ -15,7 +15,7 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.FollowOptions;
 import io.lodestone.client.TlsOptions;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
-import io.lodestone.repository.notes.MemberList;
+import io.lodestone.repository.MemberList;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.machine.Installation.ClientAccess;
 import io.lodestone.restore.machine.Machine;

@@ -2,7 +2,7 @@ package io.lodestone.restore.recover;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.etcdfile.member.ClusterSpec;
-import io.lodestone.repository.notes.MemberList;
+import io.lodestone.repository.MemberList;
 import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.remedy.RecoveryRemedy;
@@ -104,9 +104,7 @@ record OldCluster(RecordedMembers recorded, List<PeerStatus> running) {
       if (status.state() == PeerStatus.State.HAS_LEADER) {
         throw refusal(
             "the cluster still has a quorum: "
-                + status.endpoint()
-                + " has a leader"
-                + (status.revision() == 0 ? "" : ", at revision " + status.revision()));
+                + new RecoveryHost.Quorum(status.endpoint(), status.revision()).describe());
       }
     }
     List<String> unasked =

@@ -1,6 +1,6 @@
 package io.lodestone.restore.recover;
 
-import io.lodestone.repository.notes.MemberList;
+import io.lodestone.repository.MemberList;
 import java.util.List;
 
 /**

@@ -1,7 +1,8 @@
 package io.lodestone.restore.recover;
 
+import io.lodestone.etcdfile.member.MemberSpec;
+import io.lodestone.repository.MemberList;
 import io.lodestone.repository.files.KeptFile;
-import io.lodestone.repository.notes.MemberList;
 import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.machine.Installation;
 import java.io.IOException;
@@ -23,11 +24,37 @@ interface RecoveryHost extends AutoCloseable {
   /** What a machine runs, and the kept files that it lacks. */
   record Survey(Installation installation, List<String> missingFiles) {}
 
+  /** A member that knows a leader. Its revision is 0 if unknown. */
+  record Quorum(String endpoint, long revision) {
+    String describe() {
+      return endpoint + " has a leader" + (revision == 0 ? "" : ", at revision " + revision);
+    }
+  }
+
   /** The last entry of a member's Raft log. */
   record LogEnd(long term, long index) {}
 
   /** A snapshot of the member's own data. */
-  record Export(long revision, Instant stateAt, RecordedMembers members) {}
+  record Export(long revision, Instant stateAt, RecordedMembers recorded) {
+    /** An export whose members are known to be these voters. */
+    public Export(long revision, Instant stateAt, List<MemberSpec> voters) {
+      this(
+          revision,
+          stateAt,
+          new RecordedMembers(
+              voters.stream()
+                  .map(
+                      voter ->
+                          new MemberList.Entry(
+                              "", voter.name(), voter.peerUrls(), List.of(), false))
+                  .toList(),
+              true));
+    }
+
+    public List<MemberSpec> members() {
+      return recorded.namedVoters();
+    }
+  }
 
   /** Waits until no other recovery works on the machine. This is the first call. */
   Status status() throws IOException, InterruptedException;

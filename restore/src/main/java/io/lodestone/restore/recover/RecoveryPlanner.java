@@ -2,8 +2,8 @@ package io.lodestone.restore.recover;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.etcdfile.member.MemberSpec;
+import io.lodestone.repository.MemberList;
 import io.lodestone.repository.RecoveryTarget;
-import io.lodestone.repository.notes.MemberList;
 import io.lodestone.repository.recovery.RecoveryRecords;
 import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.recover.RecoveryOverview.Origin;

@@ -1,12 +1,12 @@
 package io.lodestone.restore.recover;
 
+import io.lodestone.repository.ConfiguredCluster;
+import io.lodestone.repository.MemberList;
 import io.lodestone.repository.RecoveryMoment;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.repository.format.ContentCipher;
-import io.lodestone.repository.notes.MemberList;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
-import io.lodestone.repository.owner.ConfiguredCluster;
 import io.lodestone.repository.recovery.RecoveryRecords;
 import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.Restore;

@@ -4,10 +4,14 @@ import com.google.common.collect.Comparators;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.RedactedAddresses;
 import io.lodestone.api.TruncatedDataException;
+import io.lodestone.repository.ClusterStart;
+import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageChoiceException;
 import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.LogTail;
+import io.lodestone.repository.MemberList;
+import io.lodestone.repository.OptionalWrites;
 import io.lodestone.repository.RecoveryMoment;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
@@ -17,14 +21,10 @@ import io.lodestone.repository.files.FileSet;
 import io.lodestone.repository.files.FileSets;
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.repository.format.ContentCipher;
-import io.lodestone.repository.lineage.ClusterStart;
-import io.lodestone.repository.notes.MemberList;
-import io.lodestone.repository.notes.Notes;
 import io.lodestone.repository.objects.MissingObjectException;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
-import io.lodestone.repository.owner.ConfiguredCluster;
 import io.lodestone.repository.recovery.RecoveryRecords;
 import io.lodestone.restore.BackupRepository;
 import io.lodestone.restore.RecordedMembers;
@@ -237,7 +237,7 @@ final class RepositoryRecoverySource extends RecoverySource {
   void recordStart(RecoveryPlan plan) {
     Lineage restored = plan.point().lineage().flatMap(Lineage::parse).orElseThrow();
     ClusterStart start = new ClusterStart(restored, plan.point().revision(), plan.newRevision());
-    Notes.tryWrite(
+    OptionalWrites.tryWrite(
         "the revision bump",
         listener::warning,
         () -> repository().source(restored).recordStart(start, listener::warning));

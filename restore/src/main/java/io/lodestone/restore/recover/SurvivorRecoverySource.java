@@ -30,7 +30,7 @@ final class SurvivorRecoverySource extends RecoverySource {
     requireNoTime(target, "a member");
     RecoveryHosts.Host newest = newest(attached.orElseThrow());
     RecoveryHost.Export export = newest.steps().export();
-    members = export.members();
+    members = export.recorded();
     long revision = Math.min(export.revision(), target.revision().orElse(Long.MAX_VALUE));
     return new Offer(
         new RecoveryPlan.Point(

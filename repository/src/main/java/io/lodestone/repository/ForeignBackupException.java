@@ -1,10 +1,11 @@
-package io.lodestone.repository.owner;
+package io.lodestone.repository;
 
 import io.lodestone.api.LodestoneException;
-import io.lodestone.repository.Lineage;
 import io.lodestone.repository.remedy.RepositoryRemedy;
+import org.jspecify.annotations.NullMarked;
 
 /** Reports that the lineage with a cluster's id is the backup of another cluster. */
+@NullMarked
 public final class ForeignBackupException extends LodestoneException {
   private static final long serialVersionUID = 1L;
 

@@ -1,4 +1,4 @@
-package io.lodestone.repository.notes;
+package io.lodestone.repository;
 
 import io.lodestone.api.etcdserverpb.Member;
 import java.time.Instant;

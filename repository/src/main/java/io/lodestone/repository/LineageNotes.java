@@ -1,4 +1,4 @@
-package io.lodestone.repository.notes;
+package io.lodestone.repository;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
@@ -6,10 +6,10 @@ import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.TruncatedDataException;
-import io.lodestone.repository.Lineage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.format.HeaderJson;
 import io.lodestone.repository.format.SealedObject;
+import io.lodestone.repository.notes.InspectionRecords;
 import io.lodestone.repository.objects.StoredObject;
 import java.io.IOException;
 import java.io.InputStream;
@@ -87,11 +87,11 @@ public final class LineageNotes {
     return root(log) + series + "/";
   }
 
-  static String root(EntryLog log) {
+  public static String root(EntryLog log) {
     return log.names().root() + "notes/";
   }
 
-  static List<String> names(EntryLog log, String prefix) throws IOException {
+  public static List<String> names(EntryLog log, String prefix) throws IOException {
     try {
       return Streams.stream(log.store().list(prefix, "")).map(StoredObject::name).toList();
     } catch (UncheckedIOException e) {

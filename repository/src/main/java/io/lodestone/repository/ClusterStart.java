@@ -1,6 +1,5 @@
-package io.lodestone.repository.lineage;
+package io.lodestone.repository;
 
-import io.lodestone.repository.Lineage;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

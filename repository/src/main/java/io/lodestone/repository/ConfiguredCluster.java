@@ -1,4 +1,4 @@
-package io.lodestone.repository.owner;
+package io.lodestone.repository;
 
 import io.lodestone.repository.format.ThisHost;
 import java.util.Collections;
@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A cluster as a settings file or a command line describes it. Immutable.
@@ -15,6 +16,7 @@ import java.util.regex.Pattern;
  * @param host the machine that uses the endpoints, which tells loopback addresses apart
  * @param endpoints client URLs; empty if only the name is known
  */
+@NullMarked
 public record ConfiguredCluster(Optional<String> name, String host, List<String> endpoints) {
   private static final Pattern LOCAL = Pattern.compile("unixs?:.*|127\\..*");
 

@@ -1,10 +1,12 @@
-package io.lodestone.repository.lineage;
+package io.lodestone.repository;
 
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.LogTail;
 import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.format.ContentCipher;
+import io.lodestone.repository.lineage.LineageFamily;
+import io.lodestone.repository.lineage.LineageOutline;
 import io.lodestone.repository.notes.ClusterStarts;
 import io.lodestone.repository.notes.Origins;
+import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.verify.RepositoryDescriber;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -22,6 +24,11 @@ import org.jspecify.annotations.NullMarked;
 public record UsedRevisions(long backedUp, List<ClusterStart> starts) {
   public UsedRevisions {
     starts = List.copyOf(starts);
+  }
+
+  /** Reads the revisions of every lineage in a repository, related or not. */
+  public static UsedRevisions ofAllLineages(ObjectStore store) throws IOException {
+    return read(new Origins(store, ContentCipher.NONE), Repository.open(store).lineages());
   }
 
   /** Reads the ends and the recorded starts of these lineages. Needs no keyset. */

@@ -1,11 +1,13 @@
-package io.lodestone.repository.notes;
+package io.lodestone.repository;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.lodestone.repository.SnapshotComparison;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.divergence.Divergence;
 import io.lodestone.repository.divergence.MemberFindings;
 import io.lodestone.repository.format.EntryHeader;
+import io.lodestone.repository.notes.Notes;
+import io.lodestone.repository.notes.SnapshotComparisons;
+import io.lodestone.repository.notes.SourceHashes;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import java.io.IOException;
 import java.util.List;

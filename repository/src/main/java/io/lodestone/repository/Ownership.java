@@ -1,15 +1,15 @@
-package io.lodestone.repository.owner;
+package io.lodestone.repository;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.api.etcdserverpb.RangeResponse;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.notes.Notes;
 import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.notes.OwnerRecords;
+import io.lodestone.repository.owner.HistoryProbe;
 import io.lodestone.repository.owner.HistoryProbe.Result;
 import java.io.IOException;
 import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,6 +20,7 @@ import org.slf4j.LoggerFactory;
  * differ, it has lost them, and the verdict says so. Any other cluster has to have the lineage's
  * history. That admits a second agent and a renamed or moved cluster. Thread-safe.
  */
+@NullMarked
 public final class Ownership {
   private static final Logger LOG = LoggerFactory.getLogger(Ownership.class);
 
@@ -118,7 +119,7 @@ public final class Ownership {
   }
 
   private ForeignBackupException refuse(Lineage lineage, LineageOwner owner) {
-    Notes.tryWrite("the refusal", LOG::warn, () -> records.addRefusal(lineage, cluster));
+    OptionalWrites.tryWrite("the refusal", LOG::warn, () -> records.addRefusal(lineage, cluster));
     return new ForeignBackupException(cluster, lineage, owner);
   }
 }

@@ -1,4 +1,4 @@
-package io.lodestone.repository.write;
+package io.lodestone.repository;
 
 import io.lodestone.repository.objects.RefusedStoreException;
 import io.lodestone.repository.objects.UnreachableStoreException;

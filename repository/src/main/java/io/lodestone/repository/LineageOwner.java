@@ -1,7 +1,8 @@
-package io.lodestone.repository.owner;
+package io.lodestone.repository;
 
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Whose backup a lineage is. Immutable.
@@ -10,9 +11,10 @@ import java.util.Optional;
  *     if nothing was recorded
  * @param refused other clusters with the same id whose agents have tried to use the lineage
  */
+@NullMarked
 public record LineageOwner(List<ConfiguredCluster> aliases, List<ConfiguredCluster> refused) {
   /** How well a description fits the owner, the worst first. */
-  enum Fit {
+  public enum Fit {
     FOREIGN,
     UNKNOWN,
     ENDPOINT,
@@ -46,7 +48,7 @@ public record LineageOwner(List<ConfiguredCluster> aliases, List<ConfiguredClust
   }
 
   /** Two clusters can have equal settings in separate networks. Then only their hosts differ. */
-  boolean hasRefused(ConfiguredCluster cluster) {
+  public boolean hasRefused(ConfiguredCluster cluster) {
     boolean alsoOwner = aliases.stream().anyMatch(cluster::matches);
     return refused.stream().anyMatch(one -> alsoOwner ? one.equals(cluster) : one.matches(cluster));
   }
@@ -64,7 +66,7 @@ public record LineageOwner(List<ConfiguredCluster> aliases, List<ConfiguredClust
             .allMatch(alias -> fit(alias) == Fit.FOREIGN);
   }
 
-  Fit fit(ConfiguredCluster cluster) {
+  public Fit fit(ConfiguredCluster cluster) {
     if (hasRefused(cluster)) {
       return Fit.FOREIGN;
     }

@@ -1,15 +1,11 @@
-package io.lodestone.repository.retention;
+package io.lodestone.repository;
 
-import io.lodestone.repository.BackupVerdict;
-import io.lodestone.repository.ExpiryPlan;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.Repository;
-import io.lodestone.repository.RetentionPolicy;
 import io.lodestone.repository.lineage.LineageOutline;
 import io.lodestone.repository.lineage.Predecessors;
 import io.lodestone.repository.notes.LineageOrigin;
 import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.point.RecoveryPointIndex;
+import io.lodestone.repository.retention.ExpiryPlanner;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
