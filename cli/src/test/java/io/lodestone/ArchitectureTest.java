@@ -24,14 +24,12 @@ import java.io.PrintStream;
 import java.util.Timer;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The arrows of the house that Maven cannot see, because what a module uses is also on the class
  * path of those who use it.
  */
-@Tag("once")
 final class ArchitectureTest {
   static final JavaClasses HOUSE =
       new ClassFileImporter()

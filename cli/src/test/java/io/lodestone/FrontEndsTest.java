@@ -13,11 +13,9 @@ import io.lodestone.restore.keys.SelectedKeys;
 import io.lodestone.revisions.RevisionSink;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.server.DataDirectorySink;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Front ends parse, call the entry class of a job, and print. They assemble no job themselves. */
-@Tag("once")
 final class FrontEndsTest {
   private static final String[] FRONT_ENDS = {
     "io.lodestone.cli..", "io.lodestone.console..", "io.lodestone.operator..", "io.lodestone.ctl.."

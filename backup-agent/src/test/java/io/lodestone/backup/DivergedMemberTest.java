@@ -41,7 +41,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three members of stock etcd, in whose database files one value is changed. */
 @Tag("slow")
-@Tag("once")
 final class DivergedMemberTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String RIGHT = "price-is-right";

@@ -35,7 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An agent on stock etcd that is too large to hash, by its policy. */
 @Tag("slow")
-@Tag("once")
 final class SnapshotProofTest {
   @TempDir Path folder;
 

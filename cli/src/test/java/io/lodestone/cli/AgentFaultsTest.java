@@ -28,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** What happens to a backup when its agent dies, is overtaken, or is not alone. */
 @Tag("slow")
 @Tag("ci")
-@Tag("once")
 final class AgentFaultsTest {
   private static final int KILLS = 30;
 

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Agents with the same settings, as processes, of which the one that writes is killed. */
 @Tag("slow")
-@Tag("once")
 final class AgentTakeoverTest {
   private static final int KILLS = Integer.getInteger("lodestone.test.kills", 3);
   private static final Duration LIMIT = Duration.ofSeconds(10);

@@ -32,7 +32,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * alerts/*.test.yaml} that it is there for.
  */
 @Tag("slow")
-@Tag("once")
 final class AlertRulesTest {
   private static final Path EXAMPLES = Path.of("..", "docs", "examples");
   private static final Pattern ALERT = Pattern.compile("- alert: (\\w+)");

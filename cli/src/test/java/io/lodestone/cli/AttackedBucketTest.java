@@ -29,7 +29,6 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** All objects of a locked bucket are overwritten and deleted, with the agent's own credentials. */
 @Tag("slow")
-@Tag("once")
 @EnabledIf("hasMinio")
 final class AttackedBucketTest {
   private static final String BUCKET = "locked";

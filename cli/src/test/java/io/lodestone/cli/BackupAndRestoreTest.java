@@ -36,7 +36,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("slow")
 @Tag("ci")
-@Tag("once")
 final class BackupAndRestoreTest {
   private static final int WRITES = 3_000;
   private static final int RANDOM_REVISIONS = Integer.getInteger("lodestone.restored", 5);

@@ -17,12 +17,10 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Salvage, the point before a mass deletion, and kept files, as a person types them. */
-@Tag("once")
 final class BadDayCommandsTest {
   private static final int KEYS = 120;
 

@@ -16,14 +16,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The commands on the day on which a backup turns out to be damaged, or a cluster comes back empty.
  */
-@Tag("once")
 final class BadDayTest {
 
   @TempDir Path folder;

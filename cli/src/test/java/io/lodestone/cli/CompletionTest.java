@@ -23,7 +23,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the shells themselves complete. */
 @Tag("slow")
-@Tag("once")
 final class CompletionTest {
   /** Shows what was typed once it is complete, a word in brackets each. */
   private static final String SHOW = "lodestone() { printf '<%s>' \"$@\"; echo; }\n";

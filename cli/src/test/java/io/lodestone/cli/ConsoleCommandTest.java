@@ -127,7 +127,6 @@ final class ConsoleCommandTest {
   }
 
   @Test
-  @Tag("once")
   void aClusterWithClientCertificatesTellsItsQuotaAndRequests() throws Exception {
     CertificateAuthority authority = CertificateAuthority.named("test", folder);
     Identity both = authority.issueEc("member");
@@ -165,7 +164,6 @@ final class ConsoleCommandTest {
   }
 
   @Test
-  @Tag("once")
   void theDemoHasClustersAReplicaAMigrationAndAnAccident() throws Exception {
     try (ChildProcess demo =
         ChildProcess.start(

@@ -26,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
  * codes and a real terminal.
  */
 @Tag("slow")
-@Tag("once")
 final class CtlCommandTest {
   @TempDir static Path folder;
   @AutoClose private static EtcdCluster etcd;

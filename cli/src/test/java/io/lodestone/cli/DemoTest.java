@@ -16,7 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("smoke")
 final class DemoTest {
   @Test
-  @Tag("once")
   void whatWasDeletedAndWhatWasDestroyedComesBack() throws Exception {
     JsonNode report = Cli.report("demo");
     assertThat(report.path("equal").asBoolean()).isTrue();
@@ -43,7 +42,6 @@ final class DemoTest {
 
   @Test
   @Tag("slow")
-  @Tag("once")
   void withoutAnyEtcdOnTheMachineTheStoreIsShownAlone(@TempDir Path folder) throws Exception {
     Path nothing = Files.createDirectory(folder.resolve("nothing"));
     Path log = folder.resolve("demo.log");

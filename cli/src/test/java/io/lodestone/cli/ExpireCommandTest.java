@@ -30,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Retention as people type it, on a repository of ten days with a base each day. */
 @Tag("slow")
-@Tag("once")
 final class ExpireCommandTest {
   private static final Instant START = Instant.parse("2026-03-02T06:00:00Z");
 

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Everyday failures are told in plain words, without class names or the texts of libraries. */
 @Tag("slow")
-@Tag("once")
 final class FailureMessagesTest {
   @TempDir static Path folder;
   private static EtcdCluster etcd;

@@ -37,7 +37,6 @@ import java.util.Locale;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,7 +44,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Chains in the form of Gardener's etcd-backup-restore, of snapshots and events of a real etcd, are
  * restored into a real etcd.
  */
-@Tag("once")
 final class GardenerRestoreTest {
   private static final EtcdRelease RELEASE = EtcdRelease.of("3.5");
   private static final ObjectMapper JSON = new ObjectMapper();

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Follows the main path of three guides against stock etcd, with this test's addresses and paths.
  */
 @Tag("slow")
-@Tag("once")
 final class GuidesRunTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
 

@@ -34,7 +34,6 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,7 +46,6 @@ import picocli.CommandLine.ParseResult;
  * The program accepts every command line and settings file that the manual shows. Nothing is run;
  * {@link GuidesRunTest} does that.
  */
-@Tag("once")
 final class GuidesTest {
   private static final Pattern SECRET_FILE = Pattern.compile("-file: /etc/lodestone/([\\w.-]+)");
   private static final Pattern AGENT_SETTINGS = Pattern.compile("(?m)^(clusters|console):");

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** A machine whose systemd runs etcd with TLS gets its backups by one command. */
 @Tag("slow")
 @Tag("ci")
-@Tag("once")
 @EnabledIf("io.lodestone.cli.SystemdMachine#isPossible")
 final class InitCommandTest {
   @TempDir Path folder;

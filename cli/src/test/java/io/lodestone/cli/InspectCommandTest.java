@@ -34,7 +34,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** A cluster and its backups, inspected from the command line. */
 @Tag("slow")
-@Tag("once")
 final class InspectCommandTest {
   private static final String THING =
       "{\"apiVersion\": \"example.org/v1\", \"kind\": \"Thing\", \"metadata\": {\"namespace\": \"shop\"}}";

@@ -46,7 +46,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The tree of keys, of stock etcd and of a store, against a sorted set. */
 @Tag("slow")
-@Tag("once")
 final class KeyTreeTest {
   private static final Comparator<ByteString> ORDER =
       ByteString.unsignedLexicographicalComparator();

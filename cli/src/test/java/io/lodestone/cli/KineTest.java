@@ -31,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Backs up, restores and moves a server with kine's restrictions, through its Unix socket. */
 @Tag("slow")
-@Tag("once")
 final class KineTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 

@@ -38,7 +38,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Objects of every type, read from a backup, against kubectl at each installed release. */
 @Tag("slow")
-@Tag("once")
 @EnabledIf("io.lodestone.testkit.Kubernetes#isInstalled")
 final class KubectlEqualityTest {
   private static final Pattern MANIFEST =

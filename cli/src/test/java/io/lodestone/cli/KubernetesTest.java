@@ -22,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** What the documentation says of restoring the etcd of a Kubernetes cluster. */
 @Tag("slow")
 @Tag("ci")
-@Tag("once")
 @EnabledIf("io.lodestone.testkit.Kubernetes#isInstalled")
 final class KubernetesTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -23,7 +23,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Of a cluster whose majority is lost for good, the member that is left can be saved. */
 @Tag("slow")
-@Tag("once")
 final class LastMemberTest {
   @TempDir Path folder;
 

@@ -14,11 +14,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every reference to a page of the manual leads somewhere. */
-@Tag("once")
 final class LinksTest {
   private static final Pattern PATH_OF_PAGE = Pattern.compile("\\bdocs/[\\w/-]+\\.md(#[\\w-]+)?");
   private static final Pattern SOURCE_FILE =

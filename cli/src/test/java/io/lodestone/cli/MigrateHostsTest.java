@@ -18,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A migration that copies and starts its members on a machine with a real systemd and sshd. */
 @Tag("slow")
-@Tag("once")
 @EnabledIf("io.lodestone.cli.SystemdMachine#isPossible")
 final class MigrateHostsTest {
   @TempDir Path folder;

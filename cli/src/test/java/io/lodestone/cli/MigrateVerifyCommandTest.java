@@ -19,7 +19,6 @@ import picocli.CommandLine;
 
 /** {@code migrate verify} between two stock clusters that were written alike. */
 @Tag("slow")
-@Tag("once")
 class MigrateVerifyCommandTest {
   private static final int KEYS = 60;
   private static final String OBJECTS = "v1 Pod in shop";

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An agent that is told where its cluster moves, beside a migration that ships the log. */
 @Tag("slow")
-@Tag("once")
 final class MovedBackupTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 

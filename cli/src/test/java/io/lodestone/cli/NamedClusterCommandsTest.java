@@ -34,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** After {@code init}, commands find cluster, repository and key by themselves. */
 @Tag("slow")
-@Tag("once")
 final class NamedClusterCommandsTest {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 

@@ -16,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
@@ -27,7 +26,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Reads the snapshots and member directories in {@code releases}, which etcd 3.6 and 3.7 wrote. The
  * expected HashKV is the release's own.
  */
-@Tag("once")
 @ParameterizedClass
 @ValueSource(strings = {"3.6.14", "3.7.1"})
 final class NewerReleasesTest {

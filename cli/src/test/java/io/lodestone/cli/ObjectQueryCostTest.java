@@ -41,7 +41,6 @@ import org.slf4j.LoggerFactory;
  * {@code -Dlodestone.objects.keys=1000000}, and so 100,000 changes.
  */
 @Tag("slow")
-@Tag("once")
 final class ObjectQueryCostTest {
   private static final Logger LOG = LoggerFactory.getLogger(ObjectQueryCostTest.class);
   private static final int KEYS = Integer.getInteger("lodestone.objects.keys", 20_000);

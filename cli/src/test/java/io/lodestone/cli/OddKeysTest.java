@@ -32,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Keys that nobody expects, and times: what a command prints is typed back into the next. */
 @Tag("slow")
-@Tag("once")
 final class OddKeysTest {
   private static final ByteString ESCAPES = ByteString.copyFromUtf8("/odd/\u001b[2J\u009b2J\n\\x");
   private static final ByteString NO_TEXT =

@@ -33,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 @Tag("ci")
-@Tag("once")
 final class OperatorsDaysTest {
   private static final long FIRST_SEED = Long.getLong("lodestone.days.seed", 1);
   private static final int EVENTS = Integer.getInteger("lodestone.days.events", 7);

@@ -21,7 +21,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tenants who may read their own prefix and nothing else back it up, on real clusters. */
 @Tag("slow")
-@Tag("once")
 final class PrefixBackupTest {
   private static final String ROOT = "root:secret";
 

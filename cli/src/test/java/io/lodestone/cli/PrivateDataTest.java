@@ -30,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
  * would: files count as read where each directory above lets others through.
  */
 @Tag("slow")
-@Tag("once")
 final class PrivateDataTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Set<PosixFilePermission> OPEN = PosixFilePermissions.fromString("rwxr-xr-x");

@@ -56,7 +56,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A running standby or replica becomes a store on its own ports. */
 @Tag("slow")
-@Tag("once")
 final class PromotionInPlaceTest {
   private static final Duration TIMEOUT = RunningStandby.TIMEOUT;
   private static final int KILLS = Integer.getInteger("lodestone.promotion.kills", 2);

@@ -30,7 +30,6 @@ import picocli.CommandLine;
 
 /** {@code proxy} as people type it, with stock etcdctl as its client. */
 @Tag("slow")
-@Tag("once")
 final class ProxyCommandTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -48,7 +48,6 @@ import org.junit.jupiter.api.io.TempDir;
  * proxy.
  */
 @Tag("slow")
-@Tag("once")
 final class RangeStreamTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int KEYS = 1500;

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code reclaim} on clusters that have really run into their quota. */
 @Tag("slow")
-@Tag("once")
 final class ReclaimCommandTest {
   private static final long QUOTA_BYTES = 4 << 20;
   private static final String QUOTA = "--quota-backend-bytes=" + QUOTA_BYTES;

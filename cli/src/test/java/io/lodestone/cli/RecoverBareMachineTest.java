@@ -22,7 +22,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * k0s, a script runs stock etcd on the files that their sources give it.
  */
 @Tag("slow")
-@Tag("once")
 @EnabledIf("io.lodestone.cli.SystemdMachine#isPossible")
 @EnabledIfSystemProperty(named = "lodestone.recover.kills", matches = ".*")
 final class RecoverBareMachineTest {

@@ -41,7 +41,6 @@ import org.slf4j.LoggerFactory;
  * -Dlodestone.recover.kills=20} kills more recoveries, and adds the slower ways to recover.
  */
 @Tag("slow")
-@Tag("once")
 @EnabledIf("io.lodestone.cli.SystemdMachine#isPossible")
 final class RecoverCommandTest {
   private static final Logger LOG = LoggerFactory.getLogger(RecoverCommandTest.class);

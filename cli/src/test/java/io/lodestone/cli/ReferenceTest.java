@@ -7,7 +7,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,7 +14,6 @@ import org.junit.jupiter.api.io.TempDir;
  * The reference of commands and settings is what the code has. After a change of the code, {@code
  * -Dlodestone.update=true} writes it again.
  */
-@Tag("once")
 final class ReferenceTest {
   /** Everything after this line of a page is generated. */
   private static final String MARKER = "<!-- generated -->\n";

@@ -24,7 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code replica} as a process, and the commands that look at it. */
 @Tag("slow")
-@Tag("once")
 final class ReplicaCommandTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int KILLS = 4;

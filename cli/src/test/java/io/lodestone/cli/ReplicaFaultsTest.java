@@ -56,7 +56,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * that its process resolves otherwise.
  */
 @Tag("slow")
-@Tag("once")
 final class ReplicaFaultsTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final int FAULTS = Integer.getInteger("lodestone.replica.faults", 6);

@@ -36,7 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
  * A replica whose source is gone becomes a store, or members of stock etcd; one begins on a backup.
  */
 @Tag("slow")
-@Tag("once")
 final class ReplicaPromoteTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final EtcdRelease ETCD = EtcdRelease.of("3.5");

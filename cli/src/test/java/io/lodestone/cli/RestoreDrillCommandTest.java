@@ -25,7 +25,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Plans and drills on a repository of a real cluster, with leases, users and a compaction. */
 @Tag("slow")
 @Tag("ci")
-@Tag("once")
 final class RestoreDrillCommandTest {
   @TempDir Path folder;
 

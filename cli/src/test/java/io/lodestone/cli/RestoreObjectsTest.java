@@ -27,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Mistakes in a real control plane with its controllers, found in the backup and undone. */
 @Tag("slow")
-@Tag("once")
 @EnabledIf("io.lodestone.testkit.Kubernetes#isInstalled")
 final class RestoreObjectsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);

@@ -38,7 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** A restore that is killed goes on with what it had fetched, by real processes and a server. */
 @Tag("slow")
 @Tag("ci")
-@Tag("once")
 final class RestoreResumeTest {
   private static final Instant NOON = Instant.parse("2026-11-01T12:00:00Z");
   private static final int VALUE_BYTES = 1 << 20;

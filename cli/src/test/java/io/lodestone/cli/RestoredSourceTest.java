@@ -14,7 +14,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A cluster comes back under its id with another history, and passes its old revision unseen. */
 @Tag("slow")
 @Tag("ci")
-@Tag("once")
 final class RestoredSourceTest {
   @TempDir Path folder;
 

@@ -27,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster was restored, ran with its agent, and is replaced again from its first lineage. */
 @Tag("slow")
-@Tag("once")
 final class SecondRestoreTest {
   @TempDir Path folder;
   private BackedUpEtcd source;

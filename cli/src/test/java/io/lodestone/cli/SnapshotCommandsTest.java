@@ -46,7 +46,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands on two gzipped snapshots of a real etcd, of which the second has lost a key. */
 @Tag("slow")
-@Tag("once")
 final class SnapshotCommandsTest {
   @TempDir static Path shared;
   private static EtcdCluster etcd;

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
  * A real API server goes on with a promoted standby, and another one shows a moment of the past.
  */
 @Tag("slow")
-@Tag("once")
 @EnabledIf("io.lodestone.testkit.Kubernetes#isInstalled")
 final class StandbyKubernetesTest {
   @TempDir Path folder;

@@ -54,7 +54,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A standby follows the backup of stock etcd, and nothing else. */
 @Tag("slow")
-@Tag("once")
 final class StandbyTest {
   private static final Duration TIMEOUT = RunningStandby.TIMEOUT;
 

@@ -29,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code status} shows of gaps and earlier lineages, and how those expire. */
 @Tag("slow")
-@Tag("once")
 final class StatusHistoryTest {
   @TempDir Path folder;
   private EtcdCluster.Plan plan;

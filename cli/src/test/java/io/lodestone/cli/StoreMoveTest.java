@@ -44,7 +44,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * -Dlodestone.migrate.writes=2000} how much is written meanwhile.
  */
 @Tag("slow")
-@Tag("once")
 final class StoreMoveTest {
   private static final String RUNS = System.getProperty("lodestone.migrate.stores", "store 3.5");
   private static final int WRITES = Integer.getInteger("lodestone.migrate.writes", 200);

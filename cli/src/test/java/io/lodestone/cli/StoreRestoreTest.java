@@ -49,7 +49,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Into our own store and out of it: backups, snapshot files and disks of stock etcd, and back. */
 @Tag("slow")
-@Tag("once")
 final class StoreRestoreTest {
   private static final long HELD_LEASE = 0x10de5704eL;
   private static final EtcdRelease ETCD = EtcdRelease.of("3.5");

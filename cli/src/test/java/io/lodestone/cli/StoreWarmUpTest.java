@@ -22,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The warm-up of a store in a process of its own. All other tests turn it off. */
 @Tag("slow")
-@Tag("once")
 final class StoreWarmUpTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

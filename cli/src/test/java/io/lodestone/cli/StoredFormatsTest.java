@@ -36,7 +36,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("slow")
 @Tag("ci")
-@Tag("once")
 @Timeout(180)
 final class StoredFormatsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);

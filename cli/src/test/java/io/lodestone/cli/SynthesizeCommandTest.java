@@ -18,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A base that no etcd was asked for, restored into one. */
 @Tag("slow")
-@Tag("once")
 final class SynthesizeCommandTest {
   @TempDir Path folder;
 

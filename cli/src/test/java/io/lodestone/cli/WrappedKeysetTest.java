@@ -42,7 +42,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Keysets that Vault, or moto's emulation of AWS KMS, has wrapped. */
 @Tag("slow")
-@Tag("once")
 final class WrappedKeysetTest {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
 

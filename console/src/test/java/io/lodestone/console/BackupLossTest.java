@@ -24,12 +24,10 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the console says of a backup when the agent, or the whole cluster, is lost. */
-@Tag("once")
 final class BackupLossTest {
   @Test
   void theRecoveryPointGrowsOnlyWithWritesThatNoAgentStores(@TempDir Path folder) throws Exception {

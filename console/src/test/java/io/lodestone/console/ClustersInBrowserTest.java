@@ -36,7 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The fleet, and the care of clusters of stock etcd and of stores. */
 @Tag("slow")
-@Tag("once")
 @EnabledIf(Chromium.IS_INSTALLED)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ClustersInBrowserTest {

@@ -15,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The console of two servers with one cluster id and one repository. */
 @Tag("slow")
-@Tag("once")
 final class ForeignBackupTest {
   @TempDir Path folder;
 

@@ -32,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The keys of a stock etcd, now and in its backup. */
 @Tag("slow")
-@Tag("once")
 @EnabledIf(Chromium.IS_INSTALLED)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class KeysInBrowserTest {

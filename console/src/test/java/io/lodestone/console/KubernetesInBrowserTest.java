@@ -15,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The objects of a real API server. */
 @Tag("slow")
-@Tag("once")
 @EnabledIf("isPossible")
 final class KubernetesInBrowserTest {
   private static final String SECRET_BASE64 =

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The three ways to log in. */
 @Tag("slow")
-@Tag("once")
 @EnabledIf(Chromium.IS_INSTALLED)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class LoginInBrowserTest {

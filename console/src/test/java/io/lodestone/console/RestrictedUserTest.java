@@ -21,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A user who may use one prefix only, whose backup is encrypted and in S3. */
 @Tag("slow")
-@Tag("once")
 final class RestrictedUserTest {
   @Test
   void theConsoleShowsAndBringsBackThatPrefix(@TempDir Path folder) throws Exception {

@@ -37,7 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The commands that need several members, a second cluster, TLS or files, against stock etcd. */
 @Tag("slow")
-@Tag("once")
 final class ClusterCommandsTest {
   private static final EtcdRelease ETCD = EtcdRelease.of("3.5");
 

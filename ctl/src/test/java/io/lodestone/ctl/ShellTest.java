@@ -16,12 +16,10 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The shell, typed into through a terminal. */
-@Tag("once")
 final class ShellTest {
   @TempDir static Path data;
   @AutoClose private static EtcdCluster etcd;

@@ -37,7 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(120)
 @Tag("slow")
-@Tag("once")
 final class DivergedMembersTest {
   private static final EtcdRelease RELEASE = EtcdRelease.of("3.5");
   private static final String ODD = "m2";

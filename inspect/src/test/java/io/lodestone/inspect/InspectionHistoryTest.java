@@ -21,12 +21,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs of inspections in a repository on disk. */
-@Tag("once")
 final class InspectionHistoryTest {
   private static final Lineage LINEAGE = new Lineage(7, 1);
 

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Inspections of three members of stock etcd, whole and harmed. */
 @Timeout(120)
 @Tag("slow")
-@Tag("once")
 final class InspectionsTest {
   private static final EtcdRelease RELEASE = EtcdRelease.of("3.5");
   private static final long QUOTA = 2L << 30;

@@ -28,14 +28,12 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Scans and watches of one member of stock etcd. Tests write only outside of {@code /tree/}. */
 @Timeout(60)
-@Tag("once")
 final class LiveKeyspaceTest {
   private static final Duration AMPLE = Duration.ofMinutes(1);
   private static final KeyRange TREE = KeyRange.prefix(text("/tree/"));

@@ -25,7 +25,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A learner of members whose hosts are called as docker compose calls them. */
 @Tag("slow")
-@Tag("once")
 final class ContainerNamesTest {
   private static final String HOST = "project_etcd_1.test";
 

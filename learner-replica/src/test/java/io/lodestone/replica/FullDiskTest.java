@@ -28,7 +28,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A replica whose disk is, or becomes, too small: it ends, says so, and goes on with more room. */
 @Tag("slow")
-@Tag("once")
 final class FullDiskTest {
   private static final int VALUE_BYTES = 64 << 10;
 

@@ -75,7 +75,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** A replica that is a learner of real clusters, beside their members. */
 @Tag("slow")
-@Tag("once")
 final class LearnerTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
 

@@ -27,7 +27,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,7 +35,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** A replica looks by itself whether it is what its source is. */
 @Timeout(120)
-@Tag("once")
 final class PeriodicVerificationTest {
   private static final Duration INTERVAL = Duration.ofMillis(100);
   private static final Path DOCS = Path.of("..", "docs");

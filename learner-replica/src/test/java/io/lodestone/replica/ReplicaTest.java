@@ -51,7 +51,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** A replica of real clusters, beside its source. */
 @Tag("slow")
-@Tag("once")
 final class ReplicaTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -22,7 +22,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The fence that takes the permission to write away from every role. */
 @Tag("slow")
-@Tag("once")
 final class AuthFenceTest {
   @TempDir Path folder;
 

@@ -19,14 +19,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a stopped cluster has left, into one that runs. */
-@Tag("once")
 final class ColdMigrationTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Copies between clusters that let nobody do more than a copy needs, or have no room. */
 @Tag("slow")
-@Tag("once")
 final class CopyAccessTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final String PASSWORD = "p";

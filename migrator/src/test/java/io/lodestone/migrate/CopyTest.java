@@ -45,7 +45,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Lasting copies from one stock cluster into another that has other data. */
 @Tag("slow")
-@Tag("once")
 final class CopyTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
 

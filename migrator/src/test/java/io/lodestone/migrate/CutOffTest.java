@@ -31,7 +31,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * -Dlodestone.migrate.seed=...} another one.
  */
 @Tag("slow")
-@Tag("once")
 final class CutOffTest {
   private static final int FAULTS = Integer.getInteger("lodestone.migrate.faults", 4);
   private static final long SEED = Long.getLong("lodestone.migrate.seed", 1);

@@ -22,7 +22,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Moves into clusters that run already, and over gaps, by forged revisions. */
 @Tag("slow")
-@Tag("once")
 final class ForgedMigrationTest {
   @TempDir Path folder;
 

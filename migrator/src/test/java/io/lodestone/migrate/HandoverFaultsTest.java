@@ -31,7 +31,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Handovers to members of stock etcd, whose links lose chosen messages. */
 @Tag("slow")
-@Tag("once")
 final class HandoverFaultsTest {
   private static final String END_OF_HEADERS = "\r\n\r\n";
 

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** The process that migrates dies, in every phase, and another one goes on. */
 @Tag("slow")
 @Tag("ci")
-@Tag("once")
 final class KilledMigrationTest {
   private static final int TIMEOUT_SECONDS = 90;
 

@@ -34,7 +34,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Moves whose destination is written once the source stands still. */
 @Tag("slow")
-@Tag("once")
 final class LateSeedTest {
   @TempDir Path folder;
 

@@ -33,7 +33,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Moves to members of stock etcd that follow the migration as their Raft leader. */
 @Tag("slow")
 @Tag("ci")
-@Tag("once")
 final class LogShippingTest {
   @TempDir Path folder;
 

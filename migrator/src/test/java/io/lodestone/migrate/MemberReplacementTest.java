@@ -27,7 +27,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Replaces the members of a cluster of stock etcd while a client writes. */
 @Tag("slow")
 @Tag("ci")
-@Tag("once")
 final class MemberReplacementTest {
   @TempDir Path folder;
 

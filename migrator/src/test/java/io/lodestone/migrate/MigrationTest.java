@@ -35,7 +35,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Whole moves between stock clusters, under load. */
 @Tag("slow")
 @Tag("ci")
-@Tag("once")
 final class MigrationTest {
   private static final boolean ALL = Boolean.getBoolean("lodestone.migrate.allPairs");
   private static final int KILLS = ALL ? 3 : 1;

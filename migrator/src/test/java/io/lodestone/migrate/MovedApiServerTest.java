@@ -25,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Moves the etcd of a real API server that is written to, which must not notice. */
 @Tag("slow")
-@Tag("once")
 @EnabledIf("io.lodestone.testkit.Kubernetes#isInstalled")
 final class MovedApiServerTest {
   @TempDir Path folder;

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What is found before, or at the latest at the fence. */
 @Tag("slow")
-@Tag("once")
 final class PreflightTest {
   private static final int MOST_WRITES = 200;
 

@@ -37,7 +37,6 @@ import org.slf4j.LoggerFactory;
  * the long form.
  */
 @Tag("slow")
-@Tag("once")
 final class RandomKillsTest {
   private static final Logger LOG = LoggerFactory.getLogger(RandomKillsTest.class);
   private static final int KILLS = Integer.getInteger("lodestone.migrate.kills", 2);

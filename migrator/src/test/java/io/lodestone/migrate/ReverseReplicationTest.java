@@ -35,7 +35,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Moves that are taken back after clients have written to the destination. */
 @Tag("slow")
 @Tag("ci")
-@Tag("once")
 final class ReverseReplicationTest {
   private static final int LEASES = 100;
   private static final String TTL_REQUESTS =

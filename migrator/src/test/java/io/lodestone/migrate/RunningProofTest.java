@@ -35,7 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The proof outside of the fence, with one value changed on either side. */
 @Tag("slow")
-@Tag("once")
 final class RunningProofTest {
   private static final String VALUE = "the value that was acknowledged";
 

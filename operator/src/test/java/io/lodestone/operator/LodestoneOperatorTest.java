@@ -24,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
  * namespaces was deleted, and backs up the API server's own etcd in the other.
  */
 @Tag("slow")
-@Tag("once")
 @EnabledIf("io.lodestone.operator.ControlPlane#isPossible")
 final class LodestoneOperatorTest {
   private static final String VALUES =

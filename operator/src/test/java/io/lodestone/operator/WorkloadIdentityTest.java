@@ -25,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Needs the API server, Helm and moto, and {@code -Dlodestone.identity=true}.
  */
 @Tag("slow")
-@Tag("once")
 @EnabledIfSystemProperty(named = "lodestone.identity", matches = "true")
 final class WorkloadIdentityTest {
   private static final String ROLE = "arn:aws:iam::123456789012:role/backup";

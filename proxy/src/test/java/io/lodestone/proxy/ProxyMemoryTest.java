@@ -40,7 +40,6 @@ import org.junit.jupiter.api.Test;
  * more.
  */
 @Tag("slow")
-@Tag("once")
 final class ProxyMemoryTest extends SharedEtcdTestBase {
   private static final int CROWD = 200;
   private static final String MEGABYTE = "x".repeat(1_000_000);

@@ -32,7 +32,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,7 +40,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is seen inside a backup is what the history was, at every revision, whatever its shape. */
 @ExtendWith(SharedS3Server.class)
-@Tag("once")
 final class BackupContentsTest {
   private static final List<StreamItem> ITEMS = Histories.some(77);
   private static final LineageObjectNames NAMES =

@@ -31,14 +31,12 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A copy in a second repository is a log at every moment, and in the end the same one. */
 @ExtendWith(SharedS3Server.class)
-@Tag("once")
 final class CopyTest {
   private static final List<StreamItem> ITEMS = Histories.some(31);
   private static final LineageObjectNames NAMES =

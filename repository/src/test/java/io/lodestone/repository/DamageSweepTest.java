@@ -50,7 +50,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * that can be restored with those for which the intact objects suffice.
  */
 @Tag("slow")
-@Tag("once")
 final class DamageSweepTest {
 
   private static final Lineage LINEAGE = Histories.LINEAGE;

@@ -36,7 +36,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What was promised can be restored, after every expiry and wherever one stops. */
-@Tag("once")
 final class ExpiryTest {
   private static final RetentionPolicy POLICY =
       RetentionPolicy.parse("keep: any point for 48 h, hourly for 7 d, daily for 30 d");

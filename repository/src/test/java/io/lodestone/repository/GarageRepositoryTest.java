@@ -23,7 +23,6 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
-@Tag("once")
 @EnabledIf("io.lodestone.sandbox.GarageServer#isInstalled")
 final class GarageRepositoryTest {
   private static GarageServer server;

@@ -35,7 +35,6 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 @Tag("ci")
-@Tag("once")
 final class PausedWriterTest {
   private static final int LIVES = Integer.getInteger("lodestone.pauses.lives", 10);
   private static final long FIRST_SEED = Long.getLong("lodestone.pauses.seed", 1);

@@ -33,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A job is asked to transfer more parts at a time than its heap can hold. */
 @Tag("slow")
-@Tag("once")
 final class SmallHeapTest {
   private static final int MEBIBYTES = 100;
   private static final long CLUSTER = 7;

@@ -23,12 +23,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the source said of itself is found again in what is stored, or its absence is loud. */
-@Tag("once")
 final class SourceHashTest {
   private static final Instant NOON = Instant.parse("2026-01-01T12:00:00Z");
 

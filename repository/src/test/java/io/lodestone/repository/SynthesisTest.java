@@ -38,14 +38,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A base that nobody took is what the source would have given. */
 @ExtendWith(SharedS3Server.class)
-@Tag("once")
 final class SynthesisTest {
   private static final WriterIdentity MAKER = new WriterIdentity("synthesis", "host-1", 2);
   private static final LineageObjectNames NAMES =

@@ -51,7 +51,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
-@Tag("once")
 class AgentDaemonTest {
   private static final String EVERY_SECOND = "'* * * * * ?'";
 

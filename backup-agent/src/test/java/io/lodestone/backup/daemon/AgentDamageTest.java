@@ -38,7 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** What a running agent says and does when its backup is harmed, or its cluster is. */
 @Tag("slow")
 @Tag("ci")
-@Tag("once")
 final class AgentDamageTest {
 
   private static final Duration MINUTE = Duration.ofMinutes(1);

@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
-@Tag("once")
 final class AgentNotificationsTest {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 

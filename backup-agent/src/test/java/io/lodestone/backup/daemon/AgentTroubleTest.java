@@ -40,7 +40,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** What an agent does where something outside is not as it should be. */
 @Tag("slow")
-@Tag("once")
 class AgentTroubleTest {
   @TempDir Path folder;
 

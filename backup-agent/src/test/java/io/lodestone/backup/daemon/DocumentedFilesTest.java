@@ -15,12 +15,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What docs/examples/agent offers to be copied is what the agent understands and tells. */
-@Tag("once")
 class DocumentedFilesTest {
   private static final Path DOCS = Path.of("..", "docs");
   private static final MetricNames METRICS = new MetricNames("lodestone_agent_");

@@ -41,7 +41,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Two unrelated servers with one cluster id, which are backed up into one repository. */
 @Tag("slow")
-@Tag("once")
 final class EqualClusterIdsTest {
   private static final Clock CLOCK = Clock.systemUTC();
 

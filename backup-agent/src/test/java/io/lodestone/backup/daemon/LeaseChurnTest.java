@@ -44,7 +44,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Leases that come and go while they are backed up: in the end the backup has those that stayed.
  */
 @Tag("slow")
-@Tag("once")
 final class LeaseChurnTest {
   private static final int LEASES = Integer.getInteger("lodestone.leases", 500);
   private static final int CLIENTS = 4;

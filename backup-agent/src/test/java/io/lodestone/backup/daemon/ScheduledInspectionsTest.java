@@ -25,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Agents that inspect stock etcd every second. */
 @Tag("slow")
-@Tag("once")
 @Timeout(120)
 final class ScheduledInspectionsTest {
   private static final String EVERY_SECOND = "'* * * * * ?'";

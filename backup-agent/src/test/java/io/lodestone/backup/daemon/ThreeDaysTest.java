@@ -90,7 +90,6 @@ import org.slf4j.LoggerFactory;
  * and nothing that is not promised is left.
  */
 @Tag("slow")
-@Tag("once")
 final class ThreeDaysTest {
   private static final Logger LOG = LoggerFactory.getLogger(ThreeDaysTest.class);
   private static final int HOURS = Integer.getInteger("lodestone.life", 4);

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
-@Tag("once")
 final class ThresholdReclaimTest {
   private static final int QUOTA = 8 << 20;
 

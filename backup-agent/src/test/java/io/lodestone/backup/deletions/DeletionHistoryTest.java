@@ -36,7 +36,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Looks for mass deletions in backups of stock etcd that no alarm has watched. */
 @Tag("slow")
-@Tag("once")
 final class DeletionHistoryTest {
   @TempDir Path folder;
   private EtcdCluster etcd;

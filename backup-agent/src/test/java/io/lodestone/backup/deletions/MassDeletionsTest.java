@@ -39,7 +39,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Changes stock etcd, and shows each change to the tracker at a time of the test's own. */
 @Tag("slow")
-@Tag("once")
 final class MassDeletionsTest {
   private static final int NAMESPACES = 6;
   private static final int APPS = 5;

@@ -26,11 +26,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("once")
 final class FileKeeperTest {
   private static final Keyset KEYSET = Keyset.generate();
   private static final String CA = "/etc/kubernetes/pki/ca.key";

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A diverged member in a cluster with mutual TLS and authentication. */
 @Tag("slow")
-@Tag("once")
 final class DivergedProductionMemberTest {
   @TempDir Path folder;
 

@@ -40,7 +40,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster of etcd 3.5.16 that grew by learners, so its database has stale member rows. */
 @Tag("slow")
-@Tag("once")
 final class JoinedMembersTest {
   @TempDir Path folder;
   private ProductionCluster cluster;

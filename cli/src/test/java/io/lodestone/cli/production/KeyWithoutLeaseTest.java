@@ -30,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What each command makes of a snapshot in which a lock has no lease. */
 @Tag("slow")
-@Tag("once")
 @Tag("ci")
 final class KeyWithoutLeaseTest {
   @TempDir Path folder;

@@ -35,7 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
  * others.
  */
 @Tag("slow")
-@Tag("once")
 final class LeaseChurnRestoreTest {
   private static final int POINTS = Integer.getInteger("lodestone.leases.points", 8);
   private static final int POINTS_AT_ONCE = 4;

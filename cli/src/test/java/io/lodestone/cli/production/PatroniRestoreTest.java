@@ -21,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the guide's recipe for restoring the etcd under Patroni to a point before a failover. */
 @Tag("slow")
-@Tag("once")
 @EnabledIf("io.lodestone.testkit.production.PatroniNode#isInstalled")
 final class PatroniRestoreTest {
   @TempDir Path folder;

@@ -18,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Migrates a production-like cluster to one with another CA, under its running applications. */
 @Tag("slow")
-@Tag("once")
 @Tag("ci")
 final class ProductionMigrationTest {
   private static final Duration PATIENCE = Duration.ofSeconds(90);

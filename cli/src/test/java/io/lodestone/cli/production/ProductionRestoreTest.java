@@ -33,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
  * running applications.
  */
 @Tag("slow")
-@Tag("once")
 @Tag("ci")
 final class ProductionRestoreTest {
   @TempDir Path folder;

@@ -26,7 +26,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The log of a store in a process of its own: what it says, how, and where. */
 @Tag("slow")
-@Tag("once")
 final class StoreLoggingTest {
   private static final String PUBLISHED = "published local member to cluster through raft";
   private static final String READY = "ready to serve client requests";

@@ -33,7 +33,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The same random requests to stock etcd and to us: the same answers, then the same permissions.
  */
 @Tag("slow")
-@Tag("once")
 class SideBySideTest {
   private static final int ROUNDS = 1500;
 

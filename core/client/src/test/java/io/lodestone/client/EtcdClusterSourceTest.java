@@ -41,7 +41,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("slow")
-@Tag("once")
 class EtcdClusterSourceTest {
   private static final long FRESH = 1;
 

@@ -18,7 +18,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("slow")
-@Tag("once")
 class LoginTest {
   @TempDir Path folder;
   private TestCluster cluster;

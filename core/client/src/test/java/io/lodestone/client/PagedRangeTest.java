@@ -25,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Pages of a real member. */
 @Tag("slow")
-@Tag("once")
 final class PagedRangeTest {
   private static final int KEYS_PER_TXN = 128;
 

@@ -16,14 +16,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Generated documents, printed here and by the real kubectl, which needs no server for it. */
-@Tag("once")
 @EnabledIf("io.lodestone.testkit.Kubernetes#isInstalled")
 final class KubectlFormatsTest {
   private static final List<String> PIECES =

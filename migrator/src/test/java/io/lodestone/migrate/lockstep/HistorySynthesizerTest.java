@@ -36,7 +36,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Forges histories on stock etcd, through its public API alone, held against what they hash to. */
 @Tag("slow")
-@Tag("once")
 final class HistorySynthesizerTest {
   /** Each hash reads a whole database. */
   private static final long HASHED_REVISIONS = 60;

@@ -47,7 +47,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Replays into stock etcd, held against what the history itself hashes to. */
 @Tag("slow")
-@Tag("once")
 final class RevisionReplaySinkTest {
   private static final LeaseId LEASE = new LeaseId(0x77);
 

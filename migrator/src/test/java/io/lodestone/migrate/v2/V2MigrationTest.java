@@ -28,12 +28,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** From the v2 API of a real etcd 3.4 into a real 3.5. */
-@Tag("once")
 final class V2MigrationTest {
   @TempDir Path folder;
 

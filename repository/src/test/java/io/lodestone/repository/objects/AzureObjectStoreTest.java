@@ -25,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs against Azurite, Microsoft's emulator. */
 @Tag("slow")
-@Tag("once")
 @EnabledIf("io.lodestone.sandbox.AzuriteServer#isInstalled")
 final class AzureObjectStoreTest extends ObjectStoreContract {
   private static final ByteString SOME = ByteString.copyFromUtf8("some");

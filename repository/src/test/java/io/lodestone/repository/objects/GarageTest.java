@@ -16,7 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** With ballots, Garage keeps what every store promises. */
 @Tag("slow")
-@Tag("once")
 @EnabledIf("io.lodestone.sandbox.GarageServer#isInstalled")
 final class GarageTest extends ObjectStoreContract {
   private static GarageServer server;

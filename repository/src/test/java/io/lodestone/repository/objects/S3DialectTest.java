@@ -7,7 +7,6 @@ import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,7 +17,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @ParameterizedClass(name = "{1} by {0}")
 @CsvSource({"s3, OSS", "minio, COS", "s3, GCS"})
-@Tag("once")
 final class S3DialectTest extends ObjectStoreContract {
   private final String client;
   private final S3Dialect dialect;

@@ -85,7 +85,6 @@ final class SecuredStoreTest {
 
   @Test
   @Tag("slow")
-  @Tag("once")
   void minioTrustsSslCertDirEvenIfSslCertFileIsMissing() throws Exception {
     List<String> command =
         JavaProgram.command(

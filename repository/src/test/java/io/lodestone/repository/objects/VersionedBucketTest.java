@@ -38,7 +38,6 @@ import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 
 /** Versions, object lock and server-side encryption, each in a new bucket of MinIO. */
 @Tag("slow")
-@Tag("once")
 @ParameterizedClass(name = "{0}", autoCloseArguments = false, allowZeroInvocations = true)
 @ArgumentsSource(VersionedBucketTest.Minio.class)
 final class VersionedBucketTest {

@@ -16,14 +16,12 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compares the levels with those of a plain map, on keys with the bytes that are escaped. */
-@Tag("once")
 final class VersionedKeysTest {
   private static final byte[] ALPHABET = {0, 1, '/', '/', 'a', 'b', (byte) 0xff};
 

@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Tells repositories from snapshots in a bucket. The bucket is imitated, to count requests, and
  * since S3Proxy answers 500 for a name below an object, which is retried for many seconds.
  */
-@Tag("once")
 final class RepositoryOrSnapshotTest {
   private static final ObjectStoreCredentials KEYS = new ObjectStoreCredentials("user", "secret");
 

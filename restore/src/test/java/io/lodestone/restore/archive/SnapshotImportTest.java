@@ -37,12 +37,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Imports snapshots of a real etcd, and written ones of clusters that are hard to tell apart. */
-@Tag("once")
 final class SnapshotImportTest {
   private static final Instant MONDAY = Instant.parse("2026-03-02T06:00:00Z");
 

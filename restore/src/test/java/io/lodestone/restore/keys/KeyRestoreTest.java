@@ -25,12 +25,10 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Keys out of a snapshot, back into the living etcd that it was taken of. */
-@Tag("once")
 final class KeyRestoreTest {
 
   private static final KeyRestoreRules EXACTLY = new KeyRestoreRules(true, true, false);

@@ -11,12 +11,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The layouts of k3s, RKE2 and k0s are imitated from their sources. */
-@Tag("once")
 final class InstallationFinderTest {
   private static final String MANIFEST =
       """

@@ -45,7 +45,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 @Tag("ci")
-@Tag("once")
 final class RecoveryTest {
   private static final Keyset KEYSET = Keyset.generate();
   private static final String SETTINGS = "/etc/etcd/etcd.env";

@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,7 +19,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Random changes in batches of random size to the engine and to {@link ModelStore}: the rows, the
  * past, and the hashes must be the same, across compactions and restarts.
  */
-@Tag("once")
 final class ModelTest {
   private static final int BATCHES = 400;
 

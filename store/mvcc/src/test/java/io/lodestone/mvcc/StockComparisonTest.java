@@ -37,7 +37,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * be equal.
  */
 @Tag("slow")
-@Tag("once")
 final class StockComparisonTest {
   private static final int REQUESTS = 4000;
 

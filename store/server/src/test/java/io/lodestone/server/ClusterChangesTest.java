@@ -32,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Members come and go while a cluster serves; etcdctl is told what stock etcd tells. */
 @Tag("slow")
-@Tag("once")
 @Timeout(240)
 final class ClusterChangesTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

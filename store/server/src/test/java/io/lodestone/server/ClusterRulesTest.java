@@ -37,7 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What members refuse, and how they leave; etcdctl is told what stock etcd tells. */
 @Tag("slow")
-@Tag("once")
 @Timeout(240)
 final class ClusterRulesTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -39,7 +39,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Three stores that are one cluster, in this process. */
 @Timeout(240)
 @Tag("slow")
-@Tag("once")
 final class ClusterTest {
   /** So long that some 50 of them fill a piece of the log, as it is cut where that many go. */
   private static final String KILOBYTE = "v".repeat(1 << 10);

@@ -35,7 +35,6 @@ import org.slf4j.LoggerFactory;
 
 /** A member whose stored data were changed behind its back. */
 @Tag("slow")
-@Tag("once")
 @Timeout(300)
 final class CorruptionTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);

@@ -23,14 +23,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A store whose files somebody takes away would acknowledge what nobody finds again. */
-@Tag("once")
 class LostDirectoryTest {
   /** etcd's time. */
   private static final Duration TIMEOUT = Duration.ofSeconds(30);

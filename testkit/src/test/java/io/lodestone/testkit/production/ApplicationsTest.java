@@ -18,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Breaks each guarantee with stock etcd's own tools, to show that the oracle notices. */
 @Tag("slow")
-@Tag("once")
 final class ApplicationsTest {
   private static final Duration PATIENCE = Duration.ofSeconds(15);
 

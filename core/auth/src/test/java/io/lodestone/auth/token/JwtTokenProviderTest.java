@@ -24,13 +24,11 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@Tag("once")
 class JwtTokenProviderTest {
   private static final Instant NOW = Instant.parse("2026-11-21T12:00:00Z");
 

@@ -18,11 +18,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("once")
 class LargeLeafTest {
   /** A page has four entries at most if they are large; so many have more than 64 MiB. */
   private static final int VALUE_BYTES = 17_000_000;

@@ -32,7 +32,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * neither renamed nor deleted.
  */
 @Tag("slow")
-@Tag("once")
 final class ExistingMemberDirectoryTest {
   private static final int KEYS = 5;
 

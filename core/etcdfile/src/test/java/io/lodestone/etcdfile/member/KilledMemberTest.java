@@ -58,7 +58,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Directories that a killed etcd left behind: we must read what it serves when it boots again. */
 @Tag("slow")
-@Tag("once")
 class KilledMemberTest {
   /** The database lags far behind the log, so that there is a long tail to replay. */
   private static final String[] LAZY_BACKEND = {

@@ -59,7 +59,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Directories written by us, served by stock etcd. */
 @Tag("slow")
 @Tag("ci")
-@Tag("once")
 class RestoredClusterTest {
   /** So that no lease of the source expires while the test looks at the target. */
   private static final StoreImportOptions HELD = new StoreImportOptions(LeasePolicy.HOLD, 0);

@@ -35,7 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Single requests of a log delete more keys than the reader's heap can hold. */
 @Tag("slow")
-@Tag("once")
 final class SmallHeapTest {
   private static final long LEASE = 7;
   private static final int KEYS = 80_000;

@@ -54,7 +54,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Files of a real member, which was compacted halfway and killed. {@code -Dlodestone.salvage.seed}
  * and {@code -Dlodestone.salvage.damages} change the sweep.
  */
-@Tag("once")
 final class SalvageTest {
   private static final long SEED = Long.getLong("lodestone.salvage.seed", 1);
   private static final int DAMAGES = Integer.getInteger("lodestone.salvage.damages", 210);

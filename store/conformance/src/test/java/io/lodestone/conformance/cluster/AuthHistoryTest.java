@@ -50,7 +50,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * -Dlodestone.cluster.release=3.5} the same for stock etcd.
  */
 @Tag("slow")
-@Tag("once")
 @Timeout(value = 1, unit = TimeUnit.DAYS)
 final class AuthHistoryTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);

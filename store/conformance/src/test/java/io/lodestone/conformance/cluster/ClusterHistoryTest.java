@@ -51,7 +51,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Timeout(value = 1, unit = TimeUnit.DAYS)
 @Tag("slow")
-@Tag("once")
 final class ClusterHistoryTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final int MEMBERS = Integer.getInteger("lodestone.cluster.size", 3);

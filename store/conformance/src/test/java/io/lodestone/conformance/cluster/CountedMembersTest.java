@@ -30,7 +30,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * far as anyone can see; and who is no member any more ends. Ours and stock etcd's.
  */
 @Tag("slow")
-@Tag("once")
 @Timeout(240)
 final class CountedMembersTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

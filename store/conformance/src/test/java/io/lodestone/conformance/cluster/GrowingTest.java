@@ -40,7 +40,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * takes the other one.
  */
 @Tag("slow")
-@Tag("once")
 @Timeout(240)
 final class GrowingTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);

@@ -40,7 +40,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * is killed, loses power or has a full disk, or its leader is killed.
  */
 @Tag("slow")
-@Tag("once")
 @Timeout(240)
 final class KilledTakeoverTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);

@@ -68,7 +68,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** A learner of ours takes and refuses what a learner of stock etcd does, in the same words. */
 @Timeout(240)
 @Tag("slow")
-@Tag("once")
 final class LearnerAnswersTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final ByteString KEY = ByteString.copyFromUtf8("k");

@@ -45,7 +45,6 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>With {@code -Dlodestone.cluster.release=3.5} the same for stock etcd.
  */
 @Tag("slow")
-@Tag("once")
 @Timeout(600)
 final class MovingAddressesTest {
   private static final int MEMBERS = 3;

@@ -36,7 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
  * -Dlodestone.cluster.release=3.5} the same for stock etcd.
  */
 @Tag("slow")
-@Tag("once")
 @Timeout(value = 1, unit = TimeUnit.DAYS)
 final class ToolsThroughFaultsTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);

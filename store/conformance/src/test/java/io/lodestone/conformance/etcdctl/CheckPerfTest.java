@@ -18,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
  * do.
  */
 @Tag("slow")
-@Tag("once")
 final class CheckPerfTest {
   private static final Pattern SHAPE =
       Pattern.compile(

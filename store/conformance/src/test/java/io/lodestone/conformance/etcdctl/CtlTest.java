@@ -29,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
  * of the cluster, the same exit code.
  */
 @Tag("slow")
-@Tag("once")
 final class CtlTest {
   /** Lines of standard error that only one of the two has: logs, notes and hints. */
   private static final Pattern REMARK =

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The same commands typed at both sides: the same output, the same errors, the same exit code. */
 @Tag("slow")
-@Tag("once")
 final class EtcdctlTest {
   @TempDir static Path folder;
 

@@ -21,7 +21,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** etcdctl carries keys from the candidate to the reference, and the other way. */
 @Tag("slow")
-@Tag("once")
 final class MirrorTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

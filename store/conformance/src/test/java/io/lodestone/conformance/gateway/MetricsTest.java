@@ -16,7 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Dashboards and alerts made for etcd find the metrics they ask for, and what they mean. */
 @Tag("slow")
-@Tag("once")
 final class MetricsTest {
   private static final String[] TIMED = {"--metrics=extensive"};
 

@@ -17,7 +17,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("slow")
-@Tag("once")
 @ParameterizedClass
 @MethodSource("io.lodestone.conformance.Contestants#candidates")
 final class JetcdTest {

@@ -20,7 +20,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * -Dlodestone.conformance.seed=...} makes another one, {@code random} one that nobody has seen.
  */
 @Tag("slow")
-@Tag("once")
 @ParameterizedClass
 @MethodSource("io.lodestone.conformance.Contestants#candidates")
 final class RequestsTest {

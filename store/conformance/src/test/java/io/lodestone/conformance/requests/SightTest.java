@@ -10,7 +10,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The suite on trial: it must see what is known to differ between etcd 3.4 and 3.5. */
 @Tag("slow")
-@Tag("once")
 final class SightTest {
   private static final long SEED = 1;
 

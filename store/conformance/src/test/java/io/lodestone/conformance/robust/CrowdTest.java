@@ -41,7 +41,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Many at once; who is slow holds up nobody and costs little. */
 @Timeout(120)
 @Tag("slow")
-@Tag("once")
 final class CrowdTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int LARGE_BYTES = 1_000_000;

@@ -60,7 +60,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(180)
 @Tag("slow")
-@Tag("once")
 final class LargeRequestsTest {
   private static final int KEYS = Integer.getInteger("lodestone.large.keys", 150_000);
   private static final int VALUE_BYTES = 250;

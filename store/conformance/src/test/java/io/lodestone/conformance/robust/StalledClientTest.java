@@ -42,7 +42,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** One client asks for more than the store's memory, and reads nothing. The others go on. */
 @Timeout(120)
 @Tag("slow")
-@Tag("once")
 final class StalledClientTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int CALLS = 400;

@@ -50,7 +50,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** A real file system without a byte left: what was acknowledged stays, and writes come back. */
 @Timeout(120)
 @Tag("slow")
-@Tag("once")
 final class FullDiskTest {
   private static final int DISK_MIB = 96;
   private static final int ENOUGH = 20_000;

@@ -10,9 +10,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.RepeatedTest;
-import org.junit.jupiter.api.Tag;
 
-@Tag("once")
 class RangeIndexTest {
   @RepeatedTest(3)
   void findsWhatALookAtEveryWatcherFinds() {

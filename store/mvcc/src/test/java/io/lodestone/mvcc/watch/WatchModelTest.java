@@ -21,11 +21,9 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.RepeatedTest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Any mix of live, late, slow and future watchers sees what the history says it should. */
-@Tag("once")
 class WatchModelTest {
   private static final int ROUNDS = 1500;
   private static final String[] KEYS = {"a", "b", "c", "d", "e", "f", "g"};

@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
-@Tag("once")
 class FastLeaderFailoverTest {
   /** A member that waits for it comes too late here. */
   private static final Duration ELECTION = Duration.ofSeconds(8);

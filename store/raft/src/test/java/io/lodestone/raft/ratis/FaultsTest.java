@@ -38,7 +38,6 @@ import org.slf4j.LoggerFactory;
  * long; {@code -Dlodestone.raft.seed} repeats a run's choices.
  */
 @Tag("slow")
-@Tag("once")
 class FaultsTest {
   private static final Logger LOG = LoggerFactory.getLogger(FaultsTest.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(90);

@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lodestone.raft.ratis.TestCluster.Member;
 import java.nio.file.Path;
 import org.apache.ratis.metrics.MetricRegistries;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("once")
 class RatisAppendPoolTest {
   @TempDir Path directory;
 

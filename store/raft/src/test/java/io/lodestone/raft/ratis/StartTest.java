@@ -31,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 @Tag("slow")
-@Tag("once")
 class StartTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

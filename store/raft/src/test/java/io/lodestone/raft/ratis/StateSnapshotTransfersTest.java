@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
-@Tag("once")
 class StateSnapshotTransfersTest {
   @TempDir Path directory;
 

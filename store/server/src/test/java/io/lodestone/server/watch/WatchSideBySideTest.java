@@ -35,12 +35,10 @@ import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The same requests to stock etcd and to us get the same responses, one for one. */
-@Tag("once")
 class WatchSideBySideTest {
   @TempDir Path folder;
   private EtcdCluster stock;
