@@ -5,7 +5,7 @@ import io.lodestone.migrate.remedy.MigrationRemedy;
 
 /**
  * Thrown if the source writes faster than a running destination can replay, for half a minute. The
- * migration then writes the destination's data anew while the destination is stopped, see {@link
+ * migration then writes the destination's data anew while the destination is stopped, see {@code
  * OfflineSeeding}.
  */
 public final class SourceTooFastException extends LodestoneException {
