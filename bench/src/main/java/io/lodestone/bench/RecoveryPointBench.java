@@ -47,6 +47,10 @@ public final class RecoveryPointBench {
         PacedWriter writer = new PacedWriter(source.channel(0), rate);
         ChildProcess agent =
             start(folder, bucket, "run", "--endpoints=" + source.endpoints().get(0))) {
+      while (!agent.output().contains("capturing a base")
+          && !agent.endsWithin(Duration.ofMillis(100))) {
+        // The warm-up counts from the first base, however long the start takes.
+      }
       if (agent.endsWithin(WARM_UP.plusMillis(ThreadLocalRandom.current().nextInt(2_000)))) {
         throw new IOException("the backup ended:\n" + agent.output());
       }
