@@ -9,6 +9,7 @@ import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.api.etcdserverpb.RequestOp;
 import io.lodestone.api.etcdserverpb.ResponseOp;
 import io.lodestone.api.etcdserverpb.TxnRequest;
+import io.lodestone.api.etcdserverpb.TxnResponse;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.PagedRange;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Reads the present keys of the running cluster into which a restore writes keys, by linearizable
@@ -25,6 +27,7 @@ import java.util.Map;
 final class ClusterKeys {
   private static final int KEYS_PER_READ = 64;
   private static final long BYTES_PER_READ = 1 << 20;
+  private static final int MAX_ANSWER_BYTES = 8 << 20;
 
   private final EtcdConnection connection;
 
@@ -57,15 +60,25 @@ final class ClusterKeys {
     return parts;
   }
 
-  /** Those of {@code keys} that exist, all read at one revision. */
-  Map<ByteString, KeyValue> get(List<ByteString> keys) {
+  /**
+   * Those of {@code keys} that exist, all read at one revision. Empty if several keys have too much
+   * data for one answer.
+   */
+  Optional<Map<ByteString, KeyValue>> get(List<ByteString> keys) {
     TxnRequest.Builder txn = TxnRequest.newBuilder();
     for (ByteString key : keys) {
       txn.addSuccess(RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key)));
     }
+    Optional<TxnResponse> answer =
+        keys.size() == 1
+            ? Optional.of(connection.read(KVGrpc.getTxnMethod(), txn.build()))
+            : connection.readAtMost(KVGrpc.getTxnMethod(), txn.build(), MAX_ANSWER_BYTES);
+    return answer.map(ClusterKeys::byKey);
+  }
+
+  private static Map<ByteString, KeyValue> byKey(TxnResponse answer) {
     Map<ByteString, KeyValue> found = new HashMap<>();
-    for (ResponseOp response :
-        connection.read(KVGrpc.getTxnMethod(), txn.build()).getResponsesList()) {
+    for (ResponseOp response : answer.getResponsesList()) {
       response.getResponseRange().getKvsList().forEach(kv -> found.put(kv.getKey(), kv));
     }
     return found;

@@ -90,9 +90,14 @@ public final class KeyRestore {
 
   private void compare(List<KeyValue> page) {
     for (List<KeyValue> part : ClusterKeys.parts(page)) {
-      Map<ByteString, KeyValue> now =
+      Optional<Map<ByteString, KeyValue>> now =
           liveKeys.get(part.stream().map(kv -> selected.selection().renamed(kv.getKey())).toList());
-      part.forEach(kv -> compare(kv, now));
+      if (now.isPresent()) {
+        part.forEach(kv -> compare(kv, now.get()));
+      } else {
+        // The cluster's values are much larger than those in the backup.
+        part.forEach(kv -> compare(List.of(kv)));
+      }
     }
   }
 

@@ -41,10 +41,12 @@ import java.util.stream.Stream;
  */
 public final class SelectedKeys implements AutoCloseable {
   private static final int PAGE = 256;
+  private static final int PAGE_BYTES = 8 << 20;
   private static final ByteString FIRST = ByteString.copyFrom(new byte[] {0});
 
   private final Engine engine;
   private final EngineView view;
+  private final int pageKeys;
   private final KeySelection selection;
   private final Map<Long, Long> ttls;
   private final Instant at;
@@ -55,7 +57,9 @@ public final class SelectedKeys implements AutoCloseable {
       KeySelection selection,
       Map<Long, Long> ttls,
       Instant at,
-      SimilarKeys nearest) {
+      SimilarKeys nearest,
+      int largestRowBytes) {
+    this.pageKeys = Math.max(1, Math.min(PAGE, PAGE_BYTES / largestRowBytes));
     this.nearest = nearest;
     this.engine = engine;
     this.view = engine.view();
@@ -84,7 +88,8 @@ public final class SelectedKeys implements AutoCloseable {
         selection,
         reading.ttls,
         reading.at,
-        reading.nearest);
+        reading.nearest,
+        reading.largestRowBytes);
   }
 
   /**
@@ -155,7 +160,7 @@ public final class SelectedKeys implements AutoCloseable {
 
   /** The next keys after {@code last}, in ascending order; empty at the end. */
   List<KeyValue> after(Optional<ByteString> last) {
-    return view.keysFrom(last.map(key -> key.concat(FIRST)).orElse(FIRST), PAGE);
+    return view.keysFrom(last.map(key -> key.concat(FIRST)).orElse(FIRST), pageKeys);
   }
 
   @Override
@@ -178,6 +183,7 @@ public final class SelectedKeys implements AutoCloseable {
     private Instant at = Instant.EPOCH;
     private long revision;
     private long rows;
+    private int largestRowBytes = 1;
 
     private Reading(KeySelection selection, Path directory, LongConsumer progress) {
       this.selection = selection;
@@ -225,6 +231,7 @@ public final class SelectedKeys implements AutoCloseable {
         progress.accept(rows);
       }
       if (selection.contains(row.key())) {
+        largestRowBytes = Math.max(largestRowBytes, row.value().size());
         sink.orElseThrow().acceptAhead(row);
       } else {
         nearest.add(row.key());
