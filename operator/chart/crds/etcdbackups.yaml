@@ -58,6 +58,10 @@ spec:
             description: The fields and values match those of a cluster's section
               in agent.yaml, in camel case.
             properties:
+              baseUploadRate:
+                description: The upload limit per second for bases alone, for example
+                  5 MiB.
+                type: string
               cluster:
                 description: The EtcdCluster to back up.
                 pattern: ^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$
@@ -76,17 +80,20 @@ spec:
                   date.
                 properties:
                   address:
-                    description: s3://bucket/prefix?region=NAME&endpoint=URL, or minio://host:port/bucket/prefix?tls=false.
+                    description: s3://bucket/prefix?region=NAME&endpoint=URL, minio://host:port/bucket/prefix?tls=false,
+                      or azure://container/prefix.
                     maxLength: 2048
                     type: string
                     x-kubernetes-validations:
-                    - message: must begin with s3:// or minio://
+                    - message: must begin with s3:// or minio:// or azure://
                       rule: self.startsWith('s3://') || self.startsWith('minio://')
+                        || self.startsWith('azure://')
                   credentialsSecret:
                     description: A Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY,
                       and with ca.crt if the object store has a private authority.
                       Without it, the identity of the pod is used, if the chart allows
-                      that for this namespace.
+                      that for this namespace. For azure:// it is required, with AZURE_STORAGE_ACCOUNT,
+                      and AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN.
                     pattern: ^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$
                     type: string
                   keysetSecret:
@@ -133,6 +140,25 @@ spec:
                   to turn that off.
                 pattern: ^never$
                 type: string
+              notify:
+                description: Who is told when the backup has a problem.
+                properties:
+                  after:
+                    description: 'How long the backup may be behind before that is
+                      reported. Default: 5m.'
+                    type: string
+                  pingInterval:
+                    description: 'How often ping is requested while all is well. Default:
+                      1m.'
+                    type: string
+                  secret:
+                    description: A Secret with a URL under one or more of the keys
+                      webhook, slack and ping.
+                    pattern: ^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$
+                    type: string
+                required:
+                - secret
+                type: object
               parallelUploads:
                 description: 'How many parts of a base are uploaded in parallel; each
                   uses 8 MiB. Default: 1.'
@@ -156,17 +182,20 @@ spec:
                 description: Where the backup is stored.
                 properties:
                   address:
-                    description: s3://bucket/prefix?region=NAME&endpoint=URL, or minio://host:port/bucket/prefix?tls=false.
+                    description: s3://bucket/prefix?region=NAME&endpoint=URL, minio://host:port/bucket/prefix?tls=false,
+                      or azure://container/prefix.
                     maxLength: 2048
                     type: string
                     x-kubernetes-validations:
-                    - message: must begin with s3:// or minio://
+                    - message: must begin with s3:// or minio:// or azure://
                       rule: self.startsWith('s3://') || self.startsWith('minio://')
+                        || self.startsWith('azure://')
                   credentialsSecret:
                     description: A Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY,
                       and with ca.crt if the object store has a private authority.
                       Without it, the identity of the pod is used, if the chart allows
-                      that for this namespace.
+                      that for this namespace. For azure:// it is required, with AZURE_STORAGE_ACCOUNT,
+                      and AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN.
                     pattern: ^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$
                     type: string
                   keysetSecret:

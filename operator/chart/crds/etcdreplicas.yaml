@@ -109,17 +109,19 @@ spec:
                     properties:
                       address:
                         description: s3://bucket/prefix?region=NAME&endpoint=URL,
-                          or minio://host:port/bucket/prefix?tls=false.
+                          minio://host:port/bucket/prefix?tls=false, or azure://container/prefix.
                         maxLength: 2048
                         type: string
                         x-kubernetes-validations:
-                        - message: must begin with s3:// or minio://
+                        - message: must begin with s3:// or minio:// or azure://
                           rule: self.startsWith('s3://') || self.startsWith('minio://')
+                            || self.startsWith('azure://')
                       credentialsSecret:
                         description: A Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY,
                           and with ca.crt if the object store has a private authority.
                           Without it, the identity of the pod is used, if the chart
-                          allows that for this namespace.
+                          allows that for this namespace. For azure:// it is required,
+                          with AZURE_STORAGE_ACCOUNT, and AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN.
                         pattern: ^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$
                         type: string
                       keysetSecret:

@@ -5,12 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import com.sun.net.httpserver.HttpServer;
+import io.lodestone.sandbox.AzuriteServer;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.S3Server;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -442,5 +448,52 @@ final class LodestoneOperatorTest {
         .filter(line -> line.startsWith(reason + ":"))
         .findFirst()
         .orElseThrow();
+  }
+
+  @Test
+  void backsUpToAzureAndPings() throws Exception {
+    CompletableFuture<String> pinged = new CompletableFuture<>();
+    HttpServer receiver =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    receiver.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            pinged.complete(exchange.getRequestURI().getPath());
+            exchange.sendResponseHeaders(200, -1);
+          }
+        });
+    receiver.start();
+    try (AzuriteServer azure =
+        AzuriteServer.start(Files.createDirectory(folder.resolve("azure")))) {
+      cluster.kubectl(
+          "create secret generic azure -n shop --from-literal=AZURE_STORAGE_ACCOUNT="
+              + AzuriteServer.ACCOUNT
+              + " --from-literal=AZURE_STORAGE_KEY="
+              + AzuriteServer.KEYS.get(0));
+      cluster.kubectl(
+          "create secret generic receivers -n shop --from-literal=ping=http://127.0.0.1:"
+              + receiver.getAddress().getPort()
+              + "/t0ken");
+      String spec =
+          "cluster: own, repository: {credentialsSecret: azure, address: '"
+              + azure.address("own")
+              + "'}, ";
+      declare("EtcdBackup", "azure", spec + "notify: {secret: azure}");
+      assertThat(awaitReason("etcdbackup/azure", "SecretIncomplete"))
+          .contains("webhook, slack or ping");
+
+      declare(
+          "EtcdBackup",
+          "azure",
+          spec + "baseUploadRate: 5 MiB, notify: {secret: receivers, pingInterval: 1s}");
+
+      awaitReason("etcdbackup/azure", "Writing");
+      assertThat(pinged.get(1, TimeUnit.MINUTES)).isEqualTo("/t0ken");
+      assertThat(operator.output()).doesNotContain("t0ken", AzuriteServer.KEYS.get(0));
+      cluster.kubectl("delete etcdbackup/azure -n shop");
+    } finally {
+      receiver.stop(0);
+    }
   }
 }

@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.operator.crd.ClusterResource;
 import io.lodestone.operator.crd.ConditionException;
+import io.lodestone.operator.crd.EtcdBackupSpec;
 import io.lodestone.operator.crd.EtcdClusterSpec;
 import io.lodestone.operator.crd.RepositorySpec;
 import io.lodestone.repository.keys.Keysets;
@@ -119,16 +120,26 @@ public final class References {
     if (!ObjectStores.isRemote(spec.address()) || OWN_AUTHORITY.matcher(spec.address()).find()) {
       throw new InvalidConfigException(
           "the repository's address refers to a file in the operator's pod",
-          "use s3:// or minio://, and put the CA into the credentials Secret as ca.crt");
+          "use s3://, minio:// or azure://, and put the CA into the credentials Secret as ca.crt");
     }
     Map<String, SecretEntry> files = new HashMap<>();
+    boolean azure = spec.address().strip().startsWith("azure://");
     if (spec.credentialsSecret().isPresent()) {
       Secret credentials = require(Secret.class, spec.credentialsSecret().get());
-      files.put("access-key-file", secrets.require(credentials, "AWS_ACCESS_KEY_ID"));
-      files.put("secret-key-file", secrets.require(credentials, "AWS_SECRET_ACCESS_KEY"));
+      files.put(
+          "access-key-file",
+          secrets.require(credentials, azure ? "AZURE_STORAGE_ACCOUNT" : "AWS_ACCESS_KEY_ID"));
+      files.put(
+          "secret-key-file",
+          secrets.require(
+              credentials, azure ? azureSecretName(credentials) : "AWS_SECRET_ACCESS_KEY"));
       secrets
           .find(credentials, "ca.crt")
           .ifPresent(entry -> files.put(AccessSettings.AUTHORITY, entry));
+    } else if (azure) {
+      throw new InvalidConfigException(
+          "a repository in Azure has no credentialsSecret",
+          "specify a Secret with AZURE_STORAGE_ACCOUNT and AZURE_STORAGE_KEY");
     } else {
       identity.require(namespace, "the repository has no credentialsSecret", "specify a Secret");
     }
@@ -136,6 +147,31 @@ public final class References {
       files.put("keyset", keyset(require(Secret.class, spec.keysetSecret().get())));
     }
     return new AccessSettings(Map.of("address", spec.address().strip()), files);
+  }
+
+  private static String azureSecretName(Secret credentials) {
+    return credentials.getData().containsKey("AZURE_STORAGE_SAS_TOKEN")
+        ? "AZURE_STORAGE_SAS_TOKEN"
+        : "AZURE_STORAGE_KEY";
+  }
+
+  /** There is no {@code command}: it would run with the operator's rights. */
+  public AccessSettings notifications(EtcdBackupSpec.Notifications spec) throws IOException {
+    Secret urls = require(Secret.class, spec.secret());
+    Map<String, SecretEntry> files = new HashMap<>();
+    for (String receiver : List.of("webhook", "slack", "ping")) {
+      secrets.find(urls, receiver).ifPresent(entry -> files.put(receiver + "-file", entry));
+    }
+    if (files.isEmpty()) {
+      throw new ConditionException(
+          "SecretIncomplete",
+          "the Secret " + spec.secret() + " has no webhook, slack or ping",
+          "add a URL under one of these keys");
+    }
+    Map<String, String> values = new HashMap<>();
+    spec.after().ifPresent(time -> values.put("after", time));
+    spec.pingInterval().ifPresent(time -> values.put("ping-interval", time));
+    return new AccessSettings(values, files);
   }
 
   /**

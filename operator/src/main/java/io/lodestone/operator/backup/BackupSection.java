@@ -38,6 +38,9 @@ record BackupSection(Map<String, Object> settings, List<String> fingerprints) {
     if (spec.copyTo().isPresent()) {
       groups.put("copy-to", references.repository(spec.copyTo().get()));
     }
+    if (spec.notifications().isPresent()) {
+      groups.put("notify", references.notifications(spec.notifications().get()));
+    }
     List<String> fingerprints = new ArrayList<>();
     for (Map.Entry<String, AccessSettings> group : groups.entrySet()) {
       settings.put(group.getKey(), group.getValue().section(references.secrets().root()));

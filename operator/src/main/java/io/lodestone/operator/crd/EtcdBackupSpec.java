@@ -1,6 +1,7 @@
 package io.lodestone.operator.crd;
 
 import com.fasterxml.jackson.annotation.JsonClassDescription;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.generator.annotation.Default;
 import io.fabric8.generator.annotation.Max;
@@ -78,12 +79,29 @@ public record EtcdBackupSpec(
                 + " named in the operator's log. Set this to never to turn that off.")
         @Pattern("^never$")
         Optional<String> massDeletions,
+    @JsonPropertyDescription("The upload limit per second for bases alone, for example 5 MiB.")
+        Optional<String> baseUploadRate,
+    @JsonProperty("notify") @JsonPropertyDescription("Who is told when the backup has a problem.")
+        Optional<Notifications> notifications,
     @JsonPropertyDescription("The time zone of the schedules. Default: UTC.")
         Optional<String> timeZone,
     @JsonPropertyDescription(
             "When tasks run: 'daily at 02:30', 'every 6h', a cron expression, or never.")
         @Default("{}")
         TaskSchedules schedules) {
+
+  /** The receivers of notifications. Their URLs are secrets. */
+  public record Notifications(
+      @JsonPropertyDescription(
+              "A Secret with a URL under one or more of the keys webhook, slack and ping.")
+          @Required
+          @Pattern(LodestoneResource.OBJECT_NAME)
+          String secret,
+      @JsonPropertyDescription(
+              "How long the backup may be behind before that is reported. Default: 5m.")
+          Optional<String> after,
+      @JsonPropertyDescription("How often ping is requested while all is well. Default: 1m.")
+          Optional<String> pingInterval) {}
 
   /** The schedule of each task. */
   public record TaskSchedules(

@@ -10,18 +10,20 @@ import java.util.Optional;
 /** A backup repository, and the Secrets that open it. */
 public record RepositorySpec(
     @JsonPropertyDescription(
-            "s3://bucket/prefix?region=NAME&endpoint=URL, or"
-                + " minio://host:port/bucket/prefix?tls=false.")
+            "s3://bucket/prefix?region=NAME&endpoint=URL,"
+                + " minio://host:port/bucket/prefix?tls=false, or azure://container/prefix.")
         @Required
         @Size(max = 2048)
         @ValidationRule(
-            value = "self.startsWith('s3://') || self.startsWith('minio://')",
-            message = "must begin with s3:// or minio://")
+            value =
+                "self.startsWith('s3://') || self.startsWith('minio://') || self.startsWith('azure://')",
+            message = "must begin with s3:// or minio:// or azure://")
         String address,
     @JsonPropertyDescription(
             "A Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and with ca.crt if the"
                 + " object store has a private authority. Without it, the identity of the pod is used, if the chart"
-                + " allows that for this namespace.")
+                + " allows that for this namespace."
+                + " For azure:// it is required, with AZURE_STORAGE_ACCOUNT, and AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN.")
         @Pattern(LodestoneResource.OBJECT_NAME)
         Optional<String> credentialsSecret,
     @JsonPropertyDescription(
