@@ -1,23 +1,27 @@
 package io.lodestone.backup.notify;
 
-import com.google.common.base.Suppliers;
 import io.lodestone.backup.config.NotifySettings;
 import io.lodestone.settings.Durations;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.tls.ReloadingSecret;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.ProxySelector;
+import java.net.SocketException;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 
 /**
@@ -26,20 +30,20 @@ import javax.net.ssl.SSLException;
  */
 final class HttpReceiver implements Receiver {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-  private static final Supplier<HttpClient> CLIENT =
-      Suppliers.memoize(
-          () ->
-              HttpClient.newBuilder()
-                  .version(HttpClient.Version.HTTP_1_1)
-                  .connectTimeout(TIMEOUT)
-                  .build());
+  private static final Map<Optional<InetSocketAddress>, HttpClient> CLIENTS =
+      new ConcurrentHashMap<>();
 
+  private final EnvironmentProxy proxies;
   private final String name;
   private final ReloadingSecret url;
   private final Optional<Function<Notification, String>> toJson;
 
-  private HttpReceiver(
-      String name, ReloadingSecret url, Optional<Function<Notification, String>> toJson) {
+  HttpReceiver(
+      String name,
+      ReloadingSecret url,
+      Optional<Function<Notification, String>> toJson,
+      Map<String, String> environment) {
+    this.proxies = new EnvironmentProxy(environment);
     this.name = name;
     this.url = url;
     this.toJson = toJson;
@@ -47,12 +51,12 @@ final class HttpReceiver implements Receiver {
 
   static HttpReceiver posting(
       String name, ReloadingSecret url, Function<Notification, String> toJson) {
-    return new HttpReceiver(name, url, Optional.of(toJson));
+    return new HttpReceiver(name, url, Optional.of(toJson), System.getenv());
   }
 
   /** One that is only told that the sender lives. */
   static HttpReceiver getting(String name, ReloadingSecret url) {
-    return new HttpReceiver(name, url, Optional.empty());
+    return new HttpReceiver(name, url, Optional.empty(), System.getenv());
   }
 
   @Override
@@ -69,8 +73,7 @@ final class HttpReceiver implements Receiver {
       throw new DeliveryException("its file contains no URL");
     }
     try {
-      HttpResponse<InputStream> answer =
-          CLIENT.get().send(request(uri, notification), HttpResponse.BodyHandlers.ofInputStream());
+      HttpResponse<InputStream> answer = exchange(request(uri, notification));
       answer.body().close();
       if (answer.statusCode() / 100 != 2) {
         throw new DeliveryException(
@@ -79,6 +82,33 @@ final class HttpReceiver implements Receiver {
     } catch (IOException e) {
       throw new DeliveryException(uri.getHost() + " " + describe(e));
     }
+  }
+
+  /**
+   * The proxy comes second: it is often set for the bucket, and cannot reach an internal receiver.
+   */
+  private HttpResponse<InputStream> exchange(HttpRequest request)
+      throws IOException, InterruptedException, DeliveryException {
+    try {
+      return client(Optional.empty()).send(request, HttpResponse.BodyHandlers.ofInputStream());
+    } catch (SocketException | HttpConnectTimeoutException | SSLException e) {
+      Optional<InetSocketAddress> proxy = proxies.find(request.uri());
+      if (proxy.isEmpty()) {
+        throw e;
+      }
+      return client(proxy).send(request, HttpResponse.BodyHandlers.ofInputStream());
+    }
+  }
+
+  private static HttpClient client(Optional<InetSocketAddress> proxy) {
+    return CLIENTS.computeIfAbsent(
+        proxy,
+        any -> {
+          HttpClient.Builder client =
+              HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT);
+          proxy.map(ProxySelector::of).ifPresent(client::proxy);
+          return client.build();
+        });
   }
 
   private HttpRequest request(URI uri, Notification notification) {

@@ -9,11 +9,13 @@ import io.lodestone.json.JsonMappers;
 import io.lodestone.sandbox.FreePorts;
 import io.lodestone.tls.ReloadingSecret;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -123,5 +125,26 @@ final class DeliveryTest {
       await().atMost(Duration.ofMinutes(1)).until(() -> taken.contains("1000"));
     }
     assertThat(taken).hasSize(Outbox.CAPACITY + 1);
+  }
+
+  @Test
+  void usesProxyForReceiverThatCannotBeReachedDirectly() throws Exception {
+    String closed = "http://127.0.0.1:" + FreePorts.take() + "/proxied/path";
+    String proxy = URI.create(server.url("any")).getAuthority();
+
+    send(closed, Map.of("http_proxy", "http://" + proxy + "/"));
+
+    assertThat(server.bodiesOf("proxied")).hasSize(1);
+    assertThatThrownBy(() -> send(closed, Map.of("HTTP_PROXY", proxy, "NO_PROXY", "a, 127.0.0.1")))
+        .hasMessageContaining("cannot be reached");
+    assertThatThrownBy(() -> send(closed, Map.of("HTTP_PROXY", "ann:secret@no proxy")))
+        .hasMessageContaining("HTTP_PROXY")
+        .hasMessageNotContaining("secret");
+  }
+
+  private static void send(String url, Map<String, String> environment) throws Exception {
+    new HttpReceiver(
+            "webhook", ReloadingSecret.fixed(url), Optional.of(Notification::toJson), environment)
+        .send(broken("text"));
   }
 }
