@@ -25,8 +25,8 @@ import java.util.Optional;
  * <p>The stream survives the loss of members and connections. It starts again with a new base if
  * the cluster has compacted revisions that were not read yet, or if its revision has gone back. If
  * possible, a new base is read at the revision up to which the earlier streams of this object were
- * complete. Then the watch continues from there, and no change is missing. A stream has no thread
- * and no backlog of its own: while nobody reads, events wait at the member. Thread-safe.
+ * complete. Then the watch continues from there, and no change is missing. While nobody reads,
+ * changes wait in the spool. Thread-safe.
  */
 public final class PrefixSource implements RevisionSource {
   /** The position before the first Complete, without a revision and a time. */

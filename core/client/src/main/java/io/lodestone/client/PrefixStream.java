@@ -1,11 +1,13 @@
 package io.lodestone.client;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Revision;
 import io.lodestone.api.etcdserverpb.WatchResponse;
 import io.lodestone.api.mvccpb.Event;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
@@ -17,6 +19,7 @@ import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.revisions.StreamOrigin;
 import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,7 +46,9 @@ import org.slf4j.LoggerFactory;
  * <p>Even then, an event up to that revision may still arrive. It shows that the stream has
  * reported the revision as complete too early, so the stream starts again with a new base.
  *
- * <p>Confined to the reader's thread, except for {@link #close}.
+ * <p>The reader's thread takes the bases. Between them, a thread of the stream's own watches and
+ * fills the spool. They take turns, so only one uses the other fields. Any thread may {@link
+ * #close}.
  */
 final class PrefixStream implements RevisionStream {
   private static final Logger LOG = LoggerFactory.getLogger(PrefixStream.class);
@@ -78,6 +83,7 @@ final class PrefixStream implements RevisionStream {
   private volatile Optional<PrefixSnapshotReader> base = Optional.empty();
   private Instant baseAt = Instant.MIN;
   private volatile Optional<KeyspaceWatch> watch = Optional.empty();
+  private volatile Optional<Thread> watcher = Optional.empty();
   private int member;
   private long complete;
 
@@ -148,10 +154,12 @@ final class PrefixStream implements RevisionStream {
       if (isClosed()) {
         return Optional.of(new End());
       }
-      Optional<StreamItem> item = nextReady();
-      if (item.isEmpty()) {
-        advance(untilNext(deadline));
-        item = nextReady();
+      // Asked first, since the watcher may add to the spool just before it ends.
+      boolean watching = watcher.filter(Thread::isAlive).isPresent();
+      Optional<StreamItem> item = nextReady(watching ? untilNext(deadline) : Duration.ZERO);
+      if (item.isEmpty() && !watching) {
+        takeTurn(untilNext(deadline));
+        item = nextReady(Duration.ZERO);
       }
       if (item.isPresent()) {
         handedOut(item.get());
@@ -161,9 +169,41 @@ final class PrefixStream implements RevisionStream {
     return isClosed() ? Optional.of(new End()) : Optional.empty();
   }
 
-  private Optional<StreamItem> nextReady() throws IOException, InterruptedException {
+  private void takeTurn(Duration wait) throws IOException, InterruptedException {
+    if (base.isPresent() || baseDue.isPresent()) {
+      advance(wait);
+    }
+    if (base.isEmpty() && baseDue.isEmpty()) {
+      Thread thread = Threads.daemon("prefix-watch", this::watchUntilBaseIsDue);
+      watcher = Optional.of(thread);
+      thread.start();
+    }
+  }
+
+  private void watchUntilBaseIsDue() {
+    try {
+      while (!isClosed() && baseDue.isEmpty()) {
+        advance(SLICE);
+      }
+    } catch (IOException e) {
+      spool.fail(new UncheckedIOException(e));
+    } catch (RuntimeException e) {
+      spool.fail(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      watch.ifPresent(KeyspaceWatch::close);
+    }
+  }
+
+  @Override
+  public long waitingBytes() {
+    return spool.diskBytes();
+  }
+
+  private Optional<StreamItem> nextReady(Duration wait) throws IOException, InterruptedException {
     return ready.isEmpty()
-        ? spool.poll(Duration.ZERO).map(entry -> ((SpooledItem.Item) entry).item())
+        ? spool.poll(wait).map(entry -> ((SpooledItem.Item) entry).item())
         : Optional.of(ready.remove());
   }
 
@@ -394,6 +434,8 @@ final class PrefixStream implements RevisionStream {
   public void close() throws IOException {
     closing.countDown();
     watch.ifPresent(KeyspaceWatch::close);
+    watcher.ifPresent(Thread::interrupt);
+    watcher.ifPresent(Uninterruptibles::joinUninterruptibly);
     try (directory;
         spool) {
       if (base.isPresent()) {
