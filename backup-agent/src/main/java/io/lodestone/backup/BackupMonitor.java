@@ -28,9 +28,9 @@ import org.slf4j.event.Level;
 
 /**
  * Audits the lineage that an agent writes, on a thread of its own, and reports its {@link
- * BackupVerdict}. Every few seconds it looks for the base and asks whether the cluster still takes
- * writes. It runs a whole round less often, after each base, and if that look shows a change.
- * Thread-safe.
+ * BackupVerdict}. Every few seconds it looks for the base, unless requests cost money, and asks
+ * whether the cluster still takes writes. It runs a whole round less often, after each base, and if
+ * that look shows a change. Thread-safe.
  */
 final class BackupMonitor implements AutoCloseable {
 
@@ -38,7 +38,7 @@ final class BackupMonitor implements AutoCloseable {
   private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
   private static final int LOOKS_PER_ROUND = 4;
 
-  /** A round costs about eight of the requests that buckets charge most for. */
+  /** A round costs three to five of the requests that buckets charge most for. */
   private static final int LOOKS_PER_ROUND_IN_BUCKET = 11;
 
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
@@ -144,12 +144,11 @@ final class BackupMonitor implements AutoCloseable {
   private void look(Watched lineage) throws IOException {
     boolean wasFenced = fenced;
     askSource();
-    int looksPerRound =
-        ObjectStores.isRemote(repository.location()) ? LOOKS_PER_ROUND_IN_BUCKET : LOOKS_PER_ROUND;
-    if (++looks % looksPerRound == 0
+    boolean inBucket = ObjectStores.isRemote(repository.location());
+    if (++looks % (inBucket ? LOOKS_PER_ROUND_IN_BUCKET : LOOKS_PER_ROUND) == 0
         || failing
         || fenced != wasFenced
-        || !lineage.audit.isBaseThere()) {
+        || (!inBucket && !lineage.audit.isBaseThere())) {
       audit(lineage);
     }
   }

@@ -20,6 +20,7 @@ import io.lodestone.cli.backup.BackupRunCommand;
 import io.lodestone.cli.backup.BackupSnapshotCommand;
 import io.lodestone.cli.backup.BackupSynthesizeCommand;
 import io.lodestone.cli.backup.BackupUnmarkCommand;
+import io.lodestone.cli.backup.BackupUpgradeCommand;
 import io.lodestone.cli.backup.BackupVerifyCommand;
 import io.lodestone.cli.console.ConsoleCommand;
 import io.lodestone.cli.console.ConsoleHashPasswordCommand;
@@ -140,6 +141,7 @@ final class Commands {
               BackupMarkCommand.class,
               BackupUnmarkCommand.class,
               BackupAcceptCommand.class,
+              BackupUpgradeCommand.class,
               BackupDropCommand.class),
           RestoreCommand.class,
           List.of(

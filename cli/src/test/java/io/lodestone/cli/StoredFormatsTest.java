@@ -133,12 +133,12 @@ final class StoredFormatsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3, 6, 7})
+  @ValueSource(ints = {1, 2, 3, 6, 7, 10, 11})
   void aRepository(int version) throws Exception {
     Path stored = unpack("repository-" + version + ".zip");
     String repository = stored.resolve("repository").toString();
     List<String> keys =
-        version < 3 || version == 6
+        version < 3 || version == 6 || version == 10
             ? List.of()
             : List.of("--keyset", stored.resolve("keys.json").toString());
     State expected = State.read(stored.resolve("state"));
@@ -152,7 +152,7 @@ final class StoredFormatsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {2, 3, 4, 5, 6, 7, 8, 9})
+  @ValueSource(ints = {2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13})
   void theKeysInARepository(int version) throws Exception {
     Path stored = unpack("repository-" + version + ".zip");
     List<String> keys = List.of("--keyset", stored.resolve("keys.json").toString());

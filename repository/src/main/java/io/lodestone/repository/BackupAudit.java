@@ -8,6 +8,7 @@ import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.notes.CheckResults;
 import io.lodestone.repository.notes.CheckResults.Audit;
+import io.lodestone.repository.objects.ReadCachingStore;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
 import io.lodestone.repository.verify.PresenceCheck;
@@ -82,7 +83,12 @@ public final class BackupAudit {
   }
 
   private BackupVerdict round(Optional<Audit> byAgent) throws IOException {
-    EntryLog log = opened.reopened();
+    EntryLog log =
+        new EntryLog(
+            ReadCachingStore.forReport(opened.store()), opened.cipher(), lineage.toString());
+    if (ReadAhead.isRemote(log)) {
+      VerdictReader.prefetch(log);
+    }
     CheckResults checks = new CheckResults(log);
     Optional<Audit> last = checks.audit();
     RecoveryPointIndex index = RecoveryPointIndex.read(log, newest -> true);

@@ -273,12 +273,14 @@ public final class BaseDraft implements AutoCloseable {
 
   /**
    * Whether a log in this state has passed the snapshot. A later time shows that the cluster still
-   * had the log's history after the snapshot was taken.
+   * had the log's history after the snapshot was taken. The watch of a prefix cannot show that.
    */
   boolean isPassedBy(LogState state) {
     return filled
         && state.revision() >= revision
-        && (synthesized || state.at().isAfter(start().capturedAt()));
+        && (synthesized
+            || start().prefix().isPresent()
+            || state.at().isAfter(start().capturedAt()));
   }
 
   BaseStart start() {

@@ -139,8 +139,13 @@ public final class EntryBuilder implements AutoCloseable {
     keys.endPart(firstNumber++);
   }
 
+  public boolean hasReservedPart() {
+    return firstNumber > 1;
+  }
+
   /** Ends the content, and puts {@code head}, which has no records, before all of it. */
-  Content finishAfter(List<? extends StreamItem> head) throws IOException, InterruptedException {
+  public Content finishAfter(List<? extends StreamItem> head)
+      throws IOException, InterruptedException {
     Content rest = flush();
     head.forEach(frames::add);
     CompressedFrames first = frames.take();
@@ -160,6 +165,11 @@ public final class EntryBuilder implements AutoCloseable {
           new PartReference(set, references.size() + firstNumber, part.bytes(), part.hash()));
     }
     return List.copyOf(references);
+  }
+
+  /** The names of the parts and key indexes so far. */
+  public List<String> objects() {
+    return List.copyOf(stored);
   }
 
   /** Deletes the objects that were stored, since the entry will never exist. */

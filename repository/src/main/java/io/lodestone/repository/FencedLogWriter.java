@@ -5,6 +5,7 @@ import io.lodestone.repository.chain.ChainLink;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.chain.LiveLeases;
+import io.lodestone.repository.chain.TakeoverNotices;
 import io.lodestone.repository.chain.WriterStatus;
 import io.lodestone.repository.format.BaseHeaderFields;
 import io.lodestone.repository.format.CompressedFrames;
@@ -39,7 +40,7 @@ import java.util.Optional;
  * writer that was paused. Other writers may have used its next number meanwhile, but the number is
  * free again if their entries were merged or have expired. So after each append, the writer also
  * checks whether the log has a later entry. If it has, another writer has taken over, and the new
- * entry does not count.
+ * entry does not count. {@link TakeoverNotices} make that check cheaper.
  */
 public final class FencedLogWriter {
   private static final int ATTEMPTS_TO_CLAIM = 20;
@@ -50,6 +51,7 @@ public final class FencedLogWriter {
   private final EntryLog log;
   private final Lineage lineage;
   private final long epoch;
+  private final boolean usesNotices;
   private ChainLink last;
   private LogState state;
   private Optional<Sealed> inDoubt = Optional.empty();
@@ -58,7 +60,9 @@ public final class FencedLogWriter {
   /** An entry that is ready to be appended. */
   public record Sealed(EntryHeader header, SealedObject object) {}
 
-  private FencedLogWriter(EntryLog log, Lineage lineage, EntryHeader claim, ChainLink last) {
+  private FencedLogWriter(
+      EntryLog log, Lineage lineage, EntryHeader claim, ChainLink last, boolean usesNotices) {
+    this.usesNotices = usesNotices;
     this.log = log;
     this.lineage = lineage;
     this.epoch = claim.epoch();
@@ -89,13 +93,17 @@ public final class FencedLogWriter {
               before.map(ChainLink::of).orElse(ChainLink.START),
               claim);
       long seq = sealed.header.seq();
+      boolean notices = new RepositoryRoot(log.store()).requiresNotices();
+      if (notices) {
+        TakeoverNotices.leave(log, sealed.header.epoch() - 1);
+      }
       if (!log.append(seq, sealed.object)) {
         checkNotClaimed(log.header(seq), lineage, timeout);
       } else if (log.isSpanned(seq) || log.hasEntryAfter(seq)) {
         checkFree(log, lineage, holder, timeout, clock);
       } else {
         return new FencedLogWriter(
-            log, lineage, sealed.header, new ChainLink(seq, sealed.object.hash()));
+            log, lineage, sealed.header, new ChainLink(seq, sealed.object.hash()), notices);
       }
     }
     throw new IOException(
@@ -106,7 +114,7 @@ public final class FencedLogWriter {
   public static void checkFree(
       EntryLog log, Lineage lineage, WriterIdentity holder, TakeoverTimeout timeout, Clock clock)
       throws IOException {
-    Optional<WriterStatus> note = log.note();
+    Optional<WriterStatus> note = log.writer();
     if (note.isEmpty() || note.get().released()) {
       return;
     }
@@ -195,7 +203,7 @@ public final class FencedLogWriter {
       throws IOException {
     settle();
     // Avoids storing an entry that would not count. The decisive check follows the append.
-    if (System.nanoTime() - checkedNanos > LONG_PAUSE.toNanos() && log.isOvertaken(last.seq())) {
+    if (System.nanoTime() - checkedNanos > LONG_PAUSE.toNanos() && isOvertaken(last.seq())) {
       throw overtaken(last.seq());
     }
     EntryHeader header = header(facts, inline, parts);
@@ -246,13 +254,17 @@ public final class FencedLogWriter {
     if (!log.append(seq, sealed.object)) {
       throw fenced(seq);
     }
-    if (log.isOvertaken(seq)) {
+    if (isOvertaken(seq)) {
       throw overtaken(seq);
     }
     checkedNanos = System.nanoTime();
     last = new ChainLink(seq, sealed.object.hash());
     state = sealed.header.state();
     inDoubt = Optional.empty();
+  }
+
+  private boolean isOvertaken(long seq) throws IOException {
+    return (!usesNotices || TakeoverNotices.exists(log, epoch)) && log.isOvertaken(seq);
   }
 
   /** Tells why the number of an entry is taken. */
@@ -316,6 +328,7 @@ public final class FencedLogWriter {
   }
 
   public Heartbeat.Place place() {
-    return new Heartbeat.Place(log, epoch, last.seq());
+    return new Heartbeat.Place(
+        log, epoch, last.seq(), usesNotices ? Optional.of(state.at()) : Optional.empty());
   }
 }

@@ -1,5 +1,6 @@
 package io.lodestone.repository;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.RangeRequest;
@@ -213,6 +214,31 @@ public final class Repository implements AutoCloseable {
         cluster);
   }
 
+  /**
+   * The same repository for one report or one reading of its present state, which asks a bucket
+   * nothing twice. It does not see later changes. Close only the original.
+   */
+  public Repository forReport() {
+    return new Repository(ReadCachingStore.forReport(store), cipher, copies, warnings, cluster);
+  }
+
+  /**
+   * Raises the format version to the one whose writers send the fewest requests. Running agents use
+   * it from their next start. Builds that know only versions up to 9 can no longer open the
+   * repository, and must have been stopped.
+   *
+   * @return false if the repository has that version already, or uses ballots
+   */
+  @CanIgnoreReturnValue
+  public boolean upgradeFormat() throws IOException {
+    return root.announceNotices();
+  }
+
+  /** Whether the repository has the version of {@link #upgradeFormat}. */
+  public boolean isUpgraded() throws IOException {
+    return root.requiresNotices();
+  }
+
   /** Whether the bucket keeps versions and locks them; empty if the store is no S3 bucket. */
   public Optional<BucketProtection> protection() throws IOException {
     return store.protection();
@@ -269,7 +295,9 @@ public final class Repository implements AutoCloseable {
 
   /** Whether the next timeline of a lineage's cluster was begun. Costs one request. */
   public boolean hasNextTimeline(Lineage lineage) throws IOException {
-    return origins().exists(lineage.nextTimeline().toString());
+    // Two of these cost less than one listing. The first entry may have expired.
+    LineageObjectNames next = log(lineage.nextTimeline()).names();
+    return store.size(next.writer()).isPresent() || store.size(next.entry(1)).isPresent();
   }
 
   /** The end of a lineage; empty if it has no entry. */
@@ -590,8 +618,9 @@ public final class Repository implements AutoCloseable {
       throws IOException, InterruptedException {
     announceSpans();
     announceContents();
-    EntryLog log = log(lineage);
-    try (CompactionNotice notice = CompactionNotice.post(log, settings.clock().instant());
+    // Each entry is read three times: to group it, to merge it, and to compare the result.
+    EntryLog log = withReadCache().log(lineage);
+    try (CompactionNotice notice = CompactionNotice.post(log(lineage), settings.clock().instant());
         PartUploader uploader = new PartUploader(store, settings.uploads())) {
       SpanMerge merge = new SpanMerge(log, settings, uploader);
       return new LogCompactor(log, levels, merge, notice, damage).compact();
@@ -648,7 +677,8 @@ public final class Repository implements AutoCloseable {
     // Read first, so that the copy never counts as repaired by a base that it lacks.
     MemberFindings members = memberChecks(lineage).read();
     RepositoryCopyReport report =
-        RepositoryCopyRun.copy(log(lineage), copy.log(lineage), lineage, settings, damage);
+        RepositoryCopyRun.copy(
+            log(lineage), copy.log(lineage), copy.root, lineage, settings, damage);
     // Only now is it certain that the lineage of this name in the copy is the same cluster's.
     new OwnerRecords(origins()).copyTo(new OwnerRecords(copy.origins()), lineage);
     copy.memberChecks(lineage).update(outdated -> members);

@@ -8,6 +8,7 @@ import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.IdempotentCreate;
 import io.lodestone.repository.chain.LineageObjectNames;
+import io.lodestone.repository.chain.TakeoverNotices;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.CorruptionErrors;
 import io.lodestone.repository.format.EntryHeader;
@@ -26,7 +27,7 @@ import java.util.Optional;
  * object has a version of its own, so backups can be read while this one is damaged or missing, and
  * a writer makes it again. Thread-safe.
  */
-final class RepositoryRoot {
+final class RepositoryRoot implements TakeoverNotices.Rule {
 
   static final String NAME = "repository.json";
 
@@ -45,6 +46,9 @@ final class RepositoryRoot {
   /** Added to the version of a repository whose writers use ballots: 2 to 5 become 6 to 9. */
   private static final int BALLOTS = 4;
 
+  /** Added instead if writers leave {@link TakeoverNotices}: 2 to 5 become 10 to 13. */
+  private static final int NOTICES = 8;
+
   private static final int FIRST_VERSION = 1;
   private static final String FORMAT = "lodestone-repository";
   private static final int MAX_BYTES = 64 << 10;
@@ -57,6 +61,7 @@ final class RepositoryRoot {
 
   private final ObjectStore store;
   private volatile boolean ballotsRecorded;
+  private volatile boolean noticesRecorded;
 
   RepositoryRoot(ObjectStore store) {
     this.store = store;
@@ -120,6 +125,22 @@ final class RepositoryRoot {
     }
   }
 
+  @Override
+  public boolean requiresNotices() throws IOException {
+    int unused = version();
+    return noticesRecorded && !store.usesBallots();
+  }
+
+  /** Raises the version to one with takeover notices. Returns false if it has those or ballots. */
+  boolean announceNotices() throws IOException {
+    int version = version();
+    if (noticesRecorded || ballotsRecorded || store.usesBallots()) {
+      return false;
+    }
+    store.overwrite(NAME, bytes(version, NOTICES));
+    return true;
+  }
+
   boolean isEncrypted() throws IOException {
     int version = version();
     return version == ENCRYPTED_VERSION || version == NEWEST_VERSION;
@@ -164,7 +185,7 @@ final class RepositoryRoot {
     }
     if (!root.format().equals(FORMAT)
         || root.version() < FIRST_VERSION
-        || root.version() > NEWEST_VERSION + BALLOTS) {
+        || root.version() > NEWEST_VERSION + NOTICES) {
       throw new UnsupportedFormatException(
           store.location()
               + " holds a "
@@ -174,12 +195,14 @@ final class RepositoryRoot {
               + "; this release supports "
               + FORMAT
               + " up to version "
-              + (NEWEST_VERSION + BALLOTS),
+              + (NEWEST_VERSION + NOTICES),
           "use the release that wrote it, or a newer one");
     }
-    boolean ballots = root.version() > NEWEST_VERSION;
+    boolean notices = root.version() > NEWEST_VERSION + BALLOTS;
+    boolean ballots = !notices && root.version() > NEWEST_VERSION;
+    noticesRecorded = notices;
     ballotsRecorded = ballots;
-    return ballots ? root.version() - BALLOTS : root.version();
+    return root.version() - (notices ? NOTICES : 0) - (ballots ? BALLOTS : 0);
   }
 
   /** The version that the newest base of each lineage needs. */
@@ -187,6 +210,9 @@ final class RepositoryRoot {
     int version = SPAN_VERSION;
     for (Lineage lineage : Lineage.listIn(store)) {
       EntryLog log = new EntryLog(store, ContentCipher.NONE, lineage.toString());
+      if (TakeoverNotices.areUsed(log)) {
+        noticesRecorded = true;
+      }
       Optional<RecoverableRange> newest = RecoveryPointIndex.read(log, any -> true).newest();
       if (newest.isPresent()) {
         version = isEncrypted(log, newest.get()) ? joined(version, ENCRYPTED_VERSION) : version;
@@ -221,8 +247,13 @@ final class RepositoryRoot {
   }
 
   private ByteString bytes(int version) {
-    boolean ballots = ballotsRecorded || store.usesBallots();
-    return HeaderJson.write(
-        new Root(FORMAT, ballots ? Math.max(version, SPAN_VERSION) + BALLOTS : version));
+    if (ballotsRecorded || store.usesBallots()) {
+      return bytes(version, BALLOTS);
+    }
+    return noticesRecorded ? bytes(version, NOTICES) : HeaderJson.write(new Root(FORMAT, version));
+  }
+
+  private static ByteString bytes(int version, int feature) {
+    return HeaderJson.write(new Root(FORMAT, Math.max(version, SPAN_VERSION) + feature));
   }
 }

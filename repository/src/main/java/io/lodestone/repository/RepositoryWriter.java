@@ -20,6 +20,7 @@ import io.lodestone.repository.format.OpenedObject;
 import io.lodestone.repository.format.SealedObject;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.objects.RefusedStoreException;
 import io.lodestone.repository.write.BaseEntryBuilder;
 import io.lodestone.repository.write.BaseSynthesis;
 import io.lodestone.repository.write.Heartbeat;
@@ -106,6 +107,10 @@ public final class RepositoryWriter implements RevisionSink {
 
   private final Deque<CommitOperation> steps = new ArrayDeque<>();
   private Optional<BaseEntryBuilder> base = Optional.empty();
+
+  /** The first rows of the base that is about to begin. */
+  private Optional<EntryBuilder> ahead = Optional.empty();
+
   private Optional<EntryBuilder> segment = Optional.empty();
   private Optional<First> first = Optional.empty();
 
@@ -207,7 +212,41 @@ public final class RepositoryWriter implements RevisionSink {
     }
   }
 
+  /**
+   * Takes one of the first rows of a base before that base begins, directly after a commit. The
+   * base must be the next item, must leave these rows out, and must not begin a new timeline.
+   */
+  public void acceptAhead(RevisionRecord row) throws IOException, InterruptedException {
+    checkUsable();
+    if (ahead.isEmpty()) {
+      checkState(
+          base.isEmpty() && segment.isEmpty() && steps.isEmpty(),
+          "early rows must follow a commit");
+      ahead = Optional.of(newEntry());
+      ahead.get().reserveFirstPart();
+    }
+    broken = true;
+    ahead.get().add(row);
+    broken = false;
+  }
+
+  /** Drops the rows of {@link #acceptAhead}. */
+  public void discardAhead() throws IOException {
+    if (ahead.isPresent()) {
+      awaitUploads();
+      try (EntryBuilder wrong = ahead.get()) {
+        ahead = Optional.empty();
+        wrong.discard(store);
+      } catch (RefusedStoreException e) {
+        LOG.atDebug().setCause(e).log("unused parts stay until their base expires");
+      }
+    }
+  }
+
   private void take(StreamItem item) throws IOException, InterruptedException {
+    checkState(
+        ahead.isEmpty() || (item instanceof BaseStart next && next.reason() != Reason.DIVERGED),
+        "early rows are not followed by their base");
     if (item instanceof BaseStart start) {
       beginBase(start);
     } else if (item instanceof End) {
@@ -241,7 +280,8 @@ public final class RepositoryWriter implements RevisionSink {
       beginTimeline();
     }
     leases.clear();
-    base = Optional.of(new BaseEntryBuilder(start, newEntry()));
+    base = Optional.of(new BaseEntryBuilder(start, ahead.orElseGet(this::newEntry)));
+    ahead = Optional.empty();
   }
 
   /** Discards the base in progress, which another one replaces. */
@@ -313,7 +353,7 @@ public final class RepositoryWriter implements RevisionSink {
             Optional.of(finished.facts(previousBase)),
             Optional.empty());
     base = Optional.empty();
-    queue(finished.entryBuilder(), facts);
+    queue(finished.entryBuilder(), finished.finish(), facts);
   }
 
   /**
@@ -422,11 +462,11 @@ public final class RepositoryWriter implements RevisionSink {
             Optional.empty());
     EntryBuilder finished = segment.get();
     segment = Optional.empty();
-    queue(finished, facts);
+    queue(finished, finished.finish(), facts);
   }
 
-  private void queue(EntryBuilder entry, Facts facts) throws IOException, InterruptedException {
-    steps.add(new CommitOperation.Append(entry, entry.finish(), facts));
+  private void queue(EntryBuilder entry, EntryBuilder.Content content, Facts facts) {
+    steps.add(new CommitOperation.Append(entry, content, facts));
     nextSeq++;
   }
 
@@ -508,7 +548,13 @@ public final class RepositoryWriter implements RevisionSink {
     List<LeaseState> live =
         filled
             .snapshotLeases()
-            .map(ofSnapshot -> draftLeases.merge(leases.live(), ofSnapshot))
+
+            // The log of a prefix reports no leases.
+            .map(
+                ofSnapshot ->
+                    filled.start().prefix().isPresent()
+                        ? ofSnapshot
+                        : draftLeases.merge(leases.live(), ofSnapshot))
             .orElseGet(() -> List.copyOf(new TreeMap<>(leases.live()).values()));
     CommitOperation.Append append = filled.finish(live);
     steps.add(append);
@@ -642,6 +688,7 @@ public final class RepositoryWriter implements RevisionSink {
   private void discardUnwritten() throws IOException {
     List<EntryBuilder> entries = new ArrayList<>();
     segment.ifPresent(entries::add);
+    ahead.ifPresent(entries::add);
     base.map(BaseEntryBuilder::entryBuilder).ifPresent(entries::add);
     for (CommitOperation step : steps) {
       boolean mayExist = logWriter.isInDoubt() && step == steps.peek();

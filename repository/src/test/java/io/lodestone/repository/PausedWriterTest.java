@@ -109,6 +109,7 @@ final class PausedWriterTest {
 
     private final Writers writers;
     private final Random random;
+    private final boolean upgraded;
     private long newest;
     private int reports;
     private int fenced;
@@ -116,9 +117,13 @@ final class PausedWriterTest {
     Life(long seed, Writers writers) {
       this.writers = writers;
       this.random = new Random(seed);
+      this.upgraded = !BALLOTS && seed % 2 == 1;
     }
 
     void live() throws Exception {
+      if (upgraded) {
+        Repository.openOrCreate(store).upgradeFormat();
+      }
       int takeover = writers == Writers.COPIES_AND_AGENTS ? random.nextInt(TURNS / 2) : TURNS;
       try (Turns turns = new Turns(random)) {
         for (int turn = 0; turn < TURNS; turn++) {

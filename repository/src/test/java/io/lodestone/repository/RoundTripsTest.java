@@ -3,14 +3,17 @@ package io.lodestone.repository;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.ImmutableList;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.Revision;
 import io.lodestone.api.mvccpb.KeyValue;
+import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.objects.ForwardingStore;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.objects.ReadCachingStore;
 import io.lodestone.repository.objects.StoredObject;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionStream;
@@ -24,6 +27,7 @@ import io.lodestone.revisions.StreamOrigin;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Iterator;
@@ -149,6 +153,29 @@ final class RoundTripsTest {
                             .isTrue())
                 .requests)
         .hasValueLessThan(20);
+    measure(
+        "describe",
+        30,
+        store -> {
+          Repository report = Repository.open(store).forReport();
+          Lineage lineage = report.resolver(Clock.systemUTC()).current();
+          BackupVerdict verdict = report.audit(lineage, Clock.systemUTC()).run();
+          assertThat(report.marks(lineage)).isEmpty();
+          assertThat(report.newestSourceHash(lineage)).isEmpty();
+          assertThat(report.describe(lineage)).isEqualTo(Repository.open(near).describe(lineage));
+          assertThat(report.restorable(verdict)).hasSize(1);
+        });
+    measure(
+        "find a time",
+        20,
+        store ->
+            assertThat(
+                    Repository.open(store)
+                        .forReport()
+                        .source(Histories.LINEAGE)
+                        .at(START.plusSeconds(200))
+                        .revision())
+                .isEqualTo(202));
     measure("history", most, store -> contents(store, folder).history(put(2).key(), version -> {}));
     measure("restore", most, store -> assertThat(Histories.read(store)).isEqualTo(items));
     measure(
@@ -159,7 +186,7 @@ final class RoundTripsTest {
                 .isEmpty());
     measure(
         "compact",
-        ENTRIES,
+        most,
         store ->
             Repository.open(store)
                 .compact(
@@ -174,7 +201,11 @@ final class RoundTripsTest {
     write(200, Duration.ofSeconds(1), 200);
     List<StreamItem> items = Histories.read(near);
     try (RevisionStream stream =
-        Histories.source(new Distant(near)).withoutDetours().openAtBase(Reason.INITIAL)) {
+        Repository.open(new Distant(near))
+            .forReport()
+            .source(Histories.LINEAGE)
+            .withoutDetours()
+            .openAtBase(Reason.INITIAL)) {
       for (int i = 0; i < items.size(); i++) {
         if (i == 30) {
           Repository.open(near)
@@ -211,5 +242,45 @@ final class RoundTripsTest {
         store ->
             assertThat(Repository.open(store).restorable(Histories.LINEAGE))
                 .isEqualTo(repository.restorable(Histories.LINEAGE)));
+  }
+
+  @Test
+  void auditsBucketWithThreeListingsAndFindsOnlyRealDamage() throws Exception {
+    write(200, Duration.ofSeconds(1), 200);
+    AtomicInteger listings = new AtomicInteger();
+    ObjectStore bucket =
+        new ForwardingStore(new Distant(near)) {
+          @Override
+          public Iterator<StoredObject> list(String prefix, String startAfter) throws IOException {
+            listings.incrementAndGet();
+            return super.list(prefix, startAfter);
+          }
+        };
+    Repository stale = Repository.open(bucket).forReport();
+    assertThat(stale.restorable(Histories.LINEAGE)).hasSize(1);
+    Repository.open(near)
+        .compact(Histories.LINEAGE, CompactionLevels.DEFAULT, WriterSettings.DEFAULT);
+    assertThat(stale.audit(Histories.LINEAGE, Clock.systemUTC()).run().damage()).isEmpty();
+
+    BackupAudit audit = Repository.open(bucket).audit(Histories.LINEAGE, Clock.systemUTC());
+    listings.set(0);
+    assertThat(audit.run().damage()).isEmpty();
+    assertThat(listings).hasValueLessThanOrEqualTo(3);
+
+    String lost = new LineageObjectNames(Histories.LINEAGE.toString()).entry(190);
+    near.delete(lost);
+    assertThat(audit.run().damage()).extracting(Damage::object).containsExactly(lost);
+  }
+
+  @Test
+  void continuesRememberedListingBeyondItsFirstPage() throws Exception {
+    write(1_100, Duration.ofSeconds(1), 1_100);
+    LineageObjectNames names = new LineageObjectNames(Histories.LINEAGE.toString());
+    ObjectStore cached = ReadCachingStore.forReport(new Distant(near));
+
+    for (long seq : List.of(0L, 500L, 999L, 1_000L, 1_050L, 2_000L)) {
+      assertThat(ImmutableList.copyOf(cached.list(names.entries(), names.entry(seq))))
+          .isEqualTo(ImmutableList.copyOf(near.list(names.entries(), names.entry(seq))));
+    }
   }
 }

@@ -213,8 +213,10 @@ public final class BackupRepository extends RestoreSource {
       return asSnapshot().open(point, listener, Optional.empty());
     }
     try {
-      RepositorySource history = resolve(repository, point).readingAhead(objectsAhead);
-      Optional<LogTail> tail = repository.tail(history.lineage());
+      // A bump has to see what is stored during the restore, so only the reading uses this view.
+      Repository view = repository.forReport();
+      RepositorySource history = resolve(view, point).readingAhead(objectsAhead);
+      Optional<LogTail> tail = view.tail(history.lineage());
       long revision =
           history.until().isEmpty() && tail.isEmpty()
               ? atPoint(history::revision)

@@ -305,7 +305,11 @@ public final class BackupSetup {
   /** Creating the repository shows that it can be written as a backup needs. */
   private boolean hasBackups() throws IOException {
     try (ObjectStore store = ObjectStores.open(repository, credentials)) {
-      boolean used = !Repository.openOrCreate(store).lineages().isEmpty();
+      Repository opened = Repository.openOrCreate(store);
+      boolean used = !opened.lineages().isEmpty();
+      if (!used && ObjectStores.isRemote(repository)) {
+        opened.upgradeFormat();
+      }
       steps.accept(
           store.location()
               + (used ? " already has backups, which will be continued" : " is writable"));

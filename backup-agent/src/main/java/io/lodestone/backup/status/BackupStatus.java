@@ -79,7 +79,9 @@ public record BackupStatus(
     RepositorySettings settings = cluster.repository();
     try (ObjectStore store = settings.open()) {
       Repository repository =
-          Repository.open(store, settings.cipher()).forCluster(Optional.of(cluster.identity()));
+          Repository.open(store, settings.cipher())
+              .forCluster(Optional.of(cluster.identity()))
+              .forReport();
       return of(repository, lineageOf(cluster, repository, clock), cluster, clock);
     }
   }
@@ -174,7 +176,8 @@ public record BackupStatus(
         warnings,
         coverage,
         earlier(repository, lineage, clock),
-        RequestEstimate.of(stored).filter(any -> ObjectStores.isRemote(repository.location())));
+        RequestEstimate.of(stored, repository.isUpgraded())
+            .filter(any -> ObjectStores.isRemote(repository.location())));
   }
 
   /** No agent audits a lineage that has ended, so this does. */

@@ -15,18 +15,16 @@ public record RequestEstimate(long writes, long reads) {
   private static final double MONTH_SECONDS = 30 * 86_400;
   private static final Duration SHORTEST = Duration.ofMinutes(1);
 
-  /** An entry is stored and checked for fencing once. The audit and compaction read it. */
-  private static final double WRITES_PER_ENTRY = 2;
+  /** Audits, compactions, and looks for requests. */
+  private static final double WRITES_PER_SECOND = 0.13;
 
-  private static final double READS_PER_ENTRY = 4;
+  private static final double READS_PER_SECOND = 0.6;
 
-  /** Heartbeats, audits, compactions, and looks for the base and for requests. */
-  private static final double WRITES_PER_SECOND = 0.45;
-
-  private static final double READS_PER_SECOND = 1.1;
+  /** The audit and compaction each read an entry once. */
+  private static final double READS_PER_ENTRY = 2;
 
   /** Goes by the entries since the base before the newest. Empty in the log's first minute. */
-  static Optional<RequestEstimate> of(LineageDescription stored) {
+  static Optional<RequestEstimate> of(LineageDescription stored, boolean upgraded) {
     if (stored.bases().isEmpty() || stored.ranges().isEmpty()) {
       return Optional.empty();
     }
@@ -37,9 +35,13 @@ public record RequestEstimate(long writes, long reads) {
       return Optional.empty();
     }
     double entriesPerSecond = (double) (stored.lastSeq() - since.seq()) / time.toSeconds();
+    // Each entry is checked for fencing: by a HEAD after the upgrade, and by a LIST before it.
+    double writes = entriesPerSecond * (upgraded ? 1 : 2);
+    double reads = entriesPerSecond * (READS_PER_ENTRY + (upgraded ? 1 : 0));
+    double heartbeats = upgraded ? Math.max(1 / 60.0, 1 / 12.0 - entriesPerSecond) : 1 / 5.0;
     return Optional.of(
         new RequestEstimate(
-            Math.round(MONTH_SECONDS * (WRITES_PER_SECOND + WRITES_PER_ENTRY * entriesPerSecond)),
-            Math.round(MONTH_SECONDS * (READS_PER_SECOND + READS_PER_ENTRY * entriesPerSecond))));
+            Math.round(MONTH_SECONDS * (WRITES_PER_SECOND + heartbeats + writes)),
+            Math.round(MONTH_SECONDS * (READS_PER_SECOND + heartbeats + reads))));
   }
 }

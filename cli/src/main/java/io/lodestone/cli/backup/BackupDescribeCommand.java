@@ -41,7 +41,8 @@ public final class BackupDescribeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    try (Repository opened = repository.open()) {
+    try (Repository stored = repository.open()) {
+      Repository opened = stored.forReport();
       Lineage chosen = lineage.choose(opened);
       List<Mark> marks = opened.marks(chosen);
       Optional<DrillProof> proof = opened.lastProof(chosen);

@@ -8,6 +8,7 @@ import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.repository.remedy.RepositoryRemedy;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -84,7 +85,8 @@ public final class RepositoryQueryOptions {
   private int ask(Choice choice, Query question) throws IOException {
     try (Repository opened = repository.open()) {
       second.addTo(opened);
-      Repository cached = opened.withReadCache();
+      Repository cached =
+          ObjectStores.isRemote(opened.location()) ? opened.forReport() : opened.withReadCache();
       LineageResolver resolver = lineage.in(cached);
       RepositorySource point = choice.of(resolver);
 

@@ -462,6 +462,20 @@ public sealed class EntryLog permits MirroredLog, PatchedLog {
     }
   }
 
+  /** Like {@link #note}, but the writer's newest entry counts as a heartbeat. */
+  public Optional<WriterStatus> writer() throws IOException {
+    Optional<WriterStatus> note = note();
+    if (note.isEmpty() || note.get().released()) {
+      return note;
+    }
+    long last = Iterators.getLast(seqsAfter(names.entry(note.get().lastSeq())), 0L);
+    return last == 0
+        ? note
+        : readableHeader(last)
+            .map(entry -> note.get().afterEntry(entry.epoch(), entry.seq(), entry.state().at()))
+            .or(() -> note);
+  }
+
   public void writeNote(WriterStatus note) throws IOException {
     store.overwrite(names.writer(), HeaderJson.write(note));
   }

@@ -13,6 +13,8 @@ import java.time.Instant;
  */
 public record WriterStatus(
     WriterIdentity holder, long epoch, Instant heartbeat, long lastSeq, boolean released) {
+  /** An entry that is later than its writer's heartbeat by more has the time of another clock. */
+  private static final Duration LONGEST_RENEWAL = Duration.ofMinutes(2);
 
   /**
    * How long the heartbeat has been silent at {@code now}; a difference between clocks counts in
@@ -20,5 +22,16 @@ public record WriterStatus(
    */
   public Duration age(Instant now) {
     return Duration.between(heartbeat, now).abs();
+  }
+
+  /** This status, with the time of a later entry of its writer as the last sign of life. */
+  public WriterStatus afterEntry(long entryEpoch, long seq, Instant at) {
+    boolean counts =
+        !released
+            && entryEpoch == epoch
+            && seq > lastSeq
+            && at.isAfter(heartbeat)
+            && age(at).compareTo(LONGEST_RENEWAL) < 0;
+    return counts ? new WriterStatus(holder, epoch, at, seq, false) : this;
   }
 }

@@ -15,6 +15,7 @@ import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.ObjectPrefetcher;
 import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.repository.chain.SpanName;
+import io.lodestone.repository.chain.TakeoverNotices;
 import io.lodestone.repository.format.CompressedFrames;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.EntryHeader;
@@ -59,6 +60,7 @@ import java.util.OptionalLong;
 final class LogCopy {
   private final EntryLog from;
   private final EntryLog to;
+  private final TakeoverNotices.Rule rule;
   private final ObjectCopier objects;
   private final SpanEndCopier slices;
   private final ReadAhead<OpenedObject<EntryHeader>> ahead;
@@ -70,6 +72,11 @@ final class LogCopy {
 
   /** The last entry that is durable in the copy. */
   private long durable;
+
+  /** The epoch of that entry, and the last one whose writer was told of this copy. */
+  private long durableEpoch;
+
+  private long noticedEpoch;
 
   /** The reservation of the span that ends the copy. It fences others until an entry follows. */
   private OptionalLong reservation = OptionalLong.empty();
@@ -91,6 +98,7 @@ final class LogCopy {
   LogCopy(
       EntryLog from,
       EntryLog to,
+      TakeoverNotices.Rule rule,
       ObjectPrefetcher ahead,
       ObjectCopier objects,
       SpanEndCopier slices,
@@ -100,6 +108,7 @@ final class LogCopy {
     this.settings = settings;
     this.from = from;
     this.to = to;
+    this.rule = rule;
     this.objects = objects;
     this.slices = slices;
     this.ahead = ReadAhead.entries(from);
@@ -123,6 +132,7 @@ final class LogCopy {
     }
     moveAfter(newest);
     durable = newest.header().seq();
+    durableEpoch = epoch;
     if (from.lastSeq().orElse(0) < newest.header().seq()) {
       throw diverged(newest.header().seq());
     }
@@ -245,7 +255,7 @@ final class LogCopy {
   }
 
   Heartbeat.Place place() {
-    return new Heartbeat.Place(to, epoch, durable);
+    return new Heartbeat.Place(to, epoch, durable, Optional.empty());
   }
 
   long entries() {
@@ -297,6 +307,10 @@ final class LogCopy {
 
   private void create(Piece piece) throws IOException {
     long seq = piece.header.seq();
+    if (durableEpoch != noticedEpoch && rule.requiresNotices()) {
+      TakeoverNotices.leave(to, durableEpoch);
+    }
+    noticedEpoch = durableEpoch;
     OptionalLong replaced = reservation;
     if (piece.header.span().isPresent()) {
       reservation = OptionalLong.of(appendSpan(piece));
@@ -310,6 +324,7 @@ final class LogCopy {
       SpanReservation.delete(to, to.names().entry(replaced.getAsLong()));
     }
     durable = seq;
+    durableEpoch = piece.header.epoch();
     entries++;
   }
 

@@ -25,7 +25,7 @@ public final class LineageDrop {
   public static void requireDead(EntryLog log, Instant now) throws IOException {
     String lineage = log.names().lineage();
     Optional<WriterStatus> writer =
-        log.note()
+        log.writer()
             .filter(
                 note ->
                     !note.released()

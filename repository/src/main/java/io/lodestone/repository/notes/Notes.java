@@ -2,11 +2,14 @@ package io.lodestone.repository.notes;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.CorruptDataException;
+import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.repository.format.HeaderJson;
 import io.lodestone.repository.objects.MissingObjectException;
 import io.lodestone.repository.objects.ObjectStore;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,5 +41,21 @@ public final class Notes {
 
   public static void write(ObjectStore store, String name, Object note) throws IOException {
     store.overwrite(name, HeaderJson.write(note));
+  }
+
+  /** Reads notes together, for a store that remembers them or their absence. */
+  public static void prefetch(EntryLog log, List<String> names) throws IOException {
+    List<Boolean> unused =
+        ReadAhead.all(
+            log,
+            names,
+            name -> {
+              try {
+                log.store().read(name, 0, MAX_BYTES).close();
+                return true;
+              } catch (MissingObjectException e) {
+                return false;
+              }
+            });
   }
 }

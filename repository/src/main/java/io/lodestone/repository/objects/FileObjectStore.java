@@ -17,6 +17,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.Iterator;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
@@ -203,9 +204,11 @@ public final class FileObjectStore implements ObjectStore {
       known.add(directory);
       return;
     }
-    if (wasThere && !directory.endsWith(TEMPORARY)) {
+    boolean temporary = directory.endsWith(TEMPORARY);
+    if (wasThere && (!temporary || isEmptied())) {
       throw new LodestoneException(
-          directory + " is gone: the repository was deleted, moved or unmounted",
+          (temporary ? root : directory)
+              + " is gone: the repository was deleted, moved or unmounted",
           "put it back, or start a new backup there");
     }
     Path parent = directory.getParent();
@@ -227,6 +230,15 @@ public final class FileObjectStore implements ObjectStore {
     if (parent != null) {
       sync(parent);
     }
+  }
+
+  /** Whether all directories with objects of this store are gone, as below a bare mount point. */
+  private boolean isEmptied() {
+    List<Path> used =
+        known.stream()
+            .filter(one -> one.startsWith(root) && !one.equals(root) && !one.endsWith(TEMPORARY))
+            .toList();
+    return !used.isEmpty() && used.stream().noneMatch(Files::isDirectory);
   }
 
   private static void sync(Path directory) throws IOException {

@@ -167,6 +167,8 @@ final class S3Failures {
 
   private static String hint(String code, int status) {
     return switch (code) {
+      case "QuotaExceeded", "XMinioAdminBucketQuotaExceeded" ->
+          "raise the bucket's quota, or expire backups with a shorter retention";
       case "NoSuchBucket" -> "create the bucket, or correct its name";
       case "InvalidAccessKeyId", "SignatureDoesNotMatch", "InvalidSecurity" ->
           "check the access key and the secret key";

@@ -385,7 +385,7 @@ public final class RecoveryPointIndex {
    * The longest time between two neighbouring entries of a range, as far as it lies between {@code
    * from} and {@code to}. Halves the range repeatedly, and continues in the half in which more time
    * has passed. So this certainly finds a time that is longer than all others together, and reads
-   * few headers.
+   * few headers. Damaged entries count as silence.
    */
   public Duration longestSilence(RecoverableRange range, Instant from, Instant to)
       throws IOException {
@@ -394,7 +394,13 @@ public final class RecoveryPointIndex {
     Instant before = from;
     Instant next = to;
     while (first <= last) {
-      EntryHeader middle = log.header(first + (last - first) / 2);
+      long half = first + (last - first) / 2;
+      Optional<EntryHeader> readable = log.firstReadable(half, last);
+      if (readable.isEmpty()) {
+        last = half - 1;
+        continue;
+      }
+      EntryHeader middle = readable.get();
       Instant end = middle.state().at();
       Instant begin = middle.span().flatMap(span -> middle.first()).map(First::at).orElse(end);
       Instant reached = Collections.max(List.of(before, Collections.min(List.of(begin, next))));

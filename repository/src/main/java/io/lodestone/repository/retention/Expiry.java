@@ -6,6 +6,7 @@ import io.lodestone.repository.ExpiryPlan.Kept;
 import io.lodestone.repository.ExpiryPlan.Stale;
 import io.lodestone.repository.ExpiryReport;
 import io.lodestone.repository.ExpiryReport.Refusal;
+import io.lodestone.repository.FullRepository;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.chain.ChainLink;
 import io.lodestone.repository.chain.Damage;
@@ -32,6 +33,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Deletes the entries of a backup log that an {@link ExpiryPlan} names. It deletes nothing in
@@ -41,7 +43,10 @@ import java.util.Optional;
  * <p>Then it creates spans that mark these entries as expired. From then on, readers ignore the
  * entries, so the log stays valid even after a crash. Then it checks whether somebody has marked a
  * revision to keep, or has compacted the same entries, since the plan was made. If so, it removes
- * the spans again and deletes nothing. Otherwise it deletes the entries. Confined to one thread.
+ * the spans again and deletes nothing. Otherwise it deletes the entries.
+ *
+ * <p>If the repository is too full even for a span, content is deleted first. After a crash in
+ * between, those points count as damaged until the next expiry. Confined to one thread.
  */
 public final class Expiry {
   private final EntryLog log;
@@ -76,12 +81,13 @@ public final class Expiry {
         replaced.add(stale);
       }
     }
-    for (Stale stale : replaced) {
-      announce(stale);
-    }
-    checkUnchanged();
-    for (Stale stale : replaced) {
-      delete(stale);
+    if (tryAnnounce(replaced)) {
+      checkUnchanged();
+      for (Stale stale : replaced) {
+        delete(stale);
+      }
+    } else {
+      announceAfterMakingRoom(replaced);
     }
     new SourceHashes(log).dropExpired(RecoveryPointIndex.read(log.reopened()));
     return new ExpiryReport(plan, objects, bytes, refused);
@@ -114,12 +120,93 @@ public final class Expiry {
     return damage.isEmpty();
   }
 
-  private void announce(Stale stale) throws IOException {
-    SpanName name = SpanName.expired(stale.firstSeq(), stale.lastSeq());
-    if (plan.spans().contains(name)) {
-      return;
+  /** Creates the spans. Returns false if the repository has no room for them. */
+  private boolean tryAnnounce(List<Stale> replaced) throws IOException {
+    try {
+      for (Stale stale : replaced) {
+        if (!isAnnounced(stale)) {
+          create(expired(stale));
+        }
+      }
+      return true;
+    } catch (IOException | LodestoneException e) {
+      if (!FullRepository.isCauseOf(e)) {
+        throw e;
+      }
+      return false;
     }
-    SealedObject span = SealedObject.entry(log.cipher(), expired(stale), CompressedFrames.NONE);
+  }
+
+  private boolean isAnnounced(Stale stale) {
+    SpanName name = SpanName.expired(stale.firstSeq(), stale.lastSeq());
+    return plan.spans().contains(name) || announced.contains(name);
+  }
+
+  private void announceAfterMakingRoom(List<Stale> replaced) throws IOException {
+    List<EntryHeader> spans = new ArrayList<>();
+    for (Stale stale : replaced) {
+      if (!isAnnounced(stale)) {
+        spans.add(expired(stale));
+      }
+    }
+    checkUnchanged();
+    deleteEarly(replaced, this::isContent);
+    if (objects == 0) {
+      // Small bases have their content within the entry.
+      deleteEarly(
+          replaced,
+          (object, stale) ->
+              headerOf(object).filter(entry -> entry.kind() == Kind.BASE).isPresent());
+    }
+    for (EntryHeader span : spans) {
+      create(span);
+    }
+    for (Stale stale : replaced) {
+      delete(stale);
+    }
+  }
+
+  private interface Choice {
+    boolean includes(String object, Stale stale) throws IOException;
+  }
+
+  private void deleteEarly(List<Stale> replaced, Choice choice) throws IOException {
+    for (Stale stale : replaced) {
+      Iterator<StoredObject> going =
+          new SpannedObjects(log, stale.firstSeq(), stale.lastSeq()).withBases();
+      while (going.hasNext()) {
+        StoredObject object = going.next();
+        if (choice.includes(object.name(), stale)) {
+          delete(object);
+        }
+      }
+    }
+  }
+
+  private Optional<EntryHeader> headerOf(String object) throws IOException {
+    OptionalLong seq = log.names().seqNeeding(object);
+    return seq.isPresent() ? log.readableHeader(seq.getAsLong()) : Optional.empty();
+  }
+
+  /**
+   * Whether this object may go before its span exists. The next plan needs the bases and the end of
+   * each range, and a CLAIM still fences the writer before it.
+   */
+  private boolean isContent(String object, Stale stale) throws IOException {
+    if (object.startsWith(log.names().parts())) {
+      return true;
+    }
+    Optional<EntryHeader> entry = headerOf(object).filter(one -> one.firstSeq() > stale.firstSeq());
+    return entry.isPresent()
+        && entry.get().kind() == Kind.SEGMENT
+        && log.readableHeader(entry.get().seq() + 1)
+            .filter(next -> next.kind() == Kind.SEGMENT)
+            .isPresent();
+  }
+
+  private void create(EntryHeader header) throws IOException {
+    SpanName name = SpanName.expired(header.firstSeq(), header.seq());
+    SealedObject span = SealedObject.entry(log.cipher(), header, CompressedFrames.NONE);
     if (!IdempotentCreate.create(log.store(), log.names().span(name), span.bytes())) {
       throw changed();
     }

@@ -1,6 +1,5 @@
 package io.lodestone.repository.retention;
 
-import com.google.common.collect.Iterables;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.CompactionLevels;
 import io.lodestone.repository.CompactionReport;
@@ -33,9 +32,15 @@ import java.util.TreeSet;
  * Merges entries of a backup log as they age, level by level (see {@link CompactionLevels}). These
  * are not merged: bases (full snapshots), the END entry that closes a lineage, spans that mark
  * entries as expired, damaged entries, and the last entry with content. Memory holds the headers of
- * one group of entries, never their content. Confined to one thread.
+ * one batch of entries, never their content. Confined to one thread.
  */
 public final class LogCompactor {
+  /** Small groups are merged together, while their entries are still in the cache. */
+  private static final long BATCH_BYTES = 3 << 20;
+
+  /** About the size of an entry's header. */
+  private static final long HEADER_BYTES = 1 << 10;
+
   private final EntryLog log;
   private final CompactionLevels levels;
   private final SpanMerge merge;
@@ -45,6 +50,8 @@ public final class LogCompactor {
   /** The entries that are known to be damaged. */
   private final NavigableSet<Long> damaged = new TreeSet<>();
 
+  private final List<SpanMerge.Run> batch = new ArrayList<>();
+  private long batchBytes;
   private long merged;
   private long written;
 
@@ -72,6 +79,7 @@ public final class LogCompactor {
       Instant end = recoveryPoints.newest().orElseThrow().end().at();
       long last = Math.min(range.lastSeq(), kept - 1);
       compact(range.base().seq() + 1, last, end);
+      mergeBatch();
     }
     return new CompactionReport(merged, written, merge.deleted());
   }
@@ -128,27 +136,35 @@ public final class LogCompactor {
   }
 
   private void finish(Optional<Group> group) throws IOException, InterruptedException {
-    if (group.isPresent() && group.get().pieces.size() > 1 && mergeUnlessDamaged(group.get())) {
-      merged += group.get().pieces.size();
-      written++;
+    if (group.isEmpty() || group.get().pieces.size() < 2) {
+      return;
+    }
+    batch.add(new SpanMerge.Run(group.get().pieces, group.get().level));
+    batchBytes += group.get().bytes + HEADER_BYTES * group.get().pieces.size();
+    if (batchBytes >= BATCH_BYTES) {
+      mergeBatch();
     }
   }
 
-  /** The next compaction merges the entries on both sides of damage that this one finds. */
-  private boolean mergeUnlessDamaged(Group group) throws IOException, InterruptedException {
-    try {
-      return merge.merge(group.pieces, group.level);
-    } catch (LodestoneException e) {
-      Damage unused = Damage.orRethrow(e);
-      Damage inPieces =
-          IntactEntries.firstDamage(
-                  log.reopened(),
-                  group.pieces.get(0).firstSeq(),
-                  Iterables.getLast(group.pieces).seq())
-              .orElseThrow(() -> e);
-      listener.found(log, List.of(inPieces), "it is not merged");
-      return false;
+  private void mergeBatch() throws IOException, InterruptedException {
+    if (batch.isEmpty()) {
+      return;
     }
+    for (SpanMerge.Run run : merge.merge(batch, this::reportDamage)) {
+      merged += run.pieces().size();
+      written++;
+    }
+    batch.clear();
+    batchBytes = 0;
+  }
+
+  /** The next compaction merges the entries on both sides of damage that this one finds. */
+  private void reportDamage(SpanMerge.Run run, LodestoneException failure) throws IOException {
+    Damage unused = Damage.orRethrow(failure);
+    Damage inPieces =
+        IntactEntries.firstDamage(log.reopened(), run.name().firstSeq(), run.name().lastSeq())
+            .orElseThrow(() -> failure);
+    listener.found(log, List.of(inPieces), "it is not merged");
   }
 
   /** The highest level whose window around the entry has been over for long enough; 0 if none. */

@@ -1,5 +1,6 @@
 package io.lodestone.repository.retention;
 
+import com.google.common.collect.Iterables;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.EntryBuilder;
 import io.lodestone.repository.EntryBuilder.Content;
@@ -70,35 +71,127 @@ public final class SpanMerge {
     return deleted;
   }
 
-  /**
-   * Merges neighbouring entries, given in ascending order. False if another process was merging
-   * them; nothing has changed then.
-   */
-  boolean merge(List<EntryHeader> pieces, int level) throws IOException, InterruptedException {
-    long first = pieces.get(0).firstSeq();
-    long last = pieces.get(pieces.size() - 1).seq();
-    Set<SpanName> known = new HashSet<>(log.allSpans());
-    List<String> replaced = objects(first, last, object -> true);
-    SpanName name = new SpanName(first, last, level);
-    try (EntryBuilder builder = newEntry(last)) {
-      Optional<Content> content = read(builder, first, last);
-      if (content.isEmpty()) {
-        return false;
-      }
-      EntryHeader header = header(pieces, name, content.get());
-      SealedObject sealed = SealedObject.entry(log.cipher(), header, content.get().inline());
-      known.add(name);
-      boolean created =
-          isSame(name, sealed)
-              && IdempotentCreate.create(log.store(), log.names().span(name), sealed.bytes());
-      if (!created || overtaken(known, name)) {
-        undo(created, name, builder);
-        return false;
-      }
-      checkStored(name, sealed);
-      deleteAll(replaced);
-      return true;
+  /** Neighbouring entries, in ascending order, that become one span of this level. */
+  record Run(List<EntryHeader> pieces, int level) {
+    SpanName name() {
+      return new SpanName(pieces.get(0).firstSeq(), Iterables.getLast(pieces).seq(), level);
     }
+  }
+
+  /** Decides about a run that has failed: returns to go on with the others, or throws. */
+  interface FailureHandler {
+    void failed(Run run, LodestoneException failure) throws IOException;
+  }
+
+  /** A span whose parts are stored and compared. */
+  private record Prepared(Run run, SealedObject sealed, List<String> parts) {}
+
+  /**
+   * Merges runs, given in ascending order. They share their listings and their round trips. Returns
+   * those that were merged. A run that another process was merging stays as it is.
+   */
+  List<Run> merge(List<Run> runs, FailureHandler onFailure)
+      throws IOException, InterruptedException {
+    Set<SpanName> known = new HashSet<>(log.allSpans());
+    List<String> listed =
+        objects(
+            runs.get(0).name().firstSeq(),
+            Iterables.getLast(runs).name().lastSeq(),
+            object -> true);
+    List<Prepared> prepared = new ArrayList<>();
+    for (Run run : runs) {
+      known.add(run.name());
+      try {
+        prepare(run).ifPresent(prepared::add);
+      } catch (LodestoneException e) {
+        onFailure.failed(run, e);
+      }
+    }
+    List<Prepared> standing = publish(prepared, known);
+    List<Optional<LodestoneException>> faults = ReadAhead.all(log, standing, this::findFault);
+    List<Run> merged = new ArrayList<>();
+    for (int i = 0; i < standing.size(); i++) {
+      if (faults.get(i).isPresent()) {
+        onFailure.failed(standing.get(i).run, faults.get(i).get());
+      } else {
+        merged.add(standing.get(i).run);
+      }
+    }
+    deleteAll(
+        listed.stream()
+            .filter(object -> merged.stream().anyMatch(run -> isInside(object, run.name())))
+            .toList());
+    return merged;
+  }
+
+  private Optional<Prepared> prepare(Run run) throws IOException, InterruptedException {
+    SpanName name = run.name();
+    try (EntryBuilder builder = newEntry(name.lastSeq())) {
+      Optional<Content> content = read(builder, name.firstSeq(), name.lastSeq());
+      if (content.isEmpty()) {
+        return Optional.empty();
+      }
+      SealedObject sealed =
+          SealedObject.entry(
+              log.cipher(), header(run.pieces, name, content.get()), content.get().inline());
+      if (!isSame(name, sealed)) {
+        builder.discard(log.store());
+        return Optional.empty();
+      }
+      return Optional.of(new Prepared(run, sealed, builder.objects()));
+    }
+  }
+
+  /**
+   * Creates the spans, and withdraws those that overlap a new one of another process. Returns the
+   * rest.
+   */
+  private List<Prepared> publish(List<Prepared> prepared, Set<SpanName> known) throws IOException {
+    List<Boolean> created =
+        ReadAhead.all(
+            log,
+            prepared,
+            span ->
+                IdempotentCreate.create(
+                    log.store(), log.names().span(span.run.name()), span.sealed.bytes()));
+    List<SpanName> foreign = log.allSpans().stream().filter(span -> !known.contains(span)).toList();
+    List<Prepared> standing = new ArrayList<>();
+    for (int i = 0; i < prepared.size(); i++) {
+      SpanName name = prepared.get(i).run.name();
+      if (created.get(i)
+          && foreign.stream().noneMatch(span -> span.overlaps(name.firstSeq(), name.lastSeq()))) {
+        standing.add(prepared.get(i));
+      } else {
+        undo(created.get(i), prepared.get(i));
+      }
+    }
+    return standing;
+  }
+
+  private Optional<LodestoneException> findFault(Prepared span) throws IOException {
+    try {
+      checkStored(span.run.name(), span.sealed);
+      return Optional.empty();
+    } catch (LodestoneException e) {
+      return Optional.of(e);
+    }
+  }
+
+  /** Whether {@code span} replaces this entry, span or part. */
+  private boolean isInside(String object, SpanName span) {
+    LineageObjectNames names = log.names();
+    if (object.startsWith(names.spans())) {
+      return names
+          .spanOf(object)
+          .filter(
+              inner ->
+                  !inner.expired()
+                      && !inner.equals(span)
+                      && inner.isWithin(span.firstSeq(), span.lastSeq()))
+          .isPresent();
+    }
+    String directory = object.startsWith(names.parts()) ? names.parts() : names.entries();
+    return names.numberOf(directory, object).stream().anyMatch(seq -> span.overlaps(seq, seq));
   }
 
   private EntryBuilder newEntry(long last) {
@@ -196,16 +289,13 @@ public final class SpanMerge {
     }
   }
 
-  private boolean overtaken(Set<SpanName> known, SpanName name) throws IOException {
-    return log.allSpans().stream()
-        .anyMatch(span -> !known.contains(span) && span.overlaps(name.firstSeq(), name.lastSeq()));
-  }
-
-  private void undo(boolean created, SpanName name, EntryBuilder builder) throws IOException {
+  private void undo(boolean created, Prepared span) throws IOException {
     if (created) {
-      log.store().delete(log.names().span(name));
+      log.store().delete(log.names().span(span.run.name()));
     }
-    builder.discard(log.store());
+    for (String part : span.parts) {
+      log.store().delete(part);
+    }
   }
 
   private void checkStored(SpanName name, SealedObject sealed) throws IOException {

@@ -56,7 +56,7 @@ public final class RepositoryDescriber {
         gaps(recoveryPoints.recoverable()),
         expired(recoveryPoints.recoverable()),
         recoveryPoints.recoverable().stream().map(stretch -> base(stretch.base())).toList(),
-        log.note(),
+        log.writer(),
         successor,
         recoveryPoints.lastSeq(),
         objects,
@@ -67,7 +67,7 @@ public final class RepositoryDescriber {
     long last = log.lastKnownSeq().orElse(0);
     LogState end = log.lastReadable(1, last).map(EntryHeader::state).orElse(LogState.NOWHERE);
     return end.hasBase()
-        ? Optional.of(new LogTail(end.revision(), end.at(), log.note()))
+        ? Optional.of(new LogTail(end.revision(), end.at(), log.writer()))
         : Optional.empty();
   }
 

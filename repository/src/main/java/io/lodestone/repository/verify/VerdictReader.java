@@ -12,6 +12,7 @@ import io.lodestone.repository.MemberChecks;
 import io.lodestone.repository.SnapshotComparison;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.divergence.DivergedMember;
 import io.lodestone.repository.divergence.Divergence;
 import io.lodestone.repository.divergence.MemberFindings;
@@ -21,6 +22,7 @@ import io.lodestone.repository.notes.CheckResults.Drill;
 import io.lodestone.repository.notes.DrillProofs;
 import io.lodestone.repository.notes.LineageOrigin;
 import io.lodestone.repository.notes.LineageOrigin.Loss;
+import io.lodestone.repository.notes.Notes;
 import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.notes.SnapshotComparisons;
 import io.lodestone.repository.point.RecoveryPointIndex;
@@ -36,6 +38,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Computes the {@link BackupVerdict} of a lineage from the headers of its log and the results of
@@ -92,6 +95,16 @@ public final class VerdictReader {
             .agreed()
             .map(match -> new Proof(match.revision(), Optional.of(match.stateAt()), match.at()))
             .filter(trusted));
+  }
+
+  /** Reads the small objects of a verdict together, into the cache that {@code log} must have. */
+  public static void prefetch(EntryLog log) throws IOException {
+    LineageObjectNames names = log.names();
+    List<String> notes = new ArrayList<>(List.of(names.writer(), names.origin(), names.proof()));
+    Stream.of("audit", "verify", "drill", "snapshot", "members")
+        .map(names::check)
+        .forEach(notes::add);
+    Notes.prefetch(log, notes);
   }
 
   private Optional<Point> judgeDamage(RecoveryPointIndex index, List<Damage> damage)

@@ -13,6 +13,8 @@ import io.lodestone.revisions.StreamItem.MemberState;
 import io.lodestone.revisions.StreamItem.RoleState;
 import io.lodestone.revisions.StreamItem.UserState;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Builds the entry of the backup log that holds a base (a full snapshot): its content and its
@@ -21,6 +23,10 @@ import java.io.IOException;
 public final class BaseEntryBuilder {
   private final BaseStart start;
   private final EntryBuilder builder;
+
+  /** Side state that has to go before the rows which the builder had already. */
+  private final List<StreamItem> head = new ArrayList<>();
+
   private Compaction compaction = Compaction.NEVER;
   private long leases;
   private long users;
@@ -40,8 +46,17 @@ public final class BaseEntryBuilder {
     }
     if (!(item instanceof RevisionRecord)) {
       count(item);
+      if (builder.hasReservedPart()) {
+        head.add(item);
+        return;
+      }
     }
     builder.add(item);
+  }
+
+  /** Ends the content. When this returns, its parts are durable. */
+  public EntryBuilder.Content finish() throws IOException, InterruptedException {
+    return builder.hasReservedPart() ? builder.finishAfter(head) : builder.finish();
   }
 
   private void count(StreamItem item) {

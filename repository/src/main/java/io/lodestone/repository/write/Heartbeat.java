@@ -7,6 +7,8 @@ import io.lodestone.repository.format.WriterIdentity;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,12 +22,32 @@ import org.slf4j.LoggerFactory;
 public final class Heartbeat {
   private static final Logger LOG = LoggerFactory.getLogger(Heartbeat.class);
 
+  /**
+   * Above the default time between idle entries, and below the time after which others take over.
+   */
+  private static final Duration LONGEST_SILENCE = Duration.ofSeconds(12);
+
+  /** Only the heartbeat shows that the last entries of a log are missing. */
+  private static final Duration LONGEST_GAP = Duration.ofMinutes(1);
+
+  private static final int CHECKS_PER_BEAT = 10;
+
   private final WriterIdentity holder;
   private final Clock clock;
   private volatile Place place;
 
-  /** The heartbeat's content, except for the time. */
-  public record Place(EntryLog log, long epoch, long lastSeq) {}
+  /** The last attempt, and whether it has failed. */
+  private volatile Optional<WriterStatus> written = Optional.empty();
+
+  private volatile boolean failed;
+
+  /**
+   * The heartbeat's content, except for the time.
+   *
+   * @param entryAt the time of the last entry, if all builds that open the repository take that as
+   *     a sign of life
+   */
+  public record Place(EntryLog log, long epoch, long lastSeq, Optional<Instant> entryAt) {}
 
   public Heartbeat(WriterIdentity holder, Clock clock, Place place) {
     this.holder = holder;
@@ -34,7 +56,28 @@ public final class Heartbeat {
   }
 
   public void start(ScheduledExecutorService executor, Duration every) {
-    PeriodicTasks.withFixedDelay(executor, every, this::beat);
+    if (place.entryAt.isEmpty()) {
+      PeriodicTasks.withFixedDelay(executor, every, this::beat);
+    } else {
+      PeriodicTasks.withFixedDelay(
+          executor, every.dividedBy(CHECKS_PER_BEAT), () -> beatIfDue(every));
+    }
+  }
+
+  /** While entries show that the writer lives, most heartbeats are not needed. */
+  private void beatIfDue(Duration every) {
+    if (written.filter(last -> !isDue(last, every)).isEmpty()) {
+      beat();
+    }
+  }
+
+  private boolean isDue(WriterStatus last, Duration every) {
+    Instant now = clock.instant();
+    Place end = place;
+    WriterStatus seen =
+        end.entryAt.map(at -> last.afterEntry(end.epoch, end.lastSeq, at)).orElse(last);
+    return last.age(now).compareTo(failed ? every : LONGEST_GAP) >= 0
+        || seen.age(now).compareTo(LONGEST_SILENCE) >= 0;
   }
 
   public void moveTo(Place next) {
@@ -53,13 +96,17 @@ public final class Heartbeat {
 
   private synchronized void write(boolean released) {
     Place now = place;
+    WriterStatus status =
+        new WriterStatus(holder, now.epoch, clock.instant(), now.lastSeq, released);
+    written = Optional.of(status);
     try {
       boolean taken = now.log.note().filter(note -> note.epoch() > now.epoch).isPresent();
       if (!taken) {
-        now.log.writeNote(
-            new WriterStatus(holder, now.epoch, clock.instant(), now.lastSeq, released));
+        now.log.writeNote(status);
       }
+      failed = false;
     } catch (IOException | RuntimeException e) {
+      failed = true;
       LOG.atWarn()
           .setCause(e)
           .log("cannot write the heartbeat; other agents may consider this one dead");
