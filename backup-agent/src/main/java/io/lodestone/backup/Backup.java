@@ -448,8 +448,13 @@ public final class Backup {
     if (spoolsDuringOutages) {
       wired.spoolDuringOutages();
     }
-    if (prefix.isEmpty() && stopCondition == StopCondition.FOLLOW) {
+    if (stopCondition == StopCondition.FOLLOW) {
       wired.takeSnapshotsFrom(withoutIgnoredLease(snapshots(cluster)));
+    }
+    if (stopCondition == StopCondition.BASE && prefix.isEmpty() && ignoredLease.isEmpty()) {
+      wired.overlapSnapshotBy(
+          (members, reason, writer, progress) ->
+              new OverlappedSnapshot(members, follow, clock, reason, writer, progress));
     }
     wired.avoidDivergedMembers(this::filteredSource);
     if (comparesSnapshots && prefix.isEmpty()) {
@@ -476,7 +481,7 @@ public final class Backup {
   private RevisionSource source(EtcdConnection cluster) {
     if (prefix.isPresent()) {
       return stopCondition == StopCondition.BASE
-          ? new PrefixSnapshotSource(cluster, prefix.get(), follow, clock)
+          ? snapshots(cluster)
           : new PrefixSource(cluster, prefix.get(), follow, clock);
     }
     if (cluster.isKine()) {
@@ -494,6 +499,8 @@ public final class Backup {
   }
 
   private RevisionSource snapshots(EtcdConnection cluster) {
-    return new ClusterSnapshotSource(cluster, SnapshotFileSource::new, follow, clock);
+    return prefix.isPresent()
+        ? new PrefixSnapshotSource(cluster, prefix.get(), follow, clock)
+        : new ClusterSnapshotSource(cluster, SnapshotFileSource::new, follow, clock);
   }
 }

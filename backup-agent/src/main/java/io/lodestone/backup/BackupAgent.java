@@ -74,6 +74,7 @@ public final class BackupAgent {
   private final CountDownLatch stopped = new CountDownLatch(1);
   private final BaseQueue requested = new BaseQueue();
   private volatile Optional<RevisionSource> snapshots = Optional.empty();
+  private volatile Optional<SnapshotOpener> overlapping = Optional.empty();
   private volatile double baseBytesPerSecond = Double.POSITIVE_INFINITY;
   private volatile Predicate<Exception> outlasts = failure -> false;
 
@@ -289,6 +290,18 @@ public final class BackupAgent {
     snapshots = Optional.of(source);
   }
 
+  /** Opens a snapshot that may give its first rows to the writer directly. */
+  interface SnapshotOpener {
+    RevisionStream open(
+        EtcdConnection members, Reason reason, RepositoryWriter writer, BackupProgress progress)
+        throws IOException;
+  }
+
+  /** Makes the agent store its only snapshot while that is downloading. Call it before a run. */
+  void overlapSnapshotBy(SnapshotOpener opener) {
+    overlapping = Optional.of(opener);
+  }
+
   void limitBases(double bytesPerSecond) {
     baseBytesPerSecond = bytesPerSecond;
   }
@@ -481,7 +494,7 @@ public final class BackupAgent {
               : Long.MAX_VALUE;
       try (RevisionStream stream =
           firstBase.isPresent()
-              ? sourceOf(start.members()).openAtBase(firstBase.get())
+              ? openFirstBase(start.members(), firstBase.get(), writer, progress)
               : sourceOf(start.members())
                   .openAfter(revision, end.orElseThrow().leases().keySet())) {
         session = session(stream, writer, progress, hashScheduler, bases);
@@ -532,6 +545,14 @@ public final class BackupAgent {
     return guard.orElseThrow().isRepairing()
         ? Optional.of(reasons(from).ofRepair(end.get()))
         : reasons(from).toBeginWith(stopCondition, writer.lineage(), end.get());
+  }
+
+  private RevisionStream openFirstBase(
+      EtcdConnection members, Reason reason, RepositoryWriter writer, BackupProgress progress)
+      throws IOException, InterruptedException {
+    return overlapping.isPresent() && reason != Reason.DIVERGED && !connection.isKine()
+        ? overlapping.get().open(members, reason, writer, progress)
+        : sourceOf(members).openAtBase(reason);
   }
 
   private RevisionStream openNextBase(Lineage lineage, long revision, Reason wanted)

@@ -58,6 +58,11 @@ final class BackupProgress {
     }
   }
 
+  void discarded(long rows, long valueBytes) {
+    records -= rows;
+    bytes -= valueBytes;
+  }
+
   void complete(long revision) {
     listener.complete(revision);
   }

@@ -58,7 +58,7 @@ final class BackupSession {
 
   private long baseRevision;
   private long completeRevision;
-  private Instant completeAt = Instant.MIN;
+  private Instant completeAt;
 
   /** The latest time in the backup log after its newest base. */
   private Instant latest;
@@ -130,6 +130,7 @@ final class BackupSession {
     this.flushEndNanos = flushStartNanos;
     this.completeRevision = progress.durable();
     this.latest = writer.resumeFrom().end().map(ResumePosition.End::at).orElse(Instant.MIN);
+    this.completeAt = latest;
   }
 
   /** Expects the stream to begin with a base, and flushes nothing before the end of that base. */
@@ -159,7 +160,10 @@ final class BackupSession {
         flushPending();
         chore.work().run();
       }
-      if (position == Position.BETWEEN_REVISIONS && bases.hasWork() && !mustRestart()) {
+      if (phase == Phase.FOLLOWING
+          && position != Position.WITHIN_REVISION
+          && bases.hasWork()
+          && !mustRestart()) {
         advanceBase();
       }
     }

@@ -1,5 +1,6 @@
 package io.lodestone.backup.daemon;
 
+import com.google.common.util.concurrent.RateLimiter;
 import io.lodestone.backup.Backup;
 import io.lodestone.backup.config.ClusterSettings;
 import io.lodestone.backup.config.ScheduledTask;
@@ -13,6 +14,10 @@ import java.util.Optional;
  * Thread-safe.
  */
 final class ClusterTaskQueue implements AutoCloseable {
+  /** An expiry may read much of the backup, so a repository that stays full gets one an hour. */
+  private final RateLimiter earlyExpiries = RateLimiter.create(1.0 / 3_600);
+
+  private final boolean expires;
   private final TaskActions work;
   private final TaskExecutor executor;
   private volatile Optional<Turn> turn = Optional.empty();
@@ -22,6 +27,7 @@ final class ClusterTaskQueue implements AutoCloseable {
 
   ClusterTaskQueue(ClusterSettings plan, TaskActions work, ClusterMetrics metrics) {
     this.work = work;
+    this.expires = plan.schedules().containsKey(ScheduledTask.EXPIRE);
     this.executor = new TaskExecutor(plan.name(), "tasks", metrics);
   }
 
@@ -36,6 +42,20 @@ final class ClusterTaskQueue implements AutoCloseable {
   /** Queues a task that is due. Returns at once. */
   void announce(ScheduledTask task) {
     executor.submit(task, () -> performIfWriting(task));
+  }
+
+  /**
+   * Runs the scheduled expiry early, even if the repository is too full for this agent to claim it.
+   */
+  void expireForSpace(long clusterId) {
+    if (expires && earlyExpiries.tryAcquire()) {
+      executor.submit(
+          ScheduledTask.EXPIRE,
+          () -> {
+            work.expire(clusterId);
+            return true;
+          });
+    }
   }
 
   private boolean performIfWriting(ScheduledTask task) throws IOException, InterruptedException {

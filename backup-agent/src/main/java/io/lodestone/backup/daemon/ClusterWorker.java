@@ -22,6 +22,7 @@ import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.FencedException;
+import io.lodestone.repository.FullRepository;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryHeldException;
@@ -279,8 +280,17 @@ final class ClusterWorker {
       Optional<TakeoverTimeout> takeover =
           awaitTurn(lease, new StandbyCheck(plan, connection, repository));
       if (takeover.isPresent()) {
-        avoidNamesOfTheCopy(repository, Lineage.history(connection.clusterId(), plan.prefix()));
-        write(connection, repository, lease, takeover.get());
+        long history = Lineage.history(connection.clusterId(), plan.prefix());
+        reportFreshStart(repository, history);
+        avoidNamesOfTheCopy(repository, history);
+        try {
+          write(connection, repository, lease, takeover.get());
+        } catch (IOException | LodestoneException e) {
+          if (FullRepository.isCauseOf(e)) {
+            tasks.expireForSpace(history);
+          }
+          throw e;
+        }
       }
     }
   }
@@ -303,6 +313,21 @@ final class ClusterWorker {
           .addKeyValue("lineage", copied.get())
           .log("the repository has no backup, but its copy does; starting the next lineage");
       repository.beginAfter(copied.get());
+    }
+  }
+
+  /** The backup still begins: an empty replacement is better than none. */
+  private void reportFreshStart(Repository repository, long history) throws IOException {
+    if (door.lacksExpectedBackup(repository, history)) {
+      String text =
+          "the repository at "
+              + repository.location()
+              + " has no backup of this cluster, so a new one begins; check whether it was swapped or emptied";
+      LOG.atWarn()
+          .addKeyValue("cluster", plan.name())
+          .addKeyValue("reason", text)
+          .log("earlier backups are missing");
+      notifier.notice("backup_missing", text, Optional.empty());
     }
   }
 
@@ -418,6 +443,7 @@ final class ClusterWorker {
     private final Repository repository;
     private final AgentLease lease;
     private final boolean waited;
+    private final long history;
     private final AtomicBoolean storeFailing = new AtomicBoolean();
 
     /** The lineage, while it has no base and so nothing for the tasks to do. */
@@ -436,6 +462,7 @@ final class ClusterWorker {
       this.repository = repository;
       this.lease = lease;
       this.waited = waited;
+      this.history = Lineage.history(connection.clusterId(), plan.prefix());
     }
 
     @Override
@@ -482,6 +509,9 @@ final class ClusterWorker {
       storeFailing.set(true);
       lease.suspend();
       metrics.storeFailed(reason);
+      if (FullRepository.isCauseOf(reason)) {
+        tasks.expireForSpace(history);
+      }
     }
 
     @Override

@@ -6,6 +6,9 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.config.ClusterSettings;
 import io.lodestone.backup.metrics.ClusterMetrics;
 import io.lodestone.backup.metrics.MeteredStore;
+import io.lodestone.repository.ConfiguredCluster;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LineageOwner;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.chain.BaseSet;
 import io.lodestone.repository.objects.ForwardingStore;
@@ -61,6 +64,25 @@ final class RepositoryOpener {
           "put it back; to start a new backup there, take a snapshot into it or set create-repository: true");
     }
     return Repository.openOrCreate(store, plan.repository().cipher());
+  }
+
+  /**
+   * Whether the settings expect earlier backups, and no lineage is this cluster's, even under
+   * another id.
+   */
+  boolean lacksExpectedBackup(Repository repository, long history) throws IOException {
+    if (plan.createsRepository()) {
+      return false;
+    }
+    ConfiguredCluster cluster =
+        ConfiguredCluster.here(Optional.of(plan.name()), plan.source().endpoints());
+    for (Lineage lineage : repository.lineages()) {
+      if (lineage.clusterId() == history
+          || repository.owner(lineage).fit(cluster).compareTo(LineageOwner.Fit.UNKNOWN) > 0) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Like {@link #open}, for the second repository, which has a rate limit of its own. */

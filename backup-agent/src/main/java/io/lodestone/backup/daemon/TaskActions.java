@@ -215,20 +215,19 @@ final class TaskActions {
 
   private void compact(long clusterId) throws IOException, InterruptedException {
     try (Repository repository = open()) {
-      CompactionReport done =
-          repository.compact(
-              newest(repository, clusterId), CompactionLevels.DEFAULT, plan.writer());
+      Lineage lineage = newest(repository, clusterId);
+      CompactionReport done = repository.compact(lineage, CompactionLevels.DEFAULT, plan.writer());
       LOG.atInfo()
           .addKeyValue("cluster", plan.name())
           .addKeyValue("merged", done.merged())
           .addKeyValue("written", done.written())
           .addKeyValue("deleted", done.deleted())
           .log("compacted the log");
-      predict(repository, clusterId);
+      predict(repository, lineage);
     }
   }
 
-  private void expire(long clusterId) throws IOException {
+  void expire(long clusterId) throws IOException {
     try (Repository repository = open()) {
 
       Lineage current = newest(repository, clusterId);
@@ -304,7 +303,7 @@ final class TaskActions {
           .addKeyValue("revision", report.transfer().revision())
           .addKeyValue("hash", Integer.toUnsignedLong(report.hash().hash()))
           .log("a restore was proved");
-      predict(repository, clusterId);
+      predict(repository, newest);
     }
   }
 
@@ -359,8 +358,8 @@ final class TaskActions {
         "take a new base; a restore drill on this repository shows what else differs");
   }
 
-  private void predict(Repository repository, long clusterId) throws IOException {
-    repository.restoreSeconds(newest(repository, clusterId)).ifPresent(metrics::predicted);
+  private void predict(Repository repository, Lineage lineage) throws IOException {
+    repository.forReport().restoreSeconds(lineage).ifPresent(metrics::predicted);
   }
 
   private void defragment() throws InterruptedException {

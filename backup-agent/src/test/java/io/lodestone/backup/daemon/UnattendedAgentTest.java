@@ -11,7 +11,9 @@ import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
 import io.lodestone.api.etcdserverpb.MemberRemoveRequest;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.api.etcdserverpb.StatusRequest;
+import io.lodestone.backup.Backup;
 import io.lodestone.backup.StopCondition;
+import io.lodestone.backup.notify.WebhookServer;
 import io.lodestone.backup.setup.AgentService;
 import io.lodestone.backup.setup.BackupSetup;
 import io.lodestone.client.ClientOptions;
@@ -21,12 +23,15 @@ import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.testkit.SmallDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -153,6 +158,83 @@ final class UnattendedAgentTest {
               new Machine(folder, "host", Optional.empty()), folder.resolve("lodestone"), settings);
       assertThatThrownBy(() -> unit.awaitWriting(setup, Duration.ZERO))
           .hasMessageContaining("has written nothing");
+    }
+  }
+
+  private String webhook(WebhookServer server) throws IOException {
+    return ", notify: {webhook-file: "
+        + Files.writeString(folder.resolve("webhook"), server.url("hook"))
+        + "}";
+  }
+
+  @Test
+  void reportsRepositoryThatWasSwappedForAnother() throws Exception {
+    try (EtcdCluster etcd = start("etcd", 1);
+        EtcdCluster other = start("other", 1);
+        WebhookServer server = new WebhookServer()) {
+      OneCapture.run(
+          other, folder.resolve("repository").toString(), Duration.ZERO, StopCondition.BASE);
+      for (int run = 0; run < 2; run++) {
+        try (RunningDaemon agent =
+            agent(etcd.endpoints(), ", create-repository: false" + webhook(server))) {
+          agent.awaitDurable("prod", put(etcd, 0));
+          await().atMost(TIMEOUT).until(() -> !server.bodiesOf("hook").isEmpty());
+        }
+      }
+      assertThat(server.bodiesOf("hook"))
+          .filteredOn(body -> body.contains("backup_missing"))
+          .hasSize(1);
+    }
+  }
+
+  @Test
+  void writesNothingBelowBareMountPoint() throws Exception {
+    Path mountPoint = folder.resolve("repository");
+    try (EtcdCluster etcd = start("etcd", 1)) {
+      OneCapture.run(etcd, mountPoint.toString(), Duration.ZERO, StopCondition.BASE);
+      try (RunningDaemon agent = agent(etcd.endpoints(), ", create-repository: false")) {
+        agent.awaitDurable("prod", put(etcd, 0));
+        Files.move(mountPoint, folder.resolve("disk"));
+        Files.createDirectory(mountPoint);
+        // The audit looks every five seconds.
+        await()
+            .during(Duration.ofSeconds(7))
+            .atMost(TIMEOUT)
+            .untilAsserted(() -> assertThat(mountPoint).isEmptyDirectory());
+        long revision = put(etcd, 0);
+        agent.awaitState("prod", "failing");
+
+        Files.move(folder.resolve("disk"), mountPoint, StandardCopyOption.ATOMIC_MOVE);
+        agent.awaitDurable("prod", revision);
+      }
+    }
+  }
+
+  @Test
+  void expiresEarlyIfRepositoryIsFullAtStart() throws Exception {
+    try (EtcdCluster etcd = start("etcd", 1);
+        SmallDisk disk = SmallDisk.make(Files.createDirectory(folder.resolve("disk")), 16)) {
+      Path repository =
+          Files.createSymbolicLink(
+              folder.resolve("repository"), Files.createDirectory(disk.root().resolve("backups")));
+      byte[] value = new byte[300_000];
+      new Random(1).nextBytes(value);
+      var unused =
+          KVGrpc.newBlockingStub(etcd.channel(0))
+              .put(
+                  PutRequest.newBuilder()
+                      .setKey(ByteString.copyFromUtf8("large"))
+                      .setValue(ByteString.copyFrom(value))
+                      .build());
+      for (int base = 0; base < 3; base++) {
+        put(etcd, 0);
+        Backup.of(etcd.endpoints().get(0), repository.toString()).snapshot().run();
+      }
+      disk.fill();
+
+      try (RunningDaemon agent = agent(etcd.endpoints(), ", keep: 2 bases")) {
+        agent.awaitDurable("prod", put(etcd, 0));
+      }
     }
   }
 }

@@ -263,4 +263,53 @@ final class UninterruptedLogTest {
           .contains("prod problem: nothing has been read from the cluster");
     }
   }
+
+  @Test
+  void keepsPrefixLogThroughOutageAndBase() throws Exception {
+    try (RunningDaemon agent = agent("prefix: key-\n    base-upload-rate: 512 KiB");
+        Repository repository = repository()) {
+      line.cut();
+      put(10);
+      agent.awaitState("prod", "failing");
+      for (int i = 0; i < 4; i++) {
+        put(1 << 20);
+      }
+      // More than etcd and gRPC buffer for a watch that is not read.
+      for (int i = 0; i < 2_000; i++) {
+        putSmall();
+      }
+      source.etcdctl("compact", Long.toString(putSmall()));
+      line.heal();
+      agent.awaitDurable("prod", putSmall());
+      assertThat(bases(repository)).containsExactly(Reason.INITIAL);
+
+      Future<BackupReport> base = requestBase(repository);
+      long last = 0;
+      while (!base.isDone()) {
+        Stopwatch lag = Stopwatch.createStarted();
+        last = putSmall();
+        agent.awaitDurable("prod", last);
+        assertThat(lag.elapsed()).isLessThan(Duration.ofSeconds(6));
+      }
+      assertThat(base.get().elapsed()).isGreaterThan(Duration.ofSeconds(8));
+      assertThat(repository.verify(VerifyReport.Progress.NONE).problems()).isEmpty();
+      assertThat(
+              repository
+                  .contents(base.get().lineage(), folder)
+                  .newest()
+                  .get(ByteString.copyFromUtf8("key-small"))
+                  .orElseThrow()
+                  .main())
+          .isEqualTo(last);
+    }
+  }
+
+  private long putSmall() {
+    PutRequest put =
+        PutRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8("key-small"))
+            .setValue(ByteString.copyFrom(new byte[4_000]))
+            .build();
+    return KVGrpc.newBlockingStub(source.channel(0)).put(put).getHeader().getRevision();
+  }
 }
