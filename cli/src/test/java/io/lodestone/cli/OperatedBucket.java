@@ -12,6 +12,9 @@ interface OperatedBucket extends AutoCloseable {
   /** {@code s3proxy}, {@code garage} or {@code azurite}. */
   Optional<String> NAMED = Optional.ofNullable(System.getProperty("lodestone.days.store"));
 
+  /** The way to it has 40 ms and 20 Mbit/s, and one request in fifty fails. */
+  boolean BAD_LINK = Boolean.getBoolean("lodestone.days.badLink");
+
   static OperatedBucket start(Path folder) throws IOException, InterruptedException {
     return start(NAMED.orElse("s3proxy"), folder);
   }

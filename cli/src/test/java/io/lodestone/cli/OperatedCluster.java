@@ -2,6 +2,7 @@ package io.lodestone.cli;
 
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.net.HostAndPort;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
@@ -21,6 +22,7 @@ import io.lodestone.testkit.SmallDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -39,6 +41,8 @@ final class OperatedCluster implements AutoCloseable {
 
   private static final int DISK_MIB = 512;
 
+  private static final double USUAL_FAULTS = OperatedBucket.BAD_LINK ? 0.02 : 0;
+
   private final Path folder;
   private final Path hosts;
   private final SourceMembers members;
@@ -53,6 +57,7 @@ final class OperatedCluster implements AutoCloseable {
   private final Optional<SmallDisk> disk;
   private final Optional<OperatedBucket> bucket;
   private final FlakyHttpProxy s3Proxy;
+  private final FlakyTcpProxy s3Line;
 
   private OperatedCluster(Path folder, SourceMembers members, boolean inObjectStore, long seed)
       throws Exception {
@@ -65,9 +70,18 @@ final class OperatedCluster implements AutoCloseable {
       links.add(FlakyTcpProxy.to(endpoint));
     }
     s3Proxy = new FlakyHttpProxy(seed);
+    s3Line = FlakyTcpProxy.to("127.0.0.1:" + s3Proxy.port());
+    if (OperatedBucket.BAD_LINK) {
+      s3Line.setRoundTrip(Duration.ofMillis(40));
+      s3Line.limitBandwidth(20_000_000);
+      s3Proxy.trouble(USUAL_FAULTS);
+    }
     if (inObjectStore) {
       disk = Optional.empty();
       bucket = Optional.of(OperatedBucket.start(Files.createDirectory(folder.resolve("s3"))));
+      try (Repository created = Repository.openOrCreate(store())) {
+        created.upgradeFormat(); // as init does
+      }
     } else {
       disk = Optional.of(SmallDisk.make(Files.createDirectory(folder.resolve("disk")), DISK_MIB));
       bucket = Optional.empty();
@@ -139,7 +153,7 @@ final class OperatedCluster implements AutoCloseable {
     options.add("-Djdk.net.hosts.file=" + hosts);
     if (bucket.isPresent()) {
       options.addAll(List.of("-Dhttp.proxyHost=127.0.0.1", "-Dhttp.nonProxyHosts="));
-      options.add("-Dhttp.proxyPort=" + s3Proxy.port());
+      options.add("-Dhttp.proxyPort=" + HostAndPort.fromString(s3Line.endpoint()).getPort());
     }
     return options;
   }
@@ -366,7 +380,7 @@ final class OperatedCluster implements AutoCloseable {
 
   /** This part of the requests to an object store fails. */
   void troubleRepository(double part) {
-    s3Proxy.trouble(part);
+    s3Proxy.trouble(Math.max(part, USUAL_FAULTS));
   }
 
   @Override
@@ -381,6 +395,7 @@ final class OperatedCluster implements AutoCloseable {
     for (FlakyTcpProxy link : links) {
       link.close();
     }
+    s3Line.close();
     s3Proxy.close();
     if (bucket.isPresent()) {
       bucket.get().close();

@@ -29,7 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
  * -Dlodestone.days.for=2h} one day follows the other, each with the next seed. {@code
  * -Dlodestone.days.events=N} happen in a day, and {@code -Dlodestone.days.keys=N} are deleted in
  * one revision. The seed also says what the members are, and where backups are kept, unless {@code
- * -Dlodestone.days.store=garage} or {@code azurite} does.
+ * -Dlodestone.days.store=garage} or {@code azurite} does. {@code -Dlodestone.days.badLink=true}
+ * makes the way to the bucket slow and unreliable.
  */
 @Tag("slow")
 @Tag("ci")
@@ -63,7 +64,8 @@ final class OperatorsDaysTest {
   private void pass(long seed) throws Exception {
     Random random = new Random(seed);
     String kind = KINDS.get((int) Math.floorMod(seed, (long) KINDS.size()));
-    boolean inObjectStore = random.nextBoolean() || OperatedBucket.NAMED.isPresent();
+    boolean inObjectStore =
+        random.nextBoolean() || OperatedBucket.NAMED.isPresent() || OperatedBucket.BAD_LINK;
     System.out.printf(
         "day %d: members of %s, backups %s%n",
         seed, kind, inObjectStore ? "in an object store" : "on a disk");
