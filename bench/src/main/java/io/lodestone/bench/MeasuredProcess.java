@@ -26,11 +26,16 @@ public record MeasuredProcess(Duration elapsed, long peakBytes) {
    */
   static MeasuredProcess of(Path folder, String... command)
       throws IOException, InterruptedException {
+    return of(folder, Map.of(), List.of(command));
+  }
+
+  static MeasuredProcess of(Path folder, Map<String, String> environment, List<String> command)
+      throws IOException, InterruptedException {
     ProgramRunner.run(List.of("sync"));
     Path output = Files.createTempFile(folder, "run", ".log");
     long start = System.nanoTime();
     long peak = 0;
-    try (ChildProcess process = ChildProcess.start(List.of(command), Map.of(), output)) {
+    try (ChildProcess process = ChildProcess.start(command, environment, output)) {
       while (process.isAlive() && System.nanoTime() - start < LIMIT.toNanos()) {
         peak = Math.max(peak, highWaterMark(process.pid()));
         TimeUnit.MILLISECONDS.sleep(5);

@@ -10,11 +10,14 @@ import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.api.etcdserverpb.PutResponse;
 import io.lodestone.concurrent.Threads;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.HdrHistogram.Histogram;
+import org.HdrHistogram.Recorder;
 
 /**
  * Puts at a steady rate until it is closed, and remembers when each revision was acknowledged.
@@ -26,6 +29,7 @@ final class PacedWriter implements AutoCloseable {
   private static final ByteString VALUE = ByteString.copyFrom(new byte[256]);
 
   private final NavigableMap<Long, Long> nanosByRevision = new ConcurrentSkipListMap<>();
+  private final Recorder latencyNanos = new Recorder(2);
   private final Semaphore inFlight = new Semaphore(MOST_IN_FLIGHT);
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(Threads.daemons("paced-writer"));
@@ -46,6 +50,7 @@ final class PacedWriter implements AutoCloseable {
         due < until;
         due++) {
       if (inFlight.tryAcquire()) {
+        long sentNanos = System.nanoTime();
         ListenableFuture<PutResponse> put =
             kv.put(
                 PutRequest.newBuilder()
@@ -53,6 +58,9 @@ final class PacedWriter implements AutoCloseable {
                     .setValue(VALUE)
                     .build());
         put.addListener(inFlight::release, MoreExecutors.directExecutor());
+        put.addListener(
+            () -> latencyNanos.recordValue(System.nanoTime() - sentNanos),
+            MoreExecutors.directExecutor());
         var unused =
             Futures.transform(
                 put,
@@ -76,6 +84,18 @@ final class PacedWriter implements AutoCloseable {
     return (nanosByRevision.lastEntry().getValue()
             - nanosByRevision.floorEntry(revision).getValue())
         / 1e9;
+  }
+
+  /** How long ago the first put after {@code revision} was acknowledged; 0 if there is none. */
+  double secondsSinceNext(long revision) {
+    return Optional.ofNullable(nanosByRevision.higherEntry(revision))
+        .map(next -> (System.nanoTime() - next.getValue()) / 1e9)
+        .orElse(0.0);
+  }
+
+  /** Returns the latencies in nanoseconds since the last call. */
+  Histogram takeLatencies() {
+    return latencyNanos.getIntervalHistogram();
   }
 
   @Override

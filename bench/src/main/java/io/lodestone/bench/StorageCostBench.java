@@ -30,19 +30,18 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Counts the requests and bytes of an agent in each kind of store, for a cluster without writes and
  * for a busy one, and prints them scaled to a day. Arguments: a new folder, and the minutes to
- * count.
+ * count, a multiple of ten. Intervals and format are those of {@code init}.
  */
 @NullMarked
 public final class StorageCostBench {
   private static final List<String> STORES = List.of("s3", "azurite", "garage");
   private static final List<String> CLUSTERS = List.of("quiet", "busy");
   private static final List<String> REQUESTS = List.of("PUT", "LIST", "GET", "DELETE");
-  private static final int WRITES_PER_SECOND = 50;
+  private static final int WRITES_PER_SECOND = 5;
   private static final int KEYS = 1_000;
   private static final int VALUE_BYTES = 1_024;
 
-  /** Until compaction has begun. */
-  private static final Duration WARM_UP = Duration.ofMinutes(2);
+  private static final Duration WARM_UP = Duration.ofMinutes(1);
 
   private final Path folder;
 
@@ -54,7 +53,7 @@ public final class StorageCostBench {
 
   public static void main(String[] arguments) throws Exception {
     new StorageCostBench(Files.createDirectories(Path.of(arguments[0]).toAbsolutePath()))
-        .run(Duration.ofMinutes(arguments.length > 1 ? Long.parseLong(arguments[1]) : 5));
+        .run(Duration.ofMinutes(arguments.length > 1 ? Long.parseLong(arguments[1]) : 20));
   }
 
   private void run(Duration measured) throws Exception {
@@ -81,6 +80,20 @@ public final class StorageCostBench {
     Path own = Files.createDirectory(folder.resolve(store));
     BenchRepository bucket = BenchRepository.of(store, own);
     running.register(bucket::close);
+    for (int i = 0; i < CLUSTERS.size(); i++) {
+      String repository = "--repository=" + address(bucket, i);
+      MeasuredProcess.of(
+          own,
+          bucket.environment(),
+          List.of(
+              "./lodestone",
+              "backup",
+              "snapshot",
+              repository,
+              "--endpoints=" + sources.get(i).endpoints().get(0)));
+      MeasuredProcess.of(
+          own, bucket.environment(), List.of("./lodestone", "backup", "upgrade", repository));
+    }
     FlakyHttpProxy proxy = new FlakyHttpProxy(1);
     running.register(proxy::close);
     proxy.observe(exchange -> count(store, exchange));
@@ -98,6 +111,10 @@ public final class StorageCostBench {
     running.register(ChildProcess.start(command, environment, own.resolve("agent.log"))::close);
   }
 
+  private static String address(BenchRepository bucket, int cluster) {
+    return bucket.repository().replace("/bench?", "/" + CLUSTERS.get(cluster) + "?");
+  }
+
   private static Path settings(Path own, BenchRepository bucket, List<EtcdCluster> sources)
       throws IOException {
     List<String> lines =
@@ -107,10 +124,8 @@ public final class StorageCostBench {
           List.of(
               "  " + CLUSTERS.get(i) + ":",
               "    source: {endpoints: " + sources.get(i).endpoints() + "}",
-              "    schedules: {compact: '0 * * * * ?'}",
-              "    repository: '"
-                  + bucket.repository().replace("/bench?", "/" + CLUSTERS.get(i) + "?")
-                  + "'"));
+              "    schedules: {compact: every 10m, inspect: every hour}",
+              "    repository: '" + address(bucket, i) + "'"));
     }
     return Files.write(own.resolve("agent.yaml"), lines);
   }
