@@ -102,21 +102,35 @@ public final class CertificateAuthority {
     return issue(commonName, newKeys("EC"), key -> new JcaPKCS8Generator(key, null));
   }
 
+  /** A certificate for this IP address alone. */
+  public Identity issueForAddress(String commonName, String address)
+      throws GeneralSecurityException, IOException, OperatorCreationException {
+    return issueWithNames(
+        commonName,
+        newKeys("EC"),
+        CertificateAuthority::sec1,
+        new GeneralName(GeneralName.iPAddress, address));
+  }
+
   private interface KeyForm {
     Object of(PrivateKey key) throws IOException;
   }
 
   private Identity issue(String commonName, KeyPair subject, KeyForm form)
       throws IOException, OperatorCreationException {
+    return issueWithNames(
+        commonName,
+        subject,
+        form,
+        new GeneralName(GeneralName.iPAddress, "127.0.0.1"),
+        new GeneralName(GeneralName.dNSName, commonName + ".test"));
+  }
+
+  private Identity issueWithNames(
+      String commonName, KeyPair subject, KeyForm form, GeneralName... names)
+      throws IOException, OperatorCreationException {
     X509v3CertificateBuilder builder = builder(name, new X500Name("CN=" + commonName), subject);
-    builder.addExtension(
-        Extension.subjectAlternativeName,
-        false,
-        new GeneralNames(
-            new GeneralName[] {
-              new GeneralName(GeneralName.iPAddress, "127.0.0.1"),
-              new GeneralName(GeneralName.dNSName, commonName + ".test")
-            }));
+    builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names));
     X509CertificateHolder certificate = builder.build(signer(keys));
     return new Identity(
         write(folder.resolve(commonName + ".crt"), certificate),

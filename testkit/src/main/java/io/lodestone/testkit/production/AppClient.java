@@ -1,5 +1,6 @@
 package io.lodestone.testkit.production;
 
+import com.google.common.collect.Lists;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
@@ -11,6 +12,7 @@ import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.LeaseGrantRequest;
 import io.lodestone.api.etcdserverpb.LeaseGrpc;
 import io.lodestone.api.etcdserverpb.LeaseKeepAliveRequest;
+import io.lodestone.api.etcdserverpb.LeaseKeepAliveResponse;
 import io.lodestone.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.api.etcdserverpb.RangeRequest;
@@ -24,6 +26,7 @@ import io.lodestone.api.etcdserverpb.WatchRequest;
 import io.lodestone.api.etcdserverpb.WatchResponse;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -38,6 +41,7 @@ import java.util.function.Supplier;
  */
 record AppClient(Supplier<Channel> route) {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
+  private static final int LEASES_PER_STREAM = 10;
 
   static KeyRange range(String prefix) {
     return KeyRange.prefix(key(prefix));
@@ -100,27 +104,45 @@ record AppClient(Supplier<Channel> route) {
         > 0;
   }
 
-  /** Renews the leases on one stream, and returns those that the cluster does not have. */
+  /** Renews the leases, and returns those that the cluster does not have. */
   Set<Long> renew(Collection<Long> leases) {
     Set<Long> unknown = ConcurrentHashMap.newKeySet();
+    renew(
+        leases,
+        response -> {
+          if (response.getTTL() <= 0) {
+            unknown.add(response.getID());
+          }
+        });
+    return unknown;
+  }
+
+  /**
+   * Renews the leases, and reports each answer even if others fail. They stand for many clients, so
+   * they get several streams: a follower forwards a stream's renewals one by one.
+   */
+  void renew(Collection<Long> leases, Consumer<LeaseKeepAliveResponse> answers) {
+    List<CompletableFuture<Status>> streams =
+        Lists.partition(List.copyOf(leases), LEASES_PER_STREAM).stream()
+            .map(some -> renewOnOneStream(some, answers))
+            .toList();
+    for (Status status : streams.stream().map(CompletableFuture::join).toList()) {
+      if (!status.isOk()) {
+        throw status.asRuntimeException();
+      }
+    }
+  }
+
+  private CompletableFuture<Status> renewOnOneStream(
+      List<Long> leases, Consumer<LeaseKeepAliveResponse> answers) {
     CompletableFuture<Status> ended = new CompletableFuture<>();
     StreamObserver<LeaseKeepAliveRequest> requests =
         LeaseGrpc.newStub(route.get())
-            .withDeadlineAfter(TIMEOUT.plusMillis(5L * leases.size()))
-            .leaseKeepAlive(
-                new Responses<>(
-                    response -> {
-                      if (response.getTTL() <= 0) {
-                        unknown.add(response.getID());
-                      }
-                    },
-                    ended));
+            .withDeadlineAfter(TIMEOUT.plusMillis(200L * leases.size()))
+            .leaseKeepAlive(new Responses<>(answers, ended));
     leases.forEach(id -> requests.onNext(LeaseKeepAliveRequest.newBuilder().setID(id).build()));
     requests.onCompleted();
-    if (!ended.join().isOk()) {
-      throw ended.join().asRuntimeException();
-    }
-    return unknown;
+    return ended;
   }
 
   /** Opens a watch. The result completes when the stream ends; cancel it to end the stream. */

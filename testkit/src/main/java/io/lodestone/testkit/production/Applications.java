@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -20,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,7 +77,7 @@ public final class Applications implements AutoCloseable {
   public void start() {
     contend(client);
     contend(client);
-    repeat(ttl.dividedBy(10), registrations::renew);
+    repeat(ttl.dividedBy(10), registrations::renewDue);
     repeat(STEP, cache::update);
     repeat(
         STEP,
@@ -126,6 +128,19 @@ public final class Applications implements AutoCloseable {
     }
   }
 
+  /** Registers services with another TTL, several at a time. */
+  public void register(int services, Duration ownTtl) {
+    ExecutorService pool = Executors.newFixedThreadPool(16, Threads.daemons("registration"));
+    try {
+      IntStream.range(0, services)
+          .mapToObj(i -> CompletableFuture.runAsync(() -> registrations.registerLive(ownTtl), pool))
+          .toList()
+          .forEach(CompletableFuture::join);
+    } finally {
+      pool.shutdownNow();
+    }
+  }
+
   /** Sends all further calls to this channel, except those of {@link #addContenderAt}. */
   public void moveTo(Channel cluster) {
     route.set(cluster);
@@ -167,7 +182,7 @@ public final class Applications implements AutoCloseable {
         patience,
         () -> {
           write();
-          registrations.renew();
+
           registrations.check();
           return true;
         });

@@ -248,7 +248,16 @@ public final class ProductionCluster implements AutoCloseable {
 
   /** Connects to a member as the user app. The channel is closed with the cluster. */
   public Channel connectAsApp(int member) throws IOException {
-    ManagedChannel channel = connect(member(member).endpoint(), app);
+    return connectUntilClosed(member, app);
+  }
+
+  /** The same as the user root. */
+  public Channel connectAsRoot(int member) throws IOException {
+    return connectUntilClosed(member, root);
+  }
+
+  private Channel connectUntilClosed(int member, Identity user) throws IOException {
+    ManagedChannel channel = connect(member(member).endpoint(), user);
     channels.add(channel);
     return channel;
   }
