@@ -233,8 +233,8 @@ public final class MigrationBuilder {
   }
 
   /**
-   * Copies every write after the cutover back to the source, until {@link Migration#rollback} or
-   * {@link Migration#finish}.
+   * Records the destination's writes on disk and keeps the source's leases alive, until {@link
+   * Migration#finish}. {@link Migration#rollback} replays the writes on the source.
    */
   @CanIgnoreReturnValue
   public MigrationBuilder keepRollback() {

@@ -25,6 +25,7 @@ import java.util.OptionalLong;
  *     RUNNING_DIGEST} until HashKV has followed; or {@link #FAILED_PROOF}
  * @param lastFailure the failure of the newest run; empty if it has not failed
  * @param rollbackWaitedMillis how long writers waited for the rollback
+ * @param rollbackReplayMillis how much of that the replay of the destination's writes took
  * @param lastRefusal why the last request has failed, if the migration has not moved on since
  * @param sameCluster whether the members of one cluster are replaced
  * @param sourceRetired whether the migration has stopped the source, or disconnected its clients
@@ -37,6 +38,7 @@ public record MigrationReport(
     Optional<String> proof,
     Optional<String> lastFailure,
     OptionalLong rollbackWaitedMillis,
+    OptionalLong rollbackReplayMillis,
     Optional<String> lastRefusal,
     boolean sameCluster,
     boolean sourceRetired) {
@@ -64,6 +66,7 @@ public record MigrationReport(
         proof,
         lastFailure,
         OptionalLong.empty(),
+        OptionalLong.empty(),
         Optional.empty(),
         false,
         false);
@@ -87,6 +90,10 @@ public record MigrationReport(
         last(entries, Event.RETURNED).stream()
             .mapToLong(entry -> Long.parseLong(entry.fact("millis")))
             .findFirst(),
+        entries.stream()
+            .filter(entry -> entry.facts().containsKey("replayMillis"))
+            .mapToLong(entry -> Long.parseLong(entry.fact("replayMillis")))
+            .reduce((earlier, later) -> later),
         last(entries, Event.REFUSED)
             .filter(entry -> entry.equals(entries.get(entries.size() - 1)))
             .map(entry -> entry.fact("message")),

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Channel;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.LeaseGrantRequest;
 import io.lodestone.api.etcdserverpb.LeaseGrpc;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.migrate.fence.AlarmFence;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.migrate.leases.LeaseCalls;
 import io.lodestone.sandbox.EtcdCluster;
@@ -18,12 +20,14 @@ import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.testkit.FlakyTcpProxy;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients that stay on the side that was left, and leases that run out behind a fence. */
@@ -45,6 +49,21 @@ final class RemainingClientsTest {
     KeptLease lease = KeptLease.grant(cluster.channel(0), TTL);
     cluster.etcdctl("put", "lock", "held", "--lease=" + lease.id());
     return lease;
+  }
+
+  private static KeptLease lock(EtcdConnection cluster, String key) {
+    KeptLease lease = KeptLease.grant(channel(cluster), TTL);
+    cluster.write(
+        KVGrpc.getPutMethod(),
+        PutRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8(key))
+            .setLease(lease.id().value())
+            .build());
+    return lease;
+  }
+
+  private static Channel channel(EtcdConnection cluster) {
+    return cluster.channel(cluster.endpoints().get(0));
   }
 
   private static CompletableFuture<Void> cutOver(Move move, Migration migration, Phase awaited)
@@ -91,6 +110,42 @@ final class RemainingClientsTest {
       assertThat(move.report().sourceRetired()).isTrue();
       assertThat(move.fresh().leases()).contains(holder.id());
       await().until(() -> move.fresh().leases().isEmpty());
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"AUTH", "HOOK"})
+  void keepsLocksOnBothSidesBehindFence(FenceKind fence) throws Exception {
+    EtcdRelease release = EtcdRelease.of("3.5");
+    EtcdCluster source = EtcdCluster.of(release, folder.resolve("source")).start();
+    try (Move move =
+        new Move(source, release, 1, folder, options -> options.withUser("root", "r"))) {
+      source.etcdctl("user", "add", "root:r");
+      source.etcdctl("user", "grant-role", "root", "root");
+      source.etcdctl("auth", "enable");
+      move.keepingTheWayBack().fencedBy(fence);
+      if (fence == FenceKind.HOOK) {
+        move.with(
+            new MigrationOptions.Hooks(
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of("true"),
+                Optional.of("true"),
+                Optional.empty(),
+                Optional.empty()));
+      }
+      try (KeptLease stays = lock(move.old, "stays");
+          KeptLease before = lock(move.old, "moves")) {
+        CompletableFuture<Void> run = cutOver(move, move.migration(true), Phase.REVERSE_SYNC);
+        try (KeptLease moved = KeptLease.of(channel(move.fresh()), before.id())) {
+          before.stop();
+          assertLockStays(move.fresh(), stays);
+          move.migration(false).rollback();
+          assertLockStays(move.old, moved);
+          move.migration(false).forceFinish();
+        }
+        run.join();
+      }
     }
   }
 
@@ -161,6 +216,27 @@ final class RemainingClientsTest {
         assertLockStays(move.old, moved);
         move.migration(false).forceFinish();
       }
+      run.join();
+    }
+  }
+
+  @Test
+  void endsLeaseThatRunsOutDuringRollback() throws Exception {
+
+    try (Move move = move(1).keepingTheWayBack()) {
+      CompletableFuture<Void> run = cutOver(move, move.migration(true), Phase.REVERSE_SYNC);
+      LeaseId lease;
+      try (KeptLease holder = lock(move.destination())) {
+        lease = holder.id();
+        new AlarmFence(move.fresh()).raise();
+      }
+      await().until(() -> new LeaseCalls(move.fresh()).describe(lease).getTTL() < 0);
+
+      move.migration(false).rollback();
+
+      assertThat(move.old.leases()).isEmpty();
+      assertThat(move.old.revision()).isEqualTo(move.fresh().revision() + 1);
+      assertThat(move.report().rollbackReplayMillis()).isPresent();
       run.join();
     }
   }

@@ -77,6 +77,7 @@ public final class MigrateStatusCommand implements Callable<Integer> {
     told.proof().ifPresent(proof -> report.fact("proof", proof));
     told.writersWaitedMillis().ifPresent(millis -> report.fact("writersWaitedMillis", millis));
     told.rollbackWaitedMillis().ifPresent(millis -> report.fact("rollbackWaitedMillis", millis));
+    told.rollbackReplayMillis().ifPresent(millis -> report.fact("rollbackReplayMillis", millis));
     told.lastRefusal().ifPresent(message -> report.fact("lastRefusal", message));
     told.lastFailure().ifPresent(message -> report.fact("lastFailure", message));
     report.fact("clientsMayMove", told.clientsMayMove());

@@ -4,7 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Stopwatch;
+import com.google.common.collect.Iterables;
+import com.google.protobuf.ByteString;
+import io.lodestone.api.etcdserverpb.KVGrpc;
+import io.lodestone.api.etcdserverpb.PutRequest;
+import io.lodestone.migrate.MigrationDirectory;
+import io.lodestone.migrate.MigrationRequest;
 import io.lodestone.sandbox.ChildProcess;
+import io.lodestone.sandbox.EtcdMember;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.testkit.production.Applications;
 import io.lodestone.testkit.production.ProductionCluster;
@@ -13,7 +21,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -29,6 +39,13 @@ final class MigrationRoundsTest {
 
   private static final int ROUNDS = Integer.getInteger("lodestone.migrate.rounds", 1);
   private static final int LEASES = Integer.getInteger("lodestone.migrate.leases", 2_000);
+
+  /** So many leases run out within a round unless they are protected. Each costs processor time. */
+  private static final int SHORT_LEASES =
+      Integer.getInteger("lodestone.migrate.shortLeases", LEASES / 10);
+
+  private static final Duration LONG_TTL = Duration.ofMinutes(2);
+  private static final int MIB = Integer.getInteger("lodestone.migrate.mib", 0);
   private static final Duration TTL = Duration.ofSeconds(20);
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   @TempDir Path folder;
@@ -36,6 +53,9 @@ final class MigrationRoundsTest {
   private ProductionCluster destination;
   private DistantDestination links;
   private Applications applications;
+
+  /** New members are restarted if they exit while they join, as by systemd. */
+  private final List<EtcdMember> joining = new CopyOnWriteArrayList<>();
 
   @BeforeEach
   void startSource() throws Exception {
@@ -50,9 +70,24 @@ final class MigrationRoundsTest {
     Files.writeString(
         bothCas, Files.readString(source.caFile()) + Files.readString(destination.caFile()));
     source.grow();
+    addBallast();
     applications.addContenderAt(source.connectAsApp(1));
     applications.start();
-    applications.register(LEASES);
+    applications.register(SHORT_LEASES);
+    applications.register(LEASES - SHORT_LEASES, LONG_TTL);
+  }
+
+  /** Enlarges the database with keys that the applications do not read. */
+  private void addBallast() throws IOException {
+    KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(source.connectAsRoot(0));
+    ByteString value = ByteString.copyFrom(new byte[1 << 17]);
+    for (int i = 0; i < 8 * MIB; i++) {
+      kv.put(
+          PutRequest.newBuilder()
+              .setKey(ByteString.copyFromUtf8("ballast/" + i))
+              .setValue(value)
+              .build());
+    }
   }
 
   @AfterEach
@@ -103,8 +138,9 @@ final class MigrationRoundsTest {
           Path flags = place.resolve("new" + (member + 1));
           awaitFile(flags, run);
           destination.startMember(member, List.of(Files.readString(flags).strip().split(" ")));
+          joining.add(destination.member(member));
         }
-        moveAndReturn(migrate, place, run);
+        moveAndReturn(migrate, place, run, /* forcesEnd= */ false);
       }
     }
   }
@@ -124,7 +160,7 @@ final class MigrationRoundsTest {
         for (int member = 0; member < 3; member++) {
           destination.startMember(member, etcdFlags);
         }
-        moveAndReturn(migrate, place, run);
+        moveAndReturn(migrate, place, run, /* forcesEnd= */ round < ROUNDS - 1);
       }
     }
   }
@@ -145,14 +181,27 @@ final class MigrationRoundsTest {
     return migrate.start(place.resolve("run.log"), "migrate run", "--cutover-when-steady");
   }
 
-  private void moveAndReturn(Commands migrate, Path place, ChildProcess run) throws Exception {
+  /**
+   * @param forcesEnd whether to save the wait until the run sees that the clients are back; the
+   *     oracle goes on in the next round
+   */
+  private void moveAndReturn(Commands migrate, Path place, ChildProcess run, boolean forcesEnd)
+      throws Exception {
     try {
       awaitFile(place.resolve("switched"), run);
+      joining.clear();
       applications.moveTo(destination.connectAsApp(0));
       migrate.run("migrate cutover");
-      assertGuaranteesFor(TTL.plusSeconds(2));
+      Stopwatch moved = Stopwatch.createStarted();
       assertThat(migrate.attempt("migrate finish").err()).contains("clients still renew");
+      // The lock's lease has one TTL after the grace period, unless it is kept alive.
+      assertGuaranteesUntil(() -> moved.elapsed().compareTo(TTL.plusSeconds(2)) > 0);
       JsonNode before = migrate.report("migrate status");
+      assertThat(Iterables.getLast(before.path("phases")).path("millis").asLong())
+          .as("the running phase")
+          .isGreaterThan(TTL.toMillis());
+      assertThat(before.path("reminder").asText().contains("new members' endpoints"))
+          .isEqualTo(migrate.options().contains("--by-members"));
       CompletableFuture<?> rollback =
           CompletableFuture.runAsync(() -> migrate.run("migrate rollback"));
       await()
@@ -161,6 +210,9 @@ final class MigrationRoundsTest {
       applications.moveTo(source.connectAsApp(0));
       rollback.get();
       applications.verify(PATIENCE);
+      if (forcesEnd) {
+        new MigrationDirectory(place.resolve("migration")).ask(MigrationRequest.FORCE_FINISH);
+      }
       assertThat(run.waitFor(120)).isZero();
       destination.destroy();
       JsonNode after = migrate.report("migrate status");
@@ -174,22 +226,33 @@ final class MigrationRoundsTest {
               + before.get("lagRevisions")
               + " revisions "
               + after.get("rollbackWaitedMillis")
+              + " ms, of which replay "
+              + after.get("rollbackReplayMillis")
               + " ms, estimated "
               + before.get("rollbackEstimateMillis"));
     } finally {
       System.out.println(run.output());
+      System.out.println(Files.readString(place.resolve("migration/journal")));
     }
   }
 
-  private void assertGuaranteesFor(Duration time) {
-    await()
-        .during(time)
-        .atMost(time.plusSeconds(10))
-        .untilAsserted(() -> assertThat(applications.violations()).isEmpty());
+  private void assertGuaranteesUntil(Callable<Boolean> end) {
+    await().atMost(PATIENCE).until(() -> !applications.violations().isEmpty() || end.call());
+    assertThat(applications.violations()).isEmpty();
   }
 
-  private static void awaitFile(Path file, ChildProcess run) throws IOException {
-    await().atMost(PATIENCE).until(() -> Files.exists(file) || !run.isAlive());
+  private void awaitFile(Path file, ChildProcess run) throws IOException {
+    await()
+        .atMost(PATIENCE)
+        .until(
+            () -> {
+              for (EtcdMember member : joining) {
+                if (!member.isAlive()) {
+                  member.start();
+                }
+              }
+              return Files.exists(file) || !run.isAlive();
+            });
     assertThat(file).as(run.output()).exists();
   }
 }

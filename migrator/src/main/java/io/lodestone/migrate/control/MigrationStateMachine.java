@@ -1,6 +1,7 @@
 package io.lodestone.migrate.control;
 
 import com.google.common.base.Stopwatch;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.MigrationRequest;
@@ -101,6 +102,13 @@ final class MigrationStateMachine {
         }
       } catch (LodestoneException e) {
         clients.refuse(decision, e);
+      } catch (IOException e) {
+        clients.refuse(
+            decision,
+            new LodestoneException(
+                FailureText.reason(e),
+                "check the migration's directory and commands, then try again",
+                e));
       }
     }
     if (journal.state().isRolledBack()) {

@@ -200,6 +200,7 @@ public final class ClusterTransition implements Transition, Closeable {
     Rollback rollback =
         new Rollback(migration, bridge, relayStart.isPresent() ? recording : Optional.empty());
     rollback.reopenSource(request);
+    tracker.showRollback(Optional.empty());
     turnAround();
     try {
       OptionalLong equalAt = rollback.cleanUp();

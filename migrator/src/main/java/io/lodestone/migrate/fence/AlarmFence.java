@@ -27,9 +27,14 @@ public final class AlarmFence implements Fence {
     this.cluster = cluster;
   }
 
+  /** Saves {@link #raise} a round trip. Unlike {@link #prepare}, it accepts a fenced cluster. */
+  public void chooseMember() {
+    named = OptionalLong.of(lowestMember());
+  }
+
   @Override
   public void prepare() {
-    named = OptionalLong.of(lowestMember());
+    chooseMember();
     // Loads the code for the alarm's response before writers wait for it.
     AlarmResponse unused = AlarmResponse.newBuilder().addAlarms(AlarmMember.newBuilder()).build();
     List<AlarmMember> left = corruptAlarms(cluster);

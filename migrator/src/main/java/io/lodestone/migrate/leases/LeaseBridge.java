@@ -39,17 +39,19 @@ import org.slf4j.LoggerFactory;
  * stopped.
  *
  * <p>On the fenced cluster, the bridge renews a lease only shortly before it would run out, so that
- * clients' renewals remain visible. Thread-safe.
+ * clients' renewals remain visible. No renewal on either side depends on a poll being in time,
+ * except for very short leases: under overload, leases last longer. Thread-safe.
  */
 public final class LeaseBridge implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseBridge.class);
-  private static final long SHORT_TTL_SECONDS = 5;
+  private static final long SHORT_TTL_SECONDS = WatchedLease.SHORT_TTL_SECONDS;
+  private static final Duration HOLD_TICK = Duration.ofMillis(100);
   private static final long LONG_TTL_SECONDS = 60;
   private static final long FAST_POLL_MILLIS = 300;
   private static final long SLOWEST_POLL_MILLIS = 20_000;
 
-  /** Spreads the polls of many leases, to about 200 a second. */
-  private static final long MILLIS_PER_POLL = 5;
+  /** Spreads the periodic polls of many leases, to about 100 a second. */
+  private static final long MILLIS_PER_POLL = 10;
 
   /** A cluster that refuses connections for a shorter time may be restarting. */
   private static final long RESTART_MILLIS = 10_000;
@@ -72,6 +74,7 @@ public final class LeaseBridge implements Closeable {
   private final LeaseCalls calls;
   private final LeaseKeepAlive relay;
   private final TrafficMeter meter;
+  private final LeaseHolder holder;
   private final Stopwatch clock = Stopwatch.createStarted();
   private final Map<LeaseId, WatchedLease> leases = new ConcurrentHashMap<>();
   private final AtomicBoolean started = new AtomicBoolean();
@@ -80,7 +83,7 @@ public final class LeaseBridge implements Closeable {
   private final ScheduledExecutorService shortLeases = pool(THREADS);
   private final ScheduledExecutorService usualLeases = pool(THREADS);
   private final ScheduledExecutorService longLeases = pool(THREADS / 3);
-  private final ScheduledExecutorService lists = pool(3);
+  private final ScheduledExecutorService lists = pool(4);
 
   private volatile Hold hold = Hold.LIVE;
   private volatile long switchedAt = NOT_YET;
@@ -89,8 +92,7 @@ public final class LeaseBridge implements Closeable {
   private volatile Optional<String> error = Optional.empty();
   private volatile boolean stopped;
 
-  /** Renews the leases on the fenced cluster while polling is paused. */
-  private volatile Optional<LeaseKeepAlive> bulkHold = Optional.empty();
+  private volatile boolean polling = true;
 
   /**
    * @param side the fenced cluster's name in messages
@@ -102,7 +104,8 @@ public final class LeaseBridge implements Closeable {
 
     this.calls = new LeaseCalls(fenced);
     this.relay = new LeaseKeepAlive(active);
-    this.meter = new TrafficMeter(fenced.options());
+    this.meter = new TrafficMeter(fenced.options(), calls.ownStreams());
+    this.holder = new LeaseHolder(calls, leases, this::now);
   }
 
   private static ScheduledExecutorService pool(int threads) {
@@ -116,6 +119,7 @@ public final class LeaseBridge implements Closeable {
           lists, Duration.ZERO, Duration.ofSeconds(1), () -> stopped = !calls.findLeader());
       PeriodicTasks.withFixedDelay(
           lists, Duration.ZERO, Duration.ofMillis(FAST_POLL_MILLIS), this::listFenced);
+      PeriodicTasks.withFixedDelay(lists, HOLD_TICK, HOLD_TICK, this::holdDue);
     }
   }
 
@@ -143,46 +147,37 @@ public final class LeaseBridge implements Closeable {
   }
 
   /**
-   * Holds the leases on shared streams, which costs far less but hides the clients' renewals. For a
-   * rollback.
+   * Only holds the known leases, which leaves the cluster's time to a replay. The caller keeps new
+   * ones alive.
    */
   public void pausePolling() {
-    LeaseKeepAlive keeper = new LeaseKeepAlive(fenced);
-    leases.forEach(
-        (id, lease) -> {
-          if (lease.ttlSeconds() >= SHORT_TTL_SECONDS && !lease.isExpired()) {
-            keeper.keep(id, lease.ttlSeconds());
-          }
-        });
-    keeper.start();
-    bulkHold = Optional.of(keeper);
+    polling = false;
   }
 
   /** Ends {@link #pausePolling}, after a rollback that has failed. */
   public void resumePolling() {
-    bulkHold.ifPresent(LeaseKeepAlive::close);
-    leases.values().forEach(WatchedLease::forgetExpiry);
-    bulkHold = Optional.empty();
+    polling = true;
+  }
+
+  private void holdDue() {
+    long now = now();
+    if (!stopped) {
+      holder.renew((id, lease) -> lease.isDueForBatch(now, polling) && isHeld(id, lease));
+    }
   }
 
   private void listFenced() {
     long sent = now();
-    if (listedAt > switchedAt && sent - listedAt < leases.size() / 4) {
+    if (listedAt > switchedAt && (!polling || sent - listedAt < leases.size() / 2)) {
       return; // Behind the fence, new leases are rare.
     }
     try {
       List<LeaseId> added =
           fenced.leasesOfLastMember().stream().filter(id -> !leases.containsKey(id)).toList();
-      Optional<LeaseKeepAlive> keeper = bulkHold;
       for (LeaseId id : added) {
-        if (keeper.isPresent()) {
-          if (!keeper.get().keeps(id)) {
-            keeper.get().keep(id);
-          }
-          continue;
-        }
         WatchedLease lease = new WatchedLease();
         leases.put(id, lease);
+        updateRelay(id, lease);
         schedule(added.size() <= THREADS ? shortLeases : usualLeases, id, lease, 0);
       }
       listedAt = sent;
@@ -211,8 +206,12 @@ public final class LeaseBridge implements Closeable {
 
   private void visit(LeaseId id, WatchedLease lease) {
     long delay = pollInterval(lease);
-    if (bulkHold.filter(keeper -> keeper.keeps(id)).isPresent()) {
-      schedule(usualLeases, id, lease, delay);
+    if (!polling && lease.fitsInBatch(now())) {
+      schedule(usualLeases, id, lease, 1_000);
+      return;
+    }
+    if (isHeld(id, lease) && lease.canPostponePoll(now(), delay)) {
+      schedule(usualLeases, id, lease, nextVisit(id, lease));
       return;
     }
     try {
@@ -241,7 +240,7 @@ public final class LeaseBridge implements Closeable {
   /** Returns false if the lease is revoked. */
   private boolean pollAndHold(LeaseId id, WatchedLease lease) {
     long sent = now();
-    if (isAbandoned(id, lease) && isHeld(id, lease) && lease.isAliveAt(sent)) {
+    if ((!polling || isAbandoned(id, lease)) && isHeld(id, lease) && lease.isAliveAt(sent)) {
       renew(id, lease); // There is no client to look for, and no time to spare.
       return true;
     }
@@ -249,8 +248,11 @@ public final class LeaseBridge implements Closeable {
     if (answer.getGrantedTTL() <= 0) {
       return false;
     }
+    if (!lease.isPolled() && answer.getGrantedTTL() < SHORT_TTL_SECONDS && relay.keeps(id)) {
+      relay.keep(id, answer.getGrantedTTL()); // Moves it ahead of the long leases.
+    }
     lease.observe(answer, sent, now());
-    if (isHeld(id, lease) && sent >= lease.renewalDue()) {
+    if (isHeld(id, lease) && sent >= lease.renewalDue() && !lease.fitsInBatch(now())) {
       renew(id, lease);
     }
     return true;
@@ -264,14 +266,14 @@ public final class LeaseBridge implements Closeable {
   }
 
   private void renew(LeaseId id, WatchedLease lease) {
-    long sent = now();
+    if (!lease.tryBeginRenewal(now())) {
+      return;
+    }
+    boolean confirmed = false;
     try {
-      if (meter.excluding(() -> calls.renewAtLeader(id)) > 0) {
-        lease.renewed(sent, now());
-      }
-    } catch (LodestoneException e) {
-      lease.perhapsRenewed(now());
-      throw e;
+      confirmed = calls.renewAtLeader(id) > 0;
+    } finally {
+      lease.endRenewal(now(), confirmed);
     }
   }
 
@@ -280,35 +282,48 @@ public final class LeaseBridge implements Closeable {
       return pollInterval(lease);
     }
     if (isAbandoned(id, lease)) {
-      return 2 * FAST_POLL_MILLIS;
+      return FAST_POLL_MILLIS * (polling ? lease.ttlSeconds() : 1);
     }
     // A lease that is not held yet may be so at any moment.
     long untilDue =
         isHeld(id, lease) ? lease.renewalDue() - now() : (lease.earliestExpiry() - now()) / 2;
-    return Math.min(
-        lease.isTrusted() ? pollInterval(lease) : SLOWEST_POLL_MILLIS,
-        Math.max(FAST_POLL_MILLIS, untilDue));
+    return Math.min(pollInterval(lease), Math.max(FAST_POLL_MILLIS, untilDue));
   }
 
   private long pollInterval(WatchedLease lease) {
     if (lease.ttlSeconds() < SHORT_TTL_SECONDS) {
       return lease.isExpired() ? 1_000 : FAST_POLL_MILLIS;
     }
+    if (!lease.isTrusted() && !lease.isExpired()) {
+      return SLOWEST_POLL_MILLIS;
+    }
     long spread = Math.min(SLOWEST_POLL_MILLIS, Math.max(1_000, leases.size() * MILLIS_PER_POLL));
-    return Math.min(spread, lease.ttlSeconds() * 1_000 / 3);
+    // For most leases, the poll before our own renewal is enough.
+    return lease.isExpired() || lease.renewedAfter() > switchedAt
+        ? Math.min(spread, lease.ttlSeconds() * 1_000 / 3)
+        : spread;
   }
 
   private void updateRelay(LeaseId id, WatchedLease lease) {
-    if (switchedAt == NOT_YET) {
+    if (switchedAt == NOT_YET || !polling) {
       return;
     }
     // A stopped cluster may have accepted a renewal after the last poll.
     boolean lapsed =
         stopped && now() - listedAt > Math.max(RESTART_MILLIS, lease.ttlSeconds() * 1_000);
-    if (!lease.isTrusted() || !isOnActive(id) || lapsed) {
+    if ((lease.isPolled() && !lease.isTrusted()) || !isOnActive(id) || lapsed) {
       relay.drop(id);
-    } else if (!relay.keeps(id)) {
-      relay.keep(id, lease.ttlSeconds());
+      return;
+    }
+    if (lease.renewedAfter() > switchedAt) {
+      relay.prefer(id); // Most other clients have moved, and renew their leases themselves.
+    }
+    if (!relay.keeps(id)) {
+      if (lease.isPolled()) {
+        relay.keep(id, lease.ttlSeconds());
+      } else {
+        relay.keep(id);
+      }
     }
   }
 
@@ -345,7 +360,18 @@ public final class LeaseBridge implements Closeable {
     return Set.copyOf(Maps.filterValues(leases, WatchedLease::isExpired).keySet());
   }
 
-  /** How many of them have keys. */
+  /** Whether the bridge has seen this lease on the fenced cluster. */
+  public boolean knows(LeaseId lease) {
+    return leases.containsKey(lease);
+  }
+
+  /** The leases that are not known to be alive for another half second. */
+  public Set<LeaseId> doubtful() {
+    long soon = now() + 500;
+    return Set.copyOf(Maps.filterValues(leases, lease -> !lease.isAliveAt(soon)).keySet());
+  }
+
+  /** How many of the leases that have run out have keys. */
   public long expiredWithKeys() {
     return leases.values().stream()
         .filter(lease -> lease.isExpired() && !lease.keys().isEmpty())
@@ -391,9 +417,12 @@ public final class LeaseBridge implements Closeable {
 
   /** Gives each relayed lease one more TTL, so that it outlasts its client's last renewal. */
   public void renewLastTime(RetryingCalls retries) throws InterruptedException {
-    LeaseCalls inUse = new LeaseCalls(active);
-    LeaseBatch.forEach(
-        leases.keySet().stream().filter(relay::keeps).toList(), id -> inUse.renew(id, retries));
+    pausePolling(); // A poll could drop a lease before its renewal.
+    try {
+      relay.renewAndDrop(leases.keySet().stream().filter(relay::keeps).toList(), retries);
+    } finally {
+      resumePolling();
+    }
   }
 
   private long now() {
@@ -405,6 +434,5 @@ public final class LeaseBridge implements Closeable {
     List.of(lists, shortLeases, usualLeases, longLeases).forEach(ExecutorService::shutdownNow);
     meter.close();
     relay.close();
-    bulkHold.ifPresent(LeaseKeepAlive::close);
   }
 }

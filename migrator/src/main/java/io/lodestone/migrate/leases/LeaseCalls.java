@@ -1,13 +1,13 @@
 package io.lodestone.migrate.leases;
 
 import com.google.common.base.Throwables;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.LeaseGrantRequest;
 import io.lodestone.api.etcdserverpb.LeaseGrpc;
 import io.lodestone.api.etcdserverpb.LeaseKeepAliveRequest;
-import io.lodestone.api.etcdserverpb.LeaseKeepAliveResponse;
 import io.lodestone.api.etcdserverpb.LeaseRevokeRequest;
 import io.lodestone.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.lodestone.api.etcdserverpb.LeaseTimeToLiveResponse;
@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 public final class LeaseCalls {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private final EtcdConnection cluster;
+  private final OwnStreams ownStreams = new OwnStreams();
 
   /** Any other member would forward each call to the leader. */
   private volatile Endpoint leader;
@@ -66,10 +67,16 @@ public final class LeaseCalls {
         ErrorCode.LEASE_NOT_FOUND, () -> cluster.write(LeaseGrpc.getLeaseRevokeMethod(), request));
   }
 
-  /** Renews the lease through any member, if it exists. The cluster must not be fenced. */
-  public void renew(LeaseId lease, RetryingCalls calls) throws InterruptedException {
-    LeaseKeepAliveResponse unused =
-        calls.insist(() -> cluster.read(LeaseGrpc.getLeaseKeepAliveMethod(), renewal(lease)));
+  /**
+   * Renews the lease through any member, and returns whether it exists. The cluster must not be
+   * fenced.
+   */
+  @CanIgnoreReturnValue
+  public boolean renew(LeaseId lease, RetryingCalls calls) throws InterruptedException {
+    return calls
+            .insist(() -> cluster.read(LeaseGrpc.getLeaseKeepAliveMethod(), renewal(lease)))
+            .getTTL()
+        > 0;
   }
 
   LeaseTimeToLiveResponse pollLeader(LeaseId lease, boolean withKeys) {
@@ -82,9 +89,15 @@ public final class LeaseCalls {
    * other.
    */
   long renewAtLeader(LeaseId lease) {
-    return cluster
-        .ask(leader, LeaseGrpc.getLeaseKeepAliveMethod(), renewal(lease), TIMEOUT)
-        .getTTL();
+    Endpoint member = leader;
+    ownStreams.recordOpened(member);
+    try {
+      return cluster
+          .ask(member, LeaseGrpc.getLeaseKeepAliveMethod(), renewal(lease), TIMEOUT)
+          .getTTL();
+    } finally {
+      ownStreams.recordClosed(member);
+    }
   }
 
   /**
@@ -93,6 +106,7 @@ public final class LeaseCalls {
    */
   boolean findLeader() {
     boolean running = false;
+    Endpoint found = leader;
     for (Endpoint member :
         Stream.concat(Stream.of(leader), cluster.endpoints().stream()).distinct().toList()) {
       try {
@@ -102,7 +116,7 @@ public final class LeaseCalls {
                 MaintenanceGrpc.getStatusMethod(),
                 StatusRequest.getDefaultInstance(),
                 TIMEOUT);
-        leader = member;
+        found = member;
         running = true;
         if (status.getLeader() == status.getHeader().getMemberId()) {
           break;
@@ -111,13 +125,21 @@ public final class LeaseCalls {
         running |= !isRefusedConnection(e);
       }
     }
+    leader = found;
     return running;
   }
 
-  /** Asks for the leader, if there is a choice of members. */
-  Endpoint currentLeader() {
-    boolean unused = cluster.endpoints().size() > 1 && findLeader();
+  /** The member that {@link #findLeader} has found last. */
+  Endpoint leader() {
     return leader;
+  }
+
+  LeaseGrpc.LeaseStub stub(Endpoint member) {
+    return LeaseGrpc.newStub(cluster.channel(member));
+  }
+
+  OwnStreams ownStreams() {
+    return ownStreams;
   }
 
   private static boolean isRefusedConnection(LodestoneException failure) {
@@ -128,7 +150,7 @@ public final class LeaseCalls {
                     && String.valueOf(cause.getMessage()).contains("refused"));
   }
 
-  private static LeaseKeepAliveRequest renewal(LeaseId lease) {
+  static LeaseKeepAliveRequest renewal(LeaseId lease) {
     return LeaseKeepAliveRequest.newBuilder().setID(lease.value()).build();
   }
 

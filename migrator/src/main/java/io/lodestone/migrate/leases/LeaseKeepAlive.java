@@ -1,82 +1,154 @@
 package io.lodestone.migrate.leases;
 
-import com.google.common.base.Suppliers;
-import io.grpc.stub.StreamObserver;
+import com.google.common.base.Stopwatch;
+import com.google.common.collect.Maps;
+import com.google.common.util.concurrent.MoreExecutors;
+import io.grpc.Status;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LeaseId;
-import io.lodestone.api.etcdserverpb.LeaseGrpc;
-import io.lodestone.api.etcdserverpb.LeaseKeepAliveRequest;
-import io.lodestone.api.etcdserverpb.LeaseKeepAliveResponse;
-import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.RetryingCalls;
+import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
-import java.util.HashMap;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps leases of the destination cluster alive while their clients still use the source cluster.
- * Renews each lease three times in its TTL, on a thread of its own. Thread-safe.
+ * Keeps leases of one cluster alive while their clients use another. Renews each lease three times
+ * in its TTL. If the cluster cannot keep up, those that expire first are renewed first.
+ * Thread-safe.
  */
 public final class LeaseKeepAlive implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(LeaseKeepAlive.class);
-  private static final long TICK_MILLIS = 200;
-
-  /** etcd answers a stream in order, so leases below this TTL have a stream of their own. */
-  private static final long SHORT_TTL_SECONDS = 10;
-
-  /** One stream to a busy member renewed fewer than 100 leases a second. */
-  private static final int LEASES_PER_STREAM = 64;
-
-  private static final int MOST_STREAMS = 32;
-
   /** A lease with so much more time than was granted is one that was seeded for years. */
   public static final long HELD_SECONDS = 86_400;
 
-  private static final long STOP_MILLIS = 5_000;
+  private static final Logger log = LoggerFactory.getLogger(LeaseKeepAlive.class);
+  private static final Duration TICK = Duration.ofMillis(100);
+  private static final Duration STALL = Duration.ofSeconds(4);
+  private static final long AMPLE_MILLIS = 30_000;
+  private static final long ASSUMED_TTL_SECONDS = 10;
+  private static final long MILLIS_BETWEEN_WARNINGS = 4_000;
 
-  private final EtcdConnection destination;
   private final Map<LeaseId, Renewal> renewals = new ConcurrentHashMap<>();
-  private final CountDownLatch stopped = new CountDownLatch(1);
-  private final Thread thread = Threads.daemon("lockstep-leases", this::run);
 
-  /** Used only by the thread that renews leases. */
-  private final Map<Integer, Renewals> streams = new HashMap<>();
+  /** When each unanswered renewal was sent. */
+  private final Map<LeaseId, Long> inFlight = new ConcurrentHashMap<>();
 
+  private final ScheduledExecutorService timer =
+      Executors.newScheduledThreadPool(2, Threads.daemons("migrate-lease-renewal"));
+  private final Stopwatch clock = Stopwatch.createStarted();
   private final LeaseCalls calls;
+  private final Map<Lane, RenewalStreams> lanes;
+  private final Set<LeaseId> preferred = ConcurrentHashMap.newKeySet();
 
-  private record Renewal(long ttlSeconds, long dueNanos) {
-    static Renewal after(long ttlSeconds) {
-      return new Renewal(ttlSeconds, System.nanoTime() + TimeUnit.SECONDS.toNanos(ttlSeconds) / 3);
+  private volatile long nextWarning;
+
+  /** Each has streams of its own, so that none queues behind another. */
+  private enum Lane {
+    /** Short leases, and preferred ones. */
+    URGENT(RenewalStreams.USUAL_BATCH / 4, RenewalStreams.MOST_STREAMS),
+    USUAL(RenewalStreams.USUAL_BATCH, RenewalStreams.MOST_STREAMS),
+    /** Leases with much time left, which must not crowd a busy member. */
+    RELAXED(RenewalStreams.USUAL_BATCH, 8);
+
+    final int batchSize;
+    final int streams;
+
+    Lane(int batchSize, int streams) {
+      this.batchSize = batchSize;
+      this.streams = streams;
+    }
+  }
+
+  private record Renewal(long ttlSeconds, long dueMillis) {
+    static Renewal after(long renewedMillis, long ttlSeconds) {
+      return new Renewal(ttlSeconds, renewedMillis + ttlSeconds * 1_000 / 3);
+    }
+
+    long expiryMillis() {
+      return dueMillis + ttlSeconds * 2_000 / 3;
     }
   }
 
   public LeaseKeepAlive(EtcdConnection destination) {
-    this.destination = destination;
     this.calls = new LeaseCalls(destination);
+    this.lanes =
+        Maps.toMap(
+            List.of(Lane.values()),
+            lane -> new RenewalStreams(calls, new Answers(), lane.batchSize, lane.streams));
   }
 
   public void start() {
-    thread.start();
+    PeriodicTasks.withFixedDelay(
+        timer, TICK.dividedBy(2), Duration.ofSeconds(1), this::followLeader);
+    PeriodicTasks.withFixedDelay(timer, TICK, TICK, this::renewDue);
   }
 
   /** Renews {@code lease} from now on, at once for the first time. */
   public void keep(LeaseId lease, long ttlSeconds) {
-    renewals.put(lease, new Renewal(ttlSeconds, System.nanoTime()));
+    renewals.put(lease, new Renewal(ttlSeconds, now()));
+  }
+
+  /** The same for a lease that was just granted, and so needs no renewal yet if it is long. */
+  public void keepGranted(LeaseId lease, long ttlSeconds) {
+    renewals.put(
+        lease,
+        ttlSeconds < ASSUMED_TTL_SECONDS
+            ? new Renewal(ttlSeconds, now())
+            : Renewal.after(now(), ttlSeconds));
   }
 
   /** The same for a lease whose TTL is not known. The first renewal tells it. */
   public void keep(LeaseId lease) {
-    keep(lease, SHORT_TTL_SECONDS);
+    renewals.compute(
+        lease,
+        (id, old) -> new Renewal(old == null ? ASSUMED_TTL_SECONDS : old.ttlSeconds(), now()));
+  }
+
+  /** Renews each of these leases once more and drops it. Returns when all are answered. */
+  public void renewAndDrop(Collection<LeaseId> leases, RetryingCalls retries)
+      throws InterruptedException {
+    Set<LeaseId> pending = new HashSet<>(leases);
+    leases.forEach(this::keep);
+    long asked = now();
+    Stopwatch stalled = Stopwatch.createStarted();
+    while (!pending.isEmpty() && stalled.elapsed().compareTo(STALL) < 0) {
+      TimeUnit.MILLISECONDS.sleep(TICK.toMillis());
+      if (pending.removeIf(lease -> !isDueBy(lease, asked))) {
+        stalled.reset().start();
+      }
+    }
+    leases.forEach(this::drop);
+    // Single calls try every member, and report why they fail.
+    LeaseBatch.forEach(pending, lease -> calls.renew(lease, retries));
+  }
+
+  private boolean isDueBy(LeaseId lease, long millis) {
+    Renewal renewal = renewals.get(lease);
+    return renewal != null && renewal.dueMillis() <= millis;
+  }
+
+  /** Renews this lease ahead of the others, until it is dropped. */
+  void prefer(LeaseId lease) {
+    preferred.add(lease);
   }
 
   public void drop(LeaseId lease) {
+    preferred.remove(lease);
     renewals.remove(lease);
   }
 
@@ -87,109 +159,75 @@ public final class LeaseKeepAlive implements AutoCloseable {
     return renewals.containsKey(lease);
   }
 
-  private static LeaseKeepAliveRequest request(LeaseId lease) {
-    return LeaseKeepAliveRequest.newBuilder().setID(lease.value()).build();
-  }
-
-  private void run() {
-    try {
-      while (!stopped.await(TICK_MILLIS, TimeUnit.MILLISECONDS)) {
-        renewDue();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } finally {
-      streams.values().forEach(Renewals::end);
-    }
+  private void followLeader() {
+    boolean unused = !renewals.isEmpty() && calls.findLeader();
   }
 
   private void renewDue() {
-    streams.values().removeIf(stream -> stream.broken);
-    long now = System.nanoTime();
-    int lanes = Math.min(MOST_STREAMS, 1 + renewals.size() / LEASES_PER_STREAM);
-    Supplier<Endpoint> leader = Suppliers.memoize(calls::currentLeader);
-    renewals.forEach(
-        (lease, renewal) -> {
-          if (renewal.dueNanos() - now <= 0) {
-            int lane =
-                renewal.ttlSeconds() < SHORT_TTL_SECONDS ? -1 : Math.floorMod(lease.value(), lanes);
-            renewals.replace(lease, renewal, Renewal.after(renewal.ttlSeconds()));
-            streams.computeIfAbsent(lane, unused -> open(leader.get())).send(lease);
-          }
-        });
+    long now = now();
+    renewals.entrySet().stream()
+        .filter(
+            entry -> entry.getValue().dueMillis() <= now && !inFlight.containsKey(entry.getKey()))
+        .sorted(Comparator.comparingLong(entry -> entry.getValue().expiryMillis()))
+        .collect(
+            Collectors.groupingBy(
+                entry -> laneOf(entry.getKey(), entry.getValue(), now),
+                TreeMap::new,
+                Collectors.mapping(Map.Entry::getKey, Collectors.toList())))
+        .forEach((lane, due) -> Objects.requireNonNull(lanes.get(lane)).send(due));
   }
 
-  private Renewals open(Endpoint member) {
-    Renewals opened = new Renewals();
-    opened.requests = LeaseGrpc.newStub(destination.channel(member)).leaseKeepAlive(opened);
-    return opened;
+  private Lane laneOf(LeaseId lease, Renewal renewal, long now) {
+    if (renewal.expiryMillis() - now > AMPLE_MILLIS) {
+      return Lane.RELAXED;
+    }
+    return renewal.ttlSeconds() < ASSUMED_TTL_SECONDS || preferred.contains(lease)
+        ? Lane.URGENT
+        : Lane.USUAL;
+  }
+
+  private long now() {
+    return clock.elapsed().toMillis();
   }
 
   @Override
   public void close() {
-    stopped.countDown();
-    try {
-      thread.join(STOP_MILLIS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    timer.shutdownNow();
+    MoreExecutors.shutdownAndAwaitTermination(timer, 5, TimeUnit.SECONDS);
   }
 
-  /**
-   * One stream of renewals and its responses. A broken one is replaced when the next renewal is
-   * due.
-   */
-  private final class Renewals implements StreamObserver<LeaseKeepAliveResponse> {
-    @SuppressWarnings("NullAway.Init") // gRPC returns it for this observer
-    private StreamObserver<LeaseKeepAliveRequest> requests;
-
-    private volatile boolean broken;
-    private final Set<LeaseId> unanswered = ConcurrentHashMap.newKeySet();
-
-    void send(LeaseId lease) {
-      if (unanswered.add(lease)) {
-        requests.onNext(request(lease));
-      }
-    }
-
-    void end() {
-      if (!broken) {
-        requests.onCompleted();
-      }
+  /** A lease stays due until its renewal is answered. */
+  private final class Answers implements RenewalStreams.Listener {
+    @Override
+    public boolean tryBegin(LeaseId lease) {
+      return inFlight.putIfAbsent(lease, now()) == null;
     }
 
     @Override
-    public void onNext(LeaseKeepAliveResponse answer) {
-      LeaseId lease = new LeaseId(answer.getID());
-      unanswered.remove(lease);
-      if (answer.getTTL() > 0) {
+    public void answered(LeaseId lease, long ttlSeconds) {
+      long sent = Objects.requireNonNull(inFlight.get(lease));
+      if (ttlSeconds > 0) {
         renewals.computeIfPresent(
             lease,
             (id, old) ->
-                old.ttlSeconds() != answer.getTTL() && answer.getTTL() < HELD_SECONDS
-                    ? Renewal.after(answer.getTTL())
-                    : old);
-      } else if (renewals.remove(lease) != null && stopped.getCount() > 0) {
+                Renewal.after(sent, ttlSeconds < HELD_SECONDS ? ttlSeconds : old.ttlSeconds()));
+      } else if (renewals.remove(lease) != null && !timer.isShutdown()) {
         log.atWarn()
             .addKeyValue("lease", lease)
             .log("the lease no longer exists on the cluster where it was kept alive");
       }
+      inFlight.remove(lease);
     }
 
     @Override
-    public void onError(Throwable failure) {
-      broken = true;
-      if (stopped.getCount() > 0) {
-        renewals.replaceAll((lease, old) -> new Renewal(old.ttlSeconds(), System.nanoTime()));
+    public void unanswered(LeaseId lease, Status reason) {
+      inFlight.remove(lease);
+      if (now() >= nextWarning && !timer.isShutdown()) {
+        nextWarning = now() + MILLIS_BETWEEN_WARNINGS;
         log.atWarn()
-            .addKeyValue("reason", FailureText.reason(failure))
-            .log("lease renewal was interrupted; trying another member");
+            .addKeyValue("reason", FailureText.reason(reason.asException()))
+            .log("lease renewal was interrupted; retrying");
       }
-    }
-
-    @Override
-    public void onCompleted() {
-      broken = true;
     }
   }
 }

@@ -7,17 +7,18 @@ import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.migrate.RemainingClients;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,8 +38,10 @@ public final class TrafficMeter implements AutoCloseable {
   private final ClientOptions members;
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(Threads.daemons("migrate-traffic"));
-  private final AtomicLong ownStreamsOpened = new AtomicLong();
-  private final AtomicLong ownStreamsClosed = new AtomicLong();
+  private final OwnStreams ownStreams;
+
+  /** The clients' renewal streams at each member. Confined to the timer's thread. */
+  private final Map<Endpoint, Long> clientStreams = new HashMap<>();
 
   /** Confined to the timer's thread. */
   private final Deque<Sample> samples = new ArrayDeque<>();
@@ -46,11 +49,20 @@ public final class TrafficMeter implements AutoCloseable {
   private volatile Optional<RemainingClients.Traffic> traffic = Optional.empty();
   private volatile Optional<Instant> lastRenewal = Optional.empty();
   private volatile boolean measured;
+  private volatile Duration silence = Duration.ZERO;
+
+  /** No renewal was received after this time. Confined to the timer's thread. */
+  private Instant silentSince = Instant.now();
 
   private record Sample(Instant at, int members, long requests, long refused, long renewals) {}
 
   public TrafficMeter(ClientOptions members) {
+    this(members, new OwnStreams());
+  }
+
+  TrafficMeter(ClientOptions members, OwnStreams ownStreams) {
     this.members = members;
+    this.ownStreams = ownStreams;
   }
 
   public void start() {
@@ -72,14 +84,9 @@ public final class TrafficMeter implements AutoCloseable {
     return lastRenewal;
   }
 
-  /** Makes a renewal whose stream is not to be taken for a client's. */
-  long excluding(LongSupplier renewal) {
-    ownStreamsOpened.incrementAndGet();
-    try {
-      return renewal.getAsLong();
-    } finally {
-      ownStreamsClosed.incrementAndGet();
-    }
+  /** For how long the samples prove that no renewal was received. Late samples prove nothing. */
+  public Duration silence() {
+    return silence;
   }
 
   private void measure() {
@@ -88,10 +95,17 @@ public final class TrafficMeter implements AutoCloseable {
     long streams = 0;
     int answered = 0;
     for (Endpoint member : members.endpoints()) {
-      long closedBefore = ownStreamsClosed.get();
+      long closedBefore = ownStreams.closed(member);
       List<String> page = read(member);
-      long own = ownStreamsOpened.get() - closedBefore;
-      streams += Math.max(0, sum(page, STARTED, KEEP_ALIVE) - sum(page, HANDLED, KEEP_ALIVE) - own);
+      long own = ownStreams.opened(member) - closedBefore;
+      long open = sum(page, STARTED, KEEP_ALIVE) - sum(page, HANDLED, KEEP_ALIVE);
+      // Ours may or may not be among them, so the last count stands while it is possible.
+      long ofClients =
+          Math.max(open - own, Math.min(open, clientStreams.getOrDefault(member, open)));
+      if (!page.isEmpty()) {
+        clientStreams.put(member, ofClients);
+      }
+      streams += Math.max(0, ofClients);
       answered += page.isEmpty() ? 0 : 1;
       lines.addAll(page);
     }
@@ -119,6 +133,10 @@ public final class TrafficMeter implements AutoCloseable {
     if (!samples.isEmpty() && sample.renewals() > samples.getLast().renewals()) {
       lastRenewal = Optional.of(samples.getLast().at());
     }
+    if (samples.isEmpty() || sample.renewals() != samples.getLast().renewals()) {
+      silentSince = Instant.now();
+    }
+    silence = Duration.between(silentSince, sample.at());
     samples.add(sample);
     if (samples.size() > WINDOW) {
       samples.removeFirst();
@@ -139,6 +157,9 @@ public final class TrafficMeter implements AutoCloseable {
           .filter(line -> !line.startsWith("#") && !line.endsWith(" 0"))
           .toList();
     } catch (IOException e) {
+      if (e instanceof SocketTimeoutException && clientStreams.containsKey(member)) {
+        silentSince = Instant.now(); // The member has answered before, and may only be slow.
+      }
       LOG.atDebug().setCause(e).log("cannot read a member's metrics");
       return List.of();
     }

@@ -29,6 +29,13 @@ final class WatchedLease {
 
   private static final long SILENCE_OF_SEEN = 60 * SECOND;
   private static final int NAMED_KEYS = 5;
+  private static final long IN_FLIGHT = Long.MAX_VALUE;
+
+  /** Shorter leases leave no time to wait for a batch. */
+  static final long SHORT_TTL_SECONDS = 5;
+
+  /** With this part of its TTL left, a lease is renewed even if its poll is late. */
+  private static final double LAST_RESERVE = 0.3;
 
   /** What is known about the lease's client. */
   enum Holder {
@@ -39,9 +46,12 @@ final class WatchedLease {
 
   /**
    * The part of the TTL that is left at our renewal. It varies, so that leases are not all due at
-   * once.
+   * once, and our renewals cannot keep step with a client's and hide them all.
    */
-  private final double reserve = ThreadLocalRandom.current().nextDouble(0.35, 0.5);
+  private double reserve = randomReserve(0.5);
+
+  private long ownRenewalBegan = NEVER;
+  private long ownRenewalEnded = NEVER;
 
   private long ttl;
   private long term;
@@ -51,16 +61,22 @@ final class WatchedLease {
   private long renewedAfter = NEVER;
   private long renewedBefore = NEVER;
   private boolean expired;
+  private boolean polledWhenDue;
   private List<String> keys = List.of();
 
   synchronized void observe(LeaseTimeToLiveResponse answer, long sent, long received) {
     ttl = answer.getGrantedTTL() * SECOND;
     expired = answer.getTTL() < 0;
+    if (sent < ownRenewalEnded) {
+      return; // The answer may or may not include our renewal.
+    }
     // etcd rounds towards zero, so 0 also stands for the first second after the expiry.
     long earliest = sent + (answer.getTTL() > 0 ? answer.getTTL() : answer.getTTL() - 1) * SECOND;
     long latest = received + (answer.getTTL() + 1) * SECOND;
     boolean comparable = isPolled() && term == answer.getHeader().getRaftTerm();
     long expected = latestExpiry + 1 + (sent - polledAt) / DRIFT;
+    // The answer may move the due time a little, which is not worth another poll.
+    polledWhenDue = comparable && earliest <= expected && sent >= renewalDue();
     if (comparable && earliest <= expected) {
       latestExpiry = Math.min(expected, latest);
       earliestExpiry = earliestExpiry > latest ? earliest : Math.max(earliestExpiry, earliest);
@@ -75,25 +91,65 @@ final class WatchedLease {
     }
     term = answer.getHeader().getRaftTerm();
     polledAt = sent;
+    polledWhenDue |= sent >= renewalDue();
     if (answer.getKeysCount() > 0) {
       keys = answer.getKeysList().stream().limit(NAMED_KEYS).map(KeyText::of).toList();
     }
   }
 
-  /** Records a renewal by this process. */
-  synchronized void renewed(long sent, long received) {
-    earliestExpiry = sent + ttl;
-    latestExpiry = received + ttl;
+  private static double randomReserve(double most) {
+    return ThreadLocalRandom.current().nextDouble(0.4, most);
   }
 
-  /** Records a renewal by this process that got no answer. */
-  synchronized void perhapsRenewed(long now) {
-    latestExpiry = now + ttl;
+  /** Records that this process sends a renewal. Returns false if one is in flight. */
+  synchronized boolean tryBeginRenewal(long now) {
+    if (ownRenewalEnded == IN_FLIGHT) {
+      return false;
+    }
+    ownRenewalBegan = now;
+    ownRenewalEnded = IN_FLIGHT;
+    return true;
   }
 
-  /** Records renewals by this process at unknown times. They count as an election does. */
-  synchronized void forgetExpiry() {
-    term = -1;
+  /** Records the end of that renewal. One that is not confirmed may have had its effect too. */
+  synchronized void endRenewal(long now, boolean confirmed) {
+    boolean pollIsLate = now - polledAt > Math.max(SECOND, ttl / 10);
+    if (isTrusted() && pollIsLate) {
+      renewedBefore = now; // It hides whatever a client has done since the last poll.
+    }
+    if (confirmed) {
+      earliestExpiry = ownRenewalBegan + ttl;
+    } else {
+      term = -1; // It may take effect later, so the next answer names no client.
+    }
+    latestExpiry = confirmed ? now + ttl : Math.max(latestExpiry, now + ttl);
+    ownRenewalEnded = now;
+    polledWhenDue = false;
+    // Polls are late if many are due at once, so spread the next ones.
+    reserve = randomReserve(pollIsLate ? 0.85 : 0.5);
+  }
+
+  /** Whether a poll can wait, since it is neither periodic nor the one before our renewal. */
+  synchronized boolean canPostponePoll(long now, long interval) {
+    return fitsInBatch(now)
+        && (ownRenewalEnded == IN_FLIGHT
+            || (now < polledAt + interval && (now < renewalDue() || polledWhenDue)));
+  }
+
+  /** Whether it is surely alive, so that its renewal will block no others on their stream. */
+  synchronized boolean fitsInBatch(long now) {
+    return ttl >= SHORT_TTL_SECONDS * SECOND && !expired && isAliveAt(now + SECOND);
+  }
+
+  /**
+   * Whether to renew it in a batch now: after the poll that was due, or without it if that is late.
+   */
+  synchronized boolean isDueForBatch(long now, boolean polling) {
+    return ownRenewalEnded != IN_FLIGHT
+        && fitsInBatch(now)
+        && (polledWhenDue
+            || (!polling && now >= renewalDue())
+            || earliestExpiry - now < ttl * LAST_RESERVE);
   }
 
   synchronized boolean isPolled() {
@@ -120,7 +176,8 @@ final class WatchedLease {
 
   /** When this process should renew it: late enough that a client's renewal comes first. */
   synchronized long renewalDue() {
-    return earliestExpiry - (ttl < 5 * SECOND ? SECOND - 1 : (long) (ttl * reserve));
+    return earliestExpiry
+        - (ttl < SHORT_TTL_SECONDS * SECOND ? SECOND - 1 : (long) (ttl * reserve));
   }
 
   /**
@@ -139,7 +196,9 @@ final class WatchedLease {
     long silence = polledAt - renewedBefore;
     boolean renewalToCome = streamsOpen && silence < ttl / 2;
     if (renewedAfter > switchedAt) {
-      return renewalToCome || silence < SILENCE_OF_SEEN ? Holder.PRESENT : Holder.GONE;
+      boolean seenLately = polledAt - renewedAfter < Math.max(ttl, LEAST_TRUST) + 2 * SECOND;
+      Holder likely = seenLately ? Holder.PRESENT : Holder.UNDECIDED;
+      return renewalToCome || silence < SILENCE_OF_SEEN ? likely : Holder.GONE;
     }
     boolean tooEarly = renewalToCome || (ttl <= SILENCE_OF_SEEN && silence < SILENCE_OF_UNSEEN);
     return polledAt < switchedAt || (tooEarly && !keys.isEmpty()) ? Holder.UNDECIDED : Holder.GONE;

@@ -39,7 +39,9 @@ final class ReplayedLeases implements AutoCloseable {
   private final LeaseKeepAlive keeper;
   private final LeaseCalls leaseCalls;
   private final Set<LeaseId> known = ConcurrentHashMap.newKeySet();
-  private final Set<LeaseId> keptAlive = ConcurrentHashMap.newKeySet();
+
+  /** The granted TTLs of the leases that were seeded for years. */
+  private final Map<LeaseId, Long> keptAlive = new ConcurrentHashMap<>();
 
   /** Leases that have ended at the source, but still have keys on the destination. */
   private final Set<LeaseId> ending = ConcurrentHashMap.newKeySet();
@@ -68,13 +70,13 @@ final class ReplayedLeases implements AutoCloseable {
           LeaseTimeToLiveResponse found = timeToLive(lease);
           known.add(lease);
           if (isHeld(found)) {
-            keptAlive.add(lease);
+            keptAlive.put(lease, found.getGrantedTTL());
           } else if (found.getTTL() >= 0) {
             keeper.keep(lease, found.getGrantedTTL());
           }
         });
     if (!keptAlive.isEmpty()) {
-      warnUnlessReleasable(keptAlive.iterator().next());
+      warnUnlessReleasable(keptAlive.keySet().iterator().next());
     }
   }
 
@@ -163,7 +165,7 @@ final class ReplayedLeases implements AutoCloseable {
   private void grant(LeaseId lease, long ttlSeconds) throws InterruptedException {
     leaseCalls.grant(lease, ttlSeconds, calls);
     known.add(lease);
-    keeper.keep(lease, ttlSeconds);
+    keeper.keepGranted(lease, ttlSeconds);
   }
 
   /**
@@ -229,7 +231,9 @@ final class ReplayedLeases implements AutoCloseable {
   int release() throws InterruptedException {
     int released = keptAlive.size();
     if (released > 0) {
-      LeaseBatch.forEach(keptAlive, lease -> leaseCalls.renew(lease, calls));
+      keptAlive.forEach(keeper::keep);
+      keeper.renewAndDrop(keptAlive.keySet(), calls);
+
       keptAlive.clear();
     }
     return released;

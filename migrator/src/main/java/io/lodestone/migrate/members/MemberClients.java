@@ -7,7 +7,6 @@ import io.lodestone.migrate.RemainingClients;
 import io.lodestone.migrate.leases.LeaseCalls;
 import io.lodestone.migrate.leases.TrafficMeter;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -24,7 +23,6 @@ final class MemberClients implements AutoCloseable {
   private final String side;
   private final TrafficMeter meter;
   private final boolean hasLeasedKeys;
-  private final Instant begun = Instant.now();
 
   private MemberClients(String side, TrafficMeter meter, boolean hasLeasedKeys) {
     this.side = side;
@@ -44,10 +42,9 @@ final class MemberClients implements AutoCloseable {
   }
 
   RemainingClients current() {
-    Instant quietSince = Instant.now().minus(QUIET);
-    boolean renewed =
-        meter.hasKeepAliveStreams() || meter.lastRenewal().filter(quietSince::isBefore).isPresent();
-    boolean undecided = !renewed && begun.isAfter(quietSince);
+    boolean quiet = meter.silence().compareTo(QUIET) >= 0;
+    boolean renewed = meter.hasKeepAliveStreams() || (!quiet && meter.lastRenewal().isPresent());
+    boolean undecided = !renewed && !quiet;
     return new RemainingClients(
         side,
         hasLeasedKeys && renewed ? 1 : 0,

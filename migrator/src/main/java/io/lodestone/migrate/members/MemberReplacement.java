@@ -159,9 +159,11 @@ public final class MemberReplacement implements TransferMethod, Transition {
   private void compare(Membership members, MemberSpec spec, Endpoint endpoint, long revision)
       throws IOException, InterruptedException {
     for (int attempt = 0; attempt < COMPARISONS; attempt++) {
+      Endpoint leader = members.leader();
+      tracker.waitFor("the comparison of " + spec.name() + " with the leader");
       Optional<ComparisonResult> found =
           ClusterComparison.ofMembers(
-                  cluster, members.leader(), endpoint, migration.directory().fresh("work"))
+                  cluster, leader, endpoint, migration.directory().fresh("work"))
               .keysWithoutHalting(revision, Long.MAX_VALUE);
       if (found.filter(ComparisonResult::equal).isPresent()) {
         return;

@@ -247,7 +247,8 @@ public final class Membership {
    */
   public <T> T insist(String what, Supplier<Optional<T>> attempt) throws InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
-    String reason = "the leader has not changed yet";
+    String reason = "it has not completed yet";
+    waiting.accept(what);
     do {
       try {
         Optional<T> result = attempt.get();

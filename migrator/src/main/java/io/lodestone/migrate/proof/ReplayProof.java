@@ -15,7 +15,9 @@ import java.util.Optional;
  * those changes. Confined to the migration's thread.
  */
 public final class ReplayProof implements AutoCloseable {
-  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+  /** Generous, since the alternative is to hash the whole database while writers wait. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(15);
+
   private final MessageDigest expected = MemberDigest.newSha256();
   private final List<MemberDigest> members;
 

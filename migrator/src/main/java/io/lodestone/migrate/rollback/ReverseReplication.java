@@ -1,6 +1,8 @@
 package io.lodestone.migrate.rollback;
 
 import com.google.common.base.Stopwatch;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Quantities;
@@ -9,6 +11,7 @@ import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.FollowOptions;
+import io.lodestone.migrate.leases.LeaseBatch;
 import io.lodestone.migrate.leases.LeaseCalls;
 import io.lodestone.migrate.lockstep.DivergedException;
 import io.lodestone.migrate.lockstep.RevisionReplaySink;
@@ -24,6 +27,7 @@ import io.lodestone.revisions.StreamItem.LeaseState;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -44,9 +48,13 @@ final class ReverseReplication implements Closeable {
   private final RevisionStream stream;
   private final AtomicBoolean broken;
   private final OptionalLong authRevision;
+  private final ReplayTtls ttls;
   private Optional<RevisionReplaySink> sink = Optional.empty();
   private volatile long revision;
   private long compaction;
+
+  /** The changes that were last given to the source. */
+  private final List<RevisionRecord> batch = new ArrayList<>();
 
   private ReverseReplication(
       MigrationContext migration,
@@ -59,6 +67,7 @@ final class ReverseReplication implements Closeable {
     this.source = migration.source();
     this.destination = migration.destination();
     this.stream = stream;
+    this.ttls = new ReplayTtls(destination);
     this.broken = broken;
     this.revision = revision;
   }
@@ -104,16 +113,24 @@ final class ReverseReplication implements Closeable {
     if (sink.isPresent()) {
       sink.get().reloadLeases();
     } else {
-      sink =
-          Optional.of(
-              RevisionReplaySink.rollingBack(
-                  source, new LeaseCalls(destination)::grantedTtl, Rollback.TIMEOUT));
+      sink = Optional.of(RevisionReplaySink.rollingBack(source, ttls, Rollback.TIMEOUT));
     }
+    ttls.prefetch(Sets.difference(destination.leases(), source.leasesOfLastMember()));
+  }
+
+  /** The leases that the replay has granted although they are over. They may still have keys. */
+  Set<LeaseId> expiredLeases() throws InterruptedException {
+    // An election at the destination may have revived them since.
+    return Maps.filterValues(
+            LeaseBatch.map(ttls.expired(), new LeaseCalls(destination)::describe),
+            lease -> lease.getTTL() < 0)
+        .keySet();
   }
 
   /** Brings the source to the fenced destination's revision and leases. */
   void replay(long last, Set<LeaseId> live, ReplayProof proof)
       throws IOException, InterruptedException {
+    ttls.limitTo(live);
     RevisionReplaySink writer = sink.orElseThrow();
     Stopwatch stalled = Stopwatch.createStarted();
     try {
@@ -149,6 +166,7 @@ final class ReverseReplication implements Closeable {
   /** Leaves out the history of leases: the source needs only those with keys, and the live ones. */
   private void acceptBatch(RevisionReplaySink writer, ReplayProof proof)
       throws IOException, InterruptedException {
+    batch.removeIf(change -> change.main() <= revision);
     long bytes = 0;
     for (int items = 0; items < BATCH_ITEMS && bytes < BATCH_BYTES; items++) {
       Optional<StreamItem> next = stream.poll(items == 0 ? WAIT : Duration.ZERO);
@@ -158,6 +176,7 @@ final class ReverseReplication implements Closeable {
       StreamItem item = next.get();
       if (item instanceof RevisionRecord change) {
         proof.expect(change);
+        batch.add(change);
         bytes += change.value().size();
       }
       if (item instanceof Compaction compacted) {
@@ -213,6 +232,19 @@ final class ReverseReplication implements Closeable {
    * just being repeated.
    */
   private boolean isForeign(RevisionRecord row) {
+    if (row.tombstone() && row.main() == revision + 1) {
+      return batch.stream()
+          .noneMatch(own -> own.main() == row.main() && own.key().equals(row.key()));
+    }
+    if (!row.tombstone()
+        && batch.stream()
+            .anyMatch(
+                own ->
+                    own.key().equals(row.key())
+                        && !own.tombstone()
+                        && own.keyValue().getValue().equals(row.keyValue().getValue()))) {
+      return false; // The destination may have changed the key again since.
+    }
     RangeRequest key = RangeRequest.newBuilder().setKey(row.key()).build();
     List<KeyValue> there = destination.read(KVGrpc.getRangeMethod(), key).getKvsList();
     return row.tombstone()

@@ -1,5 +1,6 @@
 package io.lodestone.migrate.rollback;
 
+import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.etcdserverpb.DeleteRangeRequest;
 import io.lodestone.api.etcdserverpb.KVGrpc;
@@ -9,6 +10,7 @@ import io.lodestone.client.RetryingCalls;
 import io.lodestone.concurrent.Threads;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -68,6 +70,7 @@ final class RevisionBumper {
         Object unused = writer.get();
       }
     } catch (ExecutionException e) {
+      Throwables.throwIfUnchecked(Objects.requireNonNull(e.getCause()));
       throw new IllegalStateException("the source's revision could not be raised", e.getCause());
     } finally {
       writers.shutdownNow();

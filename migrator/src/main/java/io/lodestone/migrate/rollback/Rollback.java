@@ -1,5 +1,6 @@
 package io.lodestone.migrate.rollback;
 
+import com.google.common.base.Stopwatch;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.LodestoneException;
@@ -10,11 +11,11 @@ import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.RetryingCalls;
 import io.lodestone.compare.ComparisonResult;
+import io.lodestone.concurrent.BackgroundTask;
 import io.lodestone.migrate.HashTiming;
 import io.lodestone.migrate.MergeReport;
 import io.lodestone.migrate.MigrationRequest;
 import io.lodestone.migrate.fence.AlarmFence;
-import io.lodestone.migrate.fence.Fence;
 import io.lodestone.migrate.journal.Journal;
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.journal.MigrationOutcome;
@@ -33,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,6 +52,8 @@ public final class Rollback {
   static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private static final Logger LOG = LoggerFactory.getLogger(Rollback.class);
+  private static final int MERGES = 3;
+
   private final MigrationContext migration;
   private final EtcdConnection source;
   private final EtcdConnection destination;
@@ -57,7 +61,7 @@ public final class Rollback {
   private final Optional<RollbackRecording> recording;
   private final SourceLeases leases;
   private final LeaseBridge bridge;
-  private final Fence destinationFence;
+  private final AlarmFence destinationFence;
   private final MergeFiles files;
   private final RetryingCalls calls = new RetryingCalls(TIMEOUT);
   private boolean fencing;
@@ -91,11 +95,14 @@ public final class Rollback {
       awaitMembers();
     }
     long unused = calls.insist(source::revision);
-    if (!source.isKine()) {
-      leases.revive();
-      bridge.pausePolling();
-    }
     try {
+      if (!source.isKine()) {
+        if (recording.isPresent()) {
+          bridge.pausePolling();
+        }
+        leases.revive();
+      }
+      destinationFence.chooseMember();
       if (request == MigrationRequest.MERGE) {
         replayOrMerge();
       } else if (recording.isPresent()) {
@@ -157,29 +164,46 @@ public final class Rollback {
   private void replay(ReverseReplication recorded) throws IOException, InterruptedException {
     recorded.prepare();
     try (ReplayProof proof = ReplayProof.start(source, recorded.revision())) {
+      leases.revive();
       Map<LeaseId, LeaseTimeToLiveResponse> expired = leases.expired();
       if (expired.values().stream().anyMatch(lease -> lease.getKeysCount() > 0)) {
         throw needsMerge(SourceLeases.EXPIRED);
       }
       long last = fenceDestination();
-      live = destination.leasesOfLastMember();
-      if (migration.fence().stopsReplay()) {
-        liftSourceFence();
+      try (BackgroundTask<Set<LeaseId>> listing =
+          BackgroundTask.start("migrate-leases", destination::leasesOfLastMember)) {
+        if (migration.fence().stopsReplay()) {
+          liftSourceFence();
+        }
+        live = listing.result();
       }
       if (!expired.isEmpty()) {
         leases.revoke(expired.keySet());
         recorded.prepare();
       }
+      long backlog = last - recorded.revision();
+      Stopwatch replaying = Stopwatch.createStarted();
       recorded.replay(last, live, proof);
-      prove(proof, last);
+      long millis = replaying.elapsed().toMillis();
+      journal.note(
+          Event.PROVED,
+          Map.of(
+              "proof",
+              prove(proof, last),
+              "replayedRevisions",
+              Long.toString(backlog),
+              "replayMillis",
+              Long.toString(millis)));
       if (!migration.fence().stopsReplay()) {
         liftSourceFence();
       }
+      leases.revoke(recorded.expiredLeases()); // before a client can return and renew one
       replayedTo = OptionalLong.of(last);
     }
   }
 
-  private void prove(ReplayProof digests, long last) throws IOException, InterruptedException {
+  /** Returns the name of the proof. */
+  private String prove(ReplayProof digests, long last) throws IOException, InterruptedException {
     migration.tracker().waitFor("the comparison of both sides");
     String proof = RunningProof.NAME;
     boolean equal =
@@ -190,6 +214,9 @@ public final class Rollback {
       ComparisonResult result = migration.comparison().keysAtRest(last);
       equal = result.equal();
       proof = result.proof().name();
+    }
+    if (!leases.confirmAlive(live)) {
+      throw needsMerge("a lease that is alive at the destination has run out at the source");
     }
     if (!equal || source.revision() != last) {
       throw needsMerge(
@@ -202,7 +229,7 @@ public final class Rollback {
           "the source's quota is reached",
           "start its members with a larger --quota-backend-bytes, disarm the NOSPACE alarm, then roll back again");
     }
-    journal.note(Event.PROVED, Map.of("proof", proof));
+    return proof;
   }
 
   private void replayOrMerge() throws IOException, InterruptedException {
@@ -216,11 +243,37 @@ public final class Rollback {
             .log("the source cannot replay the destination's writes; merging");
       }
     }
+    bridge.resumePolling();
     long last = fenceDestination();
     liftSourceFence();
-    MergeReport report = merge(leases.restore(files));
+    MergeReport report = mergeUntilLeasesLast(leases.restore(files));
     new RevisionBumper(source, calls).above(last);
     files.writeReport(report);
+  }
+
+  /** A lease that runs out during a merge takes its keys along, so the merge is then repeated. */
+  private MergeReport mergeUntilLeasesLast(Set<LeaseId> lost)
+      throws IOException, InterruptedException {
+    MergeReport report = merge(lost);
+    for (int merges = 1; !source.isKine() && !leases.confirmAlive(destination.leases()); merges++) {
+      if (merges == MERGES) {
+        throw new LodestoneException(
+                "leases keep running out at the source during the merge",
+                "relieve the source and this machine of other load, then merge again")
+            .remediedBy(MigrationRemedy.MERGE);
+      }
+      MergeReport next = merge(leases.restore(files));
+      report =
+          new MergeReport(
+              report.puts() + next.puts(),
+              report.deletes() + next.deletes(),
+              next.kept(),
+              Stream.concat(report.overwritten().stream(), next.overwritten().stream())
+                  .distinct()
+                  .toList(),
+              next.overwrittenFile());
+    }
+    return report;
   }
 
   private MergeReport merge(Set<LeaseId> lostLeases) throws IOException, InterruptedException {
@@ -234,9 +287,13 @@ public final class Rollback {
     requireUnchanged(destination.revision());
     requireUnchanged(fenceDestination());
     liftSourceFence();
-    Set<LeaseId> lost = source.isKine() ? Set.of() : leases.restore(files);
-    if (!lost.isEmpty() && source.revision() != cutoverRevision()) {
-      MergeReport unused = merge(lost);
+    if (source.isKine()) {
+      return;
+    }
+    Set<LeaseId> lost = leases.restore(files);
+    if (!leases.confirmAlive(destination.leases())
+        || (!lost.isEmpty() && source.revision() != cutoverRevision())) {
+      MergeReport unused = mergeUntilLeasesLast(leases.restore(files));
     }
   }
 

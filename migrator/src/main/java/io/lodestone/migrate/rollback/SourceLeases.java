@@ -17,6 +17,7 @@ import io.lodestone.migrate.leases.LeaseCalls;
 import io.lodestone.migrate.run.MigrationContext;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -32,6 +33,10 @@ final class SourceLeases {
   static final String EXPIRED =
       "leases have run out behind the source's fence; restart the source's leader, which renews them";
   private static final Logger LOG = LoggerFactory.getLogger(SourceLeases.class);
+
+  /** On a busy machine, another short lease can run out just after an election. */
+  private static final int ELECTIONS = 3;
+
   private final MigrationContext migration;
   private final EtcdConnection source;
   private final LeaseBridge bridge;
@@ -53,8 +58,13 @@ final class SourceLeases {
     migration.tracker().waitFor("the source's leases to be renewed");
     bridge.hold(LeaseBridge.Hold.ALL);
     await(bridge::isSettled);
-    if (!bridge.expired().isEmpty() && tryMoveLeader()) {
-      await(() -> bridge.expired().isEmpty() && bridge.isSettled());
+    for (int i = 0; i < ELECTIONS && !bridge.expired().isEmpty() && tryMoveLeader(); i++) {
+      Set<LeaseId> pending = new HashSet<>(bridge.expired());
+      await(
+          () -> {
+            pending.retainAll(bridge.expired());
+            return pending.isEmpty() && bridge.isSettled();
+          });
     }
   }
 
@@ -90,7 +100,21 @@ final class SourceLeases {
   /** The leases that have run out. Asks again, since a restart may just have renewed them. */
   Map<LeaseId, LeaseTimeToLiveResponse> expired() throws InterruptedException {
     return Maps.filterValues(
-        LeaseBatch.map(bridge.expired(), leases::describe), lease -> lease.getTTL() < 0);
+        LeaseBatch.map(bridge.doubtful(), leases::describe), lease -> lease.getTTL() < 0);
+  }
+
+  /**
+   * Renews those of {@code live} that are not known to be alive, and returns whether the source has
+   * all. etcd revokes a lease some time after its expiry, so equal keys do not prove that. The
+   * source must take writes.
+   */
+  boolean confirmAlive(Set<LeaseId> live) throws InterruptedException {
+    Set<LeaseId> doubtful = bridge.doubtful();
+    return !LeaseBatch.map(
+                Sets.filter(live, lease -> doubtful.contains(lease) || !bridge.knows(lease)),
+                lease -> leases.renew(lease, calls))
+            .containsValue(false)
+        && source.leases().containsAll(live);
   }
 
   /** The source must take writes. */

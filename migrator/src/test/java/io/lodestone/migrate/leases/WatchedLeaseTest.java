@@ -32,7 +32,7 @@ final class WatchedLeaseTest {
   @Test
   void takesOwnRenewalForNoClient() {
     poll(100, 9, 1);
-    lease.renewed(100_030, 100_060);
+    renew(100_030);
     poll(111, 19, 1);
     assertThat(lease.isTrusted()).isFalse();
   }
@@ -43,5 +43,39 @@ final class WatchedLeaseTest {
     poll(111, 28, 2);
     assertThat(lease.isTrusted()).isTrue();
     assertThat(lease.holder(100_000, false)).isEqualTo(WatchedLease.Holder.UNDECIDED);
+  }
+
+  @Test
+  void renewsWithoutPollIfThatIsLate() {
+    poll(100, 29, 1);
+    assertThat(lease.isDueForBatch(118_000, true)).isFalse();
+    assertThat(lease.isDueForBatch(121_000, true)).isTrue();
+  }
+
+  @Test
+  void leavesLeaseThatMayHaveRunOutFromBatches() {
+    poll(100, 29, 1);
+    assertThat(lease.isDueForBatch(129_000, true)).isFalse();
+  }
+
+  @Test
+  void keepsTrustIfOwnRenewalMayHideClient() {
+    poll(100, 29, 1);
+    renew(121_000);
+    poll(135, 16, 1);
+    assertThat(lease.isTrusted()).isTrue();
+  }
+
+  @Test
+  void ignoresPollThatOverlapsOwnRenewal() {
+    poll(100, 9, 1);
+    assertThat(lease.tryBeginRenewal(100_500)).isTrue();
+    poll(102, 29, 1);
+    assertThat(lease.holder(100_000, false)).isNotEqualTo(WatchedLease.Holder.PRESENT);
+  }
+
+  private void renew(long millis) {
+    assertThat(lease.tryBeginRenewal(millis)).isTrue();
+    lease.endRenewal(millis + 30, true);
   }
 }
