@@ -5,11 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
+import io.lodestone.api.LeaseId;
 import io.lodestone.api.StoreException;
 import io.lodestone.client.ClientOptions;
+import io.lodestone.client.RetryingCalls;
 import io.lodestone.migrate.FenceKind;
 import io.lodestone.migrate.Migration;
+import io.lodestone.migrate.MigrationActivity;
+import io.lodestone.migrate.MigrationDirectory;
 import io.lodestone.migrate.MigrationOptions;
+import io.lodestone.migrate.leases.LeaseCalls;
 import io.lodestone.replica.Replica;
 import io.lodestone.replica.Standby;
 import io.lodestone.sandbox.EtcdCluster;
@@ -457,6 +462,42 @@ final class ClustersInBrowserTest {
 
         old.etcdctl("alarm", "disarm");
         visitor.seesNo("A migration has stopped writes");
+      }
+    }
+  }
+
+  @Test
+  void listsLeaseThatIsStillRenewedAtSource(@TempDir Path folder) throws Exception {
+    try (Stage stage = new Stage(folder)) {
+      String from = stage.etcd("old", 1).member(0).endpoint();
+      Client source = stage.client(from);
+      LeaseId lease = new LeaseId(source.putWithLease("<b>lock", "held"));
+      MigrationOptions options = migration(stage, from, stage.store("new").endpoint());
+      stage.migration("migration.yaml", options);
+      stage.settings(
+          "console: {clusters: {old: {source: {endpoints: %s}, migration: FOLDER/migration.yaml}}}",
+          from);
+      stage.console();
+      Migration migration = Migration.builder(options).build();
+      runUntilClosed(stage, migration::run, migration::stop);
+      try (Visitor visitor = chromium.visit(stage.link())) {
+        visitor.follow("old").follow("Migration").follow("Cut over…").confirm("Cut over");
+        await()
+            .atMost(Stage.PATIENCE)
+            .until(
+                () -> {
+                  new LeaseCalls(source.connection())
+                      .renew(lease, new RetryingCalls(Stage.PATIENCE));
+                  return new MigrationDirectory(options.directory())
+                      .activity()
+                      .flatMap(MigrationActivity::clients)
+                      .filter(clients -> clients.renewedLeases() > 0)
+                      .isPresent();
+                });
+
+        visitor
+            .follow("Continue")
+            .sees("Still at the source", lease.toString(), "<b>lock", "requests a second");
       }
     }
   }

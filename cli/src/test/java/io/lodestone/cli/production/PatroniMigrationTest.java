@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows the guide's recipe for Patroni, but restarts the replica and forgets the primary. */
+/** Follows the guide's recipe for Patroni, but forgets one of two nodes. */
 @Tag("slow")
 @EnabledIf("io.lodestone.testkit.production.PatroniNode#isInstalled")
 final class PatroniMigrationTest {
@@ -34,22 +34,10 @@ final class PatroniMigrationTest {
       slowly().until(() -> isPrimary(forgotten));
       moved.start(source.endpoints().get(0));
       awaitReplica(moved);
-      Commands migrate =
-          Commands.with(
-              "--endpoints=" + source.endpoints().get(0),
-              "--to-endpoints=" + destination.endpoints().get(0),
-              "--to-running",
-              "--lease-grace=1s",
-              "--dir=" + folder.resolve("migration"),
-              "--retire-command=kill -9 " + source.member(0).pid());
+      Commands migrate = commands(source, destination);
       try (ChildProcess run =
           migrate.start(folder.resolve("run.log"), "migrate run", "--cutover-when-steady")) {
-        slowly()
-            .untilAsserted(
-                () ->
-                    assertThat(migrate.attempt("migrate status").out())
-                        .as(run.output())
-                        .contains("AWAIT_CLIENTS", PatroniNode.LEADER_KEY));
+        awaitCutover(migrate, run);
         moved.stop();
         moved.start(destination.endpoints().get(0));
         awaitReplica(moved);
@@ -67,6 +55,55 @@ final class PatroniMigrationTest {
         assertThat(isPrimary(forgotten)).isFalse();
       }
     }
+  }
+
+  @Test
+  void neverPromotesForgottenReplicaThatIsRestarted() throws Exception {
+    try (EtcdCluster source = cluster("old");
+        EtcdCluster destination = cluster("new");
+        PatroniNode moved = new PatroniNode("moved", folder);
+        PatroniNode forgotten = new PatroniNode("forgotten", folder)) {
+      moved.start(source.endpoints().get(0));
+      slowly().until(() -> isPrimary(moved));
+      forgotten.start(source.endpoints().get(0));
+      awaitReplica(forgotten);
+      Commands migrate = commands(source, destination);
+      try (ChildProcess run =
+          migrate.start(folder.resolve("run.log"), "migrate run", "--cutover-when-steady")) {
+        awaitCutover(migrate, run);
+
+        moved.stop();
+        moved.start(destination.endpoints().get(0));
+        slowly().failFast(() -> isPrimary(forgotten)).until(() -> isPrimary(moved));
+        assertThat(migrate.attempt("migrate finish").err()).contains("members/forgotten");
+        forgotten.stop();
+        forgotten.start(source.endpoints().get(0));
+
+        slowly()
+            .during(TWO_TTLS)
+            .failFast(() -> isPrimary(forgotten))
+            .until(() -> isPrimary(moved));
+      }
+    }
+  }
+
+  private Commands commands(EtcdCluster source, EtcdCluster destination) {
+    return Commands.with(
+        "--endpoints=" + source.endpoints().get(0),
+        "--to-endpoints=" + destination.endpoints().get(0),
+        "--to-running",
+        "--lease-grace=1s",
+        "--dir=" + folder.resolve("migration"),
+        "--retire-command=kill -9 " + source.member(0).pid());
+  }
+
+  private static void awaitCutover(Commands migrate, ChildProcess run) {
+    slowly()
+        .untilAsserted(
+            () ->
+                assertThat(migrate.attempt("migrate status").out())
+                    .as(run.output())
+                    .contains("AWAIT_CLIENTS", PatroniNode.LEADER_KEY));
   }
 
   private EtcdCluster cluster(String name) throws Exception {
