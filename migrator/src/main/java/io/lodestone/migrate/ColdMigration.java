@@ -21,6 +21,7 @@ import io.lodestone.migrate.lockstep.RevisionReplaySink;
 import io.lodestone.migrate.plan.RunningDestinationCheck;
 import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.migrate.run.MigrationStateTracker;
+import io.lodestone.migrate.run.WaitNotice;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StoreImportOptions;
 import io.lodestone.revisions.StreamItem;
@@ -84,18 +85,23 @@ public final class ColdMigration {
         EtcdConnection destination = EtcdConnection.open(options)) {
       begin(journal, name);
       MigrationStateTracker tracker = new MigrationStateTracker(journal, directory, listener);
-      tracker.enter(Phase.PREFLIGHT);
-      PreflightCheck.requireNoProblem(
-          new RunningDestinationCheck(Optional.empty(), destination, journal.state().synthesizing())
-              .checks());
-      tracker.enter(Phase.SEED);
-      if (!Files.exists(directory.coldSource())) {
-        write(source);
+      WaitNotice notice = WaitNotice.start(tracker::takeNotice, destination);
+      try (notice) {
+        tracker.enter(Phase.PREFLIGHT);
+        tracker.waitFor("the checks of the destination at " + options.endpoints());
+        PreflightCheck.requireNoProblem(
+            new RunningDestinationCheck(
+                    Optional.empty(), destination, journal.state().synthesizing())
+                .checks());
+        tracker.enter(Phase.SEED);
+        if (!Files.exists(directory.coldSource())) {
+          write(source);
+        }
+        Moved moved = move(destination, tracker);
+        tracker.enter(Phase.DONE);
+        journal.record(Event.ENDED, Map.of("outcome", MigrationOutcome.DONE.name()));
+        return moved;
       }
-      Moved moved = move(destination, tracker);
-      tracker.enter(Phase.DONE);
-      journal.record(Event.ENDED, Map.of("outcome", MigrationOutcome.DONE.name()));
-      return moved;
     }
   }
 

@@ -7,13 +7,17 @@ import io.lodestone.cli.option.SettingsFileOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.TlsOptions;
 import io.lodestone.migrate.v2.V2Mapping;
 import io.lodestone.migrate.v2.V2Migration;
 import io.lodestone.migrate.v2.V2Report;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -46,8 +50,23 @@ public final class MigrateV2Command implements Callable<Integer> {
       paramLabel = "URL",
       description =
           "client URLs of members that serve v2, comma-separated; the first that responds"
-              + " is used")
-  private List<URI> members = List.of();
+              + " is used. Without http:// or https://, TLS is used if a TLS option is given")
+  private List<String> members = List.of();
+
+  @Option(
+      names = "--from-cacert",
+      paramLabel = "FILE",
+      description = "their CA; default: the JVM's CAs with https://, else --cacert")
+  private Optional<Path> caFile = Optional.empty();
+
+  @Option(
+      names = "--from-cert",
+      paramLabel = "FILE",
+      description = "the client certificate for them; default: none with https://, else --cert")
+  private Optional<Path> certificateFile = Optional.empty();
+
+  @Option(names = "--from-key", paramLabel = "FILE", description = "its private key")
+  private Optional<Path> keyFile = Optional.empty();
 
   @Option(
       names = "--path",
@@ -83,10 +102,19 @@ public final class MigrateV2Command implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    ClientOptions source =
+        destination.toClientOptions("--from", members, caFile, certificateFile, keyFile);
+    List<URI> urls =
+        source.endpoints().stream().map(member -> URI.create(member.toString())).toList();
+    // A complete URL has never taken the destination's files.
+    TlsOptions tls =
+        members.stream().allMatch(member -> member.contains("://"))
+            ? new TlsOptions(caFile, certificateFile, keyFile, Optional.empty(), false)
+            : source.tls();
     V2Report report;
     try (EtcdConnection cluster = EtcdConnection.open(destination.toClientOptions())) {
       report =
-          new V2Migration(members, cluster, new V2Mapping(directory(), prefix, keepDirectories))
+          new V2Migration(urls, tls, cluster, new V2Mapping(directory(), prefix, keepDirectories))
               .run(again);
     }
     output.print(

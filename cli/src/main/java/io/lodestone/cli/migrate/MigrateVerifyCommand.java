@@ -15,8 +15,10 @@ import io.lodestone.compare.MemberHash;
 import io.lodestone.compare.ValueComparison;
 import io.lodestone.kubernetes.codec.EncryptionConfiguration;
 import io.lodestone.kubernetes.codec.StorageCodec;
+import io.lodestone.migrate.run.WaitNotice;
 import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
@@ -102,31 +104,37 @@ public final class MigrateVerifyCommand implements Callable<Integer> {
     try (ScratchDirectory work = ScratchDirectory.create("verify");
         EtcdConnection theirs = EtcdConnection.open(source.toClientOptions());
         EtcdConnection ours = EtcdConnection.open(destination.toClientOptions(source))) {
-      ClusterComparison comparison = new ClusterComparison(theirs, ours, work.path());
-      ComparisonResult finding =
-          revision.isPresent() ? comparison.everythingAt(revision.get()) : comparison.everything();
-      long at = finding.revision();
-      Optional<ValueComparison.Result> read = values.compare(new ValueComparison(theirs, ours), at);
-      List<Line> objects =
-          kubernetes
-              ? new KubernetesObjectComparison(
-                      theirs,
-                      ours,
-                      new StorageCodec(EncryptionConfiguration.NONE)::typeAndNamespace)
-                  .at(at)
-              : List.of();
-      boolean equal =
-          finding.equal()
-              && read.stream().allMatch(result -> result.differing().isEmpty())
-              && objects.stream().allMatch(Line::equal);
-      Report report = report(finding, equal);
-      read.ifPresent(result -> add(result, report));
-      if (kubernetes) {
-        add(objects, report);
+      WaitNotice notice = WaitNotice.start("the comparison of the clusters", theirs, ours);
+      try (notice) {
+        return compare(theirs, ours, work.path());
       }
-      output.print(report);
-      return equal ? ExitCodes.DONE : ExitCodes.DAMAGE;
     }
+  }
+
+  private int compare(EtcdConnection theirs, EtcdConnection ours, Path work)
+      throws IOException, InterruptedException {
+    ClusterComparison comparison = new ClusterComparison(theirs, ours, work);
+    ComparisonResult finding =
+        revision.isPresent() ? comparison.everythingAt(revision.get()) : comparison.everything();
+    long at = finding.revision();
+    Optional<ValueComparison.Result> read = values.compare(new ValueComparison(theirs, ours), at);
+    List<Line> objects =
+        kubernetes
+            ? new KubernetesObjectComparison(
+                    theirs, ours, new StorageCodec(EncryptionConfiguration.NONE)::typeAndNamespace)
+                .at(at)
+            : List.of();
+    boolean equal =
+        finding.equal()
+            && read.stream().allMatch(result -> result.differing().isEmpty())
+            && objects.stream().allMatch(Line::equal);
+    Report report = report(finding, equal);
+    read.ifPresent(result -> add(result, report));
+    if (kubernetes) {
+      add(objects, report);
+    }
+    output.print(report);
+    return equal ? ExitCodes.DONE : ExitCodes.DAMAGE;
   }
 
   private static Report report(ComparisonResult finding, boolean equal) {

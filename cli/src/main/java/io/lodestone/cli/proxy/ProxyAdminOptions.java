@@ -11,6 +11,7 @@ import io.lodestone.client.ProxyAdminClient;
 import io.lodestone.settings.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import picocli.CommandLine.Mixin;
@@ -28,6 +29,11 @@ final class ProxyAdminOptions {
   private Path tokenFile = Path.of("");
 
   @Mixin private final OutputOption output = new OutputOption();
+
+  /** Reads another option's addresses by the same rule as the proxies'. */
+  List<Endpoint> parseEndpoints(String option, List<String> addresses) throws IOException {
+    return proxies.toClientOptions(option, addresses).endpoints();
+  }
 
   /** Sends a call to each proxy of {@code --endpoints} in turn, and prints their states. */
   int run(Function<ProxyAdminClient, ProxyStatusResponse> call) throws IOException {

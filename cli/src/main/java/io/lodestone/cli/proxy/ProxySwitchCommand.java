@@ -1,7 +1,6 @@
 package io.lodestone.cli.proxy;
 
 import io.lodestone.cli.option.CommaList;
-import io.lodestone.cli.option.UsageErrors;
 import io.lodestone.client.Endpoint;
 import java.io.IOException;
 import java.util.List;
@@ -30,7 +29,7 @@ public final class ProxySwitchCommand implements Callable<Integer> {
       preprocessor = CommaList.class,
       paramLabel = "URL",
       description =
-          "the new cluster's members as the proxies reach them, comma-separated; https:// for TLS")
+          "the new cluster's members as the proxies reach them, comma-separated; without http:// or https://, TLS is used if a TLS option is given")
   private List<String> endpoints = List.of();
 
   @Option(
@@ -43,8 +42,7 @@ public final class ProxySwitchCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    List<Endpoint> members =
-        UsageErrors.in("--to-endpoints", () -> endpoints.stream().map(Endpoint::parse).toList());
+    List<Endpoint> members = proxies.parseEndpoints("--to-endpoints", endpoints);
     return proxies.run(proxy -> force ? proxy.forceSwitch(members) : proxy.switchCluster(members));
   }
 }

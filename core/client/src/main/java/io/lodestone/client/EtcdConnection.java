@@ -92,6 +92,7 @@ public final class EtcdConnection implements AutoCloseable {
   private final Map<Endpoint, Channel> loggedIn = new LinkedHashMap<>();
   private final ConnectionLogin tokens = new ConnectionLogin(this::login);
   private final AtomicInteger preferred = new AtomicInteger();
+  private volatile Optional<LodestoneException> lastFailure = Optional.empty();
 
   private EtcdConnection(ClientOptions options, Function<Endpoint, ClientOptions> ofMember) {
     this.ofMember = ofMember;
@@ -130,6 +131,11 @@ public final class EtcdConnection implements AutoCloseable {
   /** Another connection, made in the same way, that leads to {@code member} alone. */
   public EtcdConnection alone(Endpoint member) {
     return open(ofMember.apply(member).withEndpoints(List.of(member)));
+  }
+
+  /** Why the last request has not reached the cluster; empty if it has. */
+  public Optional<LodestoneException> lastFailure() {
+    return lastFailure;
   }
 
   /** How this connection was made. */
@@ -542,9 +548,12 @@ public final class EtcdConnection implements AutoCloseable {
     try {
       A answer = ClientCalls.blockingUnaryCall(channel, call.method(), callOptions, call.request());
       identity.check(answer, endpoint);
+      lastFailure = Optional.empty();
       return answer;
     } catch (StatusRuntimeException e) {
-      throw CallFailures.of(call.on(endpoint), e.getStatus(), e);
+      LodestoneException failure = CallFailures.of(call.on(endpoint), e.getStatus(), e);
+      lastFailure = Optional.of(failure).filter(UnavailableException::isAbsence);
+      throw failure;
     }
   }
 

@@ -6,10 +6,6 @@ import com.google.common.base.CharMatcher;
 import com.google.common.io.ByteStreams;
 import com.google.common.primitives.Doubles;
 import io.lodestone.tls.CertificateNames;
-import io.lodestone.tls.InsecureTrustManager;
-import io.lodestone.tls.ReloadingKeyManager;
-import io.lodestone.tls.ReloadingTrustManager;
-import io.lodestone.tls.TlsContexts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,10 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
-import javax.net.ssl.TrustManager;
 
 /**
  * Reads a few numbers from {@code /metrics} on a member's client port, where etcd and stores serve
@@ -101,7 +95,7 @@ public final class MetricsScraper {
     http.setInstanceFollowRedirects(false);
     if (http instanceof HttpsURLConnection https) {
       TlsOptions tls = options.tls();
-      https.setSSLSocketFactory(sslContext(tls).getSocketFactory());
+      https.setSSLSocketFactory(tls.toSslContext().getSocketFactory());
       if (tls.insecureSkipVerify() || tls.serverName().isPresent()) {
         https.setHostnameVerifier((host, session) -> tls.insecureSkipVerify() || hasName(session));
       }
@@ -117,18 +111,5 @@ public final class MetricsScraper {
     } catch (SSLPeerUnverifiedException e) {
       return false; // the caller reports that the name does not fit
     }
-  }
-
-  private static SSLContext sslContext(TlsOptions tls) {
-    TrustManager trust =
-        tls.insecureSkipVerify()
-            ? new InsecureTrustManager()
-            : tls.caFile()
-                .map(ReloadingTrustManager::new)
-                .orElseGet(ReloadingTrustManager::ofPlatform);
-    return TlsContexts.of(
-        tls.certificateFile()
-            .map(file -> new ReloadingKeyManager(file, tls.keyFile().orElseThrow())),
-        trust);
   }
 }

@@ -1,8 +1,14 @@
 package io.lodestone.client;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.tls.InsecureTrustManager;
+import io.lodestone.tls.ReloadingKeyManager;
+import io.lodestone.tls.ReloadingTrustManager;
+import io.lodestone.tls.TlsContexts;
 import java.nio.file.Path;
 import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 
 /**
  * TLS settings for {@code https} endpoints: how servers are verified, and the client's own
@@ -63,5 +69,15 @@ public record TlsOptions(
 
   public TlsOptions withoutVerification() {
     return new TlsOptions(caFile, certificateFile, keyFile, serverName, true);
+  }
+
+  /** A context for the JDK's HTTP clients. It leaves {@link #serverName} to the caller. */
+  public SSLContext toSslContext() {
+    TrustManager trust =
+        insecureSkipVerify
+            ? new InsecureTrustManager()
+            : caFile.map(ReloadingTrustManager::new).orElseGet(ReloadingTrustManager::ofPlatform);
+    return TlsContexts.of(
+        certificateFile.map(file -> new ReloadingKeyManager(file, keyFile.orElseThrow())), trust);
   }
 }

@@ -15,6 +15,7 @@ import io.lodestone.client.RetryingCalls;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.compare.KeyPages;
 import io.lodestone.migrate.remedy.MigrationRemedy;
+import io.lodestone.migrate.run.WaitNotice;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -51,6 +52,7 @@ public final class KeyCopy {
   private int bases;
   private int member;
   private volatile boolean stopped;
+  private volatile Optional<String> awaited = Optional.empty();
 
   /**
    * @param progress is called regularly, on the thread that runs the copy
@@ -77,18 +79,22 @@ public final class KeyCopy {
       source = from;
       destination = to;
       leases = copied;
-      begin();
-      boolean compare = options.once() || mustCompare();
-      while (!stopped) {
-        if (compare) {
-          compare();
+      awaited = Optional.of("answers from " + from.endpoints() + " and " + to.endpoints());
+      WaitNotice notice = WaitNotice.start(() -> awaited, from, to);
+      try (notice) {
+        begin();
+        boolean compare = options.once() || mustCompare();
+        while (!stopped) {
+          if (compare) {
+            compare();
+          }
+          if (options.once()) {
+            break;
+          }
+          compare = !stopped && follow();
         }
-        if (options.once()) {
-          break;
-        }
-        compare = !stopped && follow();
+        return report();
       }
-      return report();
     } catch (StoreException e) {
       throw e.code() == ErrorCode.NO_SPACE ? full(e) : e;
     }
@@ -156,6 +162,7 @@ public final class KeyCopy {
   }
 
   private void compare() throws InterruptedException {
+    awaited = Optional.of("the keys to be compared and copied");
     while (!stopped) {
       try {
         batcher.discard();
@@ -193,10 +200,12 @@ public final class KeyCopy {
     WatchReplication replication =
         new WatchReplication(options.mapping(), checkpointKey, this::leaseOf, batcher, reached);
     Endpoint endpoint = source.endpoints().get(member % source.endpoints().size());
+    awaited = Optional.of("a watch at " + endpoint);
     try (KeyspaceWatch watch =
         KeyspaceWatch.open(
             source, endpoint, options.mapping().here(), reached.revision() + 1, BEGIN_TIMEOUT)) {
       while (!stopped) {
+        awaited = Optional.empty();
         Optional<WatchResponse> told = watch.poll(WAIT);
         if (told.isPresent() && told.get().getCanceled()) {
           log.atWarn()

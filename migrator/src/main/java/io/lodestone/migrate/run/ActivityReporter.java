@@ -38,7 +38,8 @@ public final class ActivityReporter implements Closeable {
 
   public static ActivityReporter start(MigrationContext migration) {
     ActivityReporter reporter =
-        new ActivityReporter(migration, WaitNotice.start(migration.tracker()::takeNotice));
+        new ActivityReporter(
+            migration, WaitNotice.start(migration.tracker()::takeNotice, migration.source()));
     PeriodicTasks.withFixedDelay(reporter.timer, Duration.ZERO, INTERVAL, reporter::publish);
     return reporter;
   }

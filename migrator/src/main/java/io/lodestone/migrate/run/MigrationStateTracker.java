@@ -147,7 +147,8 @@ public final class MigrationStateTracker {
     idle = true;
   }
 
-  Optional<String> takeNotice() {
+  /** What to log now. A wait for a person is returned only once. */
+  public Optional<String> takeNotice() {
     String subject = awaited;
     boolean repeated = idle && subject.equals(announced);
     announced = subject;

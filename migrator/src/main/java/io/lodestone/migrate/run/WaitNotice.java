@@ -1,5 +1,6 @@
 package io.lodestone.migrate.run;
 
+import io.lodestone.client.EtcdConnection;
 import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
 import java.time.Duration;
@@ -7,6 +8,8 @@ import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,16 +22,36 @@ public final class WaitNotice implements AutoCloseable {
 
   private WaitNotice() {}
 
-  /** Starts the notices. None is logged while {@code subject} returns nothing. */
-  public static WaitNotice start(Supplier<Optional<String>> subject) {
+  /** Starts notices that the command waits for {@code step} on these clusters. */
+  public static WaitNotice start(String step, EtcdConnection... clusters) {
+    String subject =
+        step
+            + Stream.of(clusters)
+                .map(cluster -> cluster.endpoints().toString())
+                .collect(Collectors.joining(" and ", " at ", ""));
+    return start(() -> Optional.of(subject), clusters);
+  }
+
+  /**
+   * Starts the notices, with the clusters' last errors. None is logged while {@code subject}
+   * returns nothing.
+   */
+  public static WaitNotice start(Supplier<Optional<String>> subject, EtcdConnection... clusters) {
     WaitNotice notice = new WaitNotice();
     PeriodicTasks.withFixedDelay(
-        notice.timer,
-        INTERVAL,
-        INTERVAL,
-        () ->
-            subject.get().ifPresent(what -> LOG.atInfo().addKeyValue("for", what).log("waiting")));
+        notice.timer, INTERVAL, () -> subject.get().ifPresent(what -> log(what, clusters)));
     return notice;
+  }
+
+  private static void log(String subject, EtcdConnection... clusters) {
+    String errors =
+        Stream.of(clusters)
+            .flatMap(cluster -> cluster.lastFailure().stream())
+            .map(failure -> String.valueOf(failure.getMessage()))
+            .filter(error -> !subject.contains(error))
+            .map(error -> "; last error: " + error)
+            .collect(Collectors.joining());
+    LOG.atInfo().addKeyValue("for", subject + errors).log("waiting");
   }
 
   @Override

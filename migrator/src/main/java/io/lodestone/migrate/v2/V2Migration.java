@@ -16,12 +16,15 @@ import io.lodestone.api.etcdserverpb.TxnResponse;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.PagedRange;
+import io.lodestone.client.TlsOptions;
 import io.lodestone.migrate.remedy.MigrationRemedy;
+import io.lodestone.migrate.run.WaitNotice;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -44,7 +47,13 @@ public final class V2Migration {
    * @param destination the caller closes it
    */
   public V2Migration(List<URI> members, EtcdConnection destination, V2Mapping mapping) {
-    this.source = new V2Reader(members);
+    this(members, TlsOptions.ofPlatform(), destination, mapping);
+  }
+
+  /** The same with TLS files for the source. */
+  public V2Migration(
+      List<URI> members, TlsOptions tls, EtcdConnection destination, V2Mapping mapping) {
+    this.source = new V2Reader(members, tls);
     this.destination = destination;
     this.mapping = mapping;
   }
@@ -57,6 +66,19 @@ public final class V2Migration {
    *     not, there must be none
    */
   public V2Report run(boolean again) throws InterruptedException {
+    WaitNotice notice =
+        WaitNotice.start(
+            () ->
+                source
+                    .awaited()
+                    .or(() -> Optional.of("the keys to be written to " + destination.endpoints())),
+            destination);
+    try (notice) {
+      return copy(again);
+    }
+  }
+
+  private V2Report copy(boolean again) throws InterruptedException {
     V2Tree tree = source.read(mapping.path());
     Map<ByteString, KeyValue> present = present();
     if (!again && !present.isEmpty()) {

@@ -2,8 +2,10 @@ package io.lodestone.migrate.v2;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.HttpClientUrl;
+import io.lodestone.client.TlsOptions;
 import io.lodestone.json.JsonMappers;
 import java.io.IOException;
 import java.net.URI;
@@ -28,15 +30,27 @@ final class V2Reader {
   private static final String INDEX = "X-Etcd-Index";
   private static final int FOUND = 200;
 
-  private final HttpClient client = HttpClient.newBuilder().connectTimeout(TIMEOUT).build();
+  private final HttpClient client;
   private final ObjectMapper json = JsonMappers.plain();
   private final List<URI> members;
+  private volatile Optional<String> awaited = Optional.empty();
 
   /**
    * @param members client URLs
    */
-  V2Reader(List<URI> members) {
+  V2Reader(List<URI> members, TlsOptions tls) {
     this.members = List.copyOf(members);
+    HttpClient.Builder http = HttpClient.newBuilder().connectTimeout(TIMEOUT);
+    this.client =
+        (tls.hasSettings()
+                ? http.version(HttpClient.Version.HTTP_1_1).sslContext(tls.toSslContext())
+                : http)
+            .build();
+  }
+
+  /** What a read waits for, with the last error. May be called from any thread. */
+  Optional<String> awaited() {
+    return awaited;
   }
 
   /**
@@ -45,11 +59,16 @@ final class V2Reader {
    */
   V2Tree read(String path) throws InterruptedException {
     IOException last = new IOException("no endpoint was given");
+    String error = "";
     for (URI member : members) {
+      awaited = Optional.of("the v2 keys of " + member + error);
       try {
         return read(member, path);
       } catch (IOException e) {
         last = e;
+        error = "; last error: " + FailureText.reason(e);
+      } finally {
+        awaited = Optional.empty();
       }
     }
     throw new LodestoneException(
