@@ -121,7 +121,7 @@ final class MigrationMetricsTest {
   /** The page names every metric and no other; the alerts name none that is not told. */
   private static void assertDocumented(String page) throws IOException {
     Set<String> told = METRICS.in(page);
-    assertThat(METRICS.inTable(Files.readString(DOCS.resolve("guides/migrate.md"))))
+    assertThat(METRICS.inTable(Files.readString(DOCS.resolve("reference/migration.md"))))
         .containsExactlyElementsOf(told);
     assertThat(told)
         .containsAll(METRICS.in(Files.readString(DOCS.resolve("examples/migrate/alerts.yaml"))));
