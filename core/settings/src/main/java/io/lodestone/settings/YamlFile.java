@@ -47,6 +47,11 @@ public final class YamlFile {
     return nodes().map(root -> values(root, 0, new AtomicInteger())).orElse(Map.of());
   }
 
+  /** The same for the file's content, which was read elsewhere. */
+  public Object valuesOf(String content) {
+    return compose(content).map(root -> values(root, 0, new AtomicInteger())).orElse(Map.of());
+  }
+
   private Object values(Node node, int depth, AtomicInteger count) {
     if (depth > DEEPEST || count.incrementAndGet() > LARGEST / 8) {
       throw tooComplex();
@@ -74,15 +79,21 @@ public final class YamlFile {
         throw new InvalidConfigException(
             "config file " + path + " is larger than 1 MiB", "is it the right file?");
       }
-      LoadSettings settings = LoadSettings.builder().setLabel(path.toString()).build();
-      String text = TextFile.read(path).replace(NO_BREAK_SPACE, ' ');
-      requireShallow(settings, text);
-      return new Compose(settings).composeString(text);
+      return compose(TextFile.read(path));
     } catch (IOException e) {
       throw new InvalidConfigException(
           "cannot read config file " + path + ": " + TextFile.reason(e),
           "check the path and its permissions",
           e);
+    }
+  }
+
+  private Optional<Node> compose(String content) {
+    try {
+      LoadSettings settings = LoadSettings.builder().setLabel(path.toString()).build();
+      String text = content.replace(NO_BREAK_SPACE, ' ');
+      requireShallow(settings, text);
+      return new Compose(settings).composeString(text);
     } catch (YamlEngineException e) {
       throw new InvalidConfigException(
           "config file " + path + " is not YAML: " + problem(e), "fix that line");
