@@ -104,10 +104,12 @@ public record BackupVerdict(
     /** The lineage before this one was damaged. Only a warning: this one is intact. */
     RESTARTED,
     /** A member differs from the majority. Only a warning: the backup reads the others. */
-    MEMBER_EXCLUDED;
+    MEMBER_EXCLUDED,
+    /** A recovery on bare machines would fail. Only a warning: a drill judges the data. */
+    REHEARSAL_FAILED;
 
     public boolean isProblem() {
-      return this != RESTARTED && this != MEMBER_EXCLUDED;
+      return this != RESTARTED && this != MEMBER_EXCLUDED && this != REHEARSAL_FAILED;
     }
 
     /** The name in metrics and JSON, for example {@code data_lost}. */

@@ -746,6 +746,12 @@ public final class Repository implements AutoCloseable {
         "the failed drill", warnings, () -> new CheckResults(log(lineage)).set(failed));
   }
 
+  /** Records a rehearsal. The verdict shows a failed one until a later one passes. */
+  public void recordRehearsal(Lineage lineage, RehearsalRecord rehearsal) {
+    OptionalWrites.tryWrite(
+        "the rehearsal", warnings, () -> new CheckResults(log(lineage)).setRehearsal(rehearsal));
+  }
+
   /** The newest proof; empty if there is none. */
   public Optional<DrillProof> lastProof(Lineage lineage) throws IOException {
     return new DrillProofs(log(lineage)).last();

@@ -1,6 +1,7 @@
 package io.lodestone.repository.notes;
 
 import com.google.common.base.Ascii;
+import io.lodestone.repository.RehearsalRecord;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import java.io.IOException;
@@ -124,6 +125,14 @@ public final class CheckResults {
 
   public Optional<Drill> drill() throws IOException {
     return Notes.read(log.store(), log.names().check("drill"), Drill.class);
+  }
+
+  public Optional<RehearsalRecord> rehearsal() throws IOException {
+    return Notes.read(log.store(), log.names().check("rehearsal"), RehearsalRecord.class);
+  }
+
+  public void setRehearsal(RehearsalRecord rehearsal) throws IOException {
+    Notes.write(log.store(), log.names().check("rehearsal"), rehearsal);
   }
 
   /** Records a drill. One that passes at an older revision does not refute a failure. */

@@ -9,6 +9,7 @@ import io.lodestone.repository.BackupVerdict.Point;
 import io.lodestone.repository.BackupVerdict.Proof;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.MemberChecks;
+import io.lodestone.repository.RehearsalRecord;
 import io.lodestone.repository.SnapshotComparison;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
@@ -71,6 +72,7 @@ public final class VerdictReader {
     Optional<Point> restorable = judgeDamage(index, List.copyOf(damage));
     Optional<Drill> drill = checks.drill();
     drill.ifPresent(this::judgeDrill);
+    checks.rehearsal().ifPresent(this::judgeRehearsal);
     SnapshotComparisons.Results comparisons = new SnapshotComparisons(log).read();
     comparisons.differences().forEach(this::judgeDifference);
     judgeOrigin();
@@ -158,6 +160,18 @@ public final class VerdictReader {
                     "take a new base, then repeat the drill",
                     RepositoryRemedy.TAKE_BASE,
                     RepositoryRemedy.RUN_DRILL));
+  }
+
+  private void judgeRehearsal(RehearsalRecord rehearsal) {
+    if (!rehearsal.failed().isEmpty()) {
+      add(
+          Kind.REHEARSAL_FAILED,
+          "the rehearsal of "
+              + rehearsal.at().truncatedTo(ChronoUnit.SECONDS)
+              + " failed its checks of: "
+              + String.join(", ", rehearsal.failed()),
+          "rehearse the recovery again to see why; one that passes clears this finding");
+    }
   }
 
   private void judgeDifference(SnapshotComparison comparison) {

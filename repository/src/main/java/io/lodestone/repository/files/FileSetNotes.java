@@ -1,0 +1,54 @@
+package io.lodestone.repository.files;
+
+import io.lodestone.repository.format.HeaderJson;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * What a {@link FileSet} records besides contents. It is stored as one more file of the set, so
+ * releases that do not know it can still restore the set. Immutable.
+ *
+ * @param links the entries that were symbolic links; the set also has the content behind each
+ */
+public record FileSetNotes(List<Link> links) {
+  public static final String PATH = "/var/lib/lodestone-recover/kept-files-1.json";
+  public static final FileSetNotes NONE = new FileSetNotes(List.of());
+
+  /** A symbolic link. Its target may be relative. */
+  public record Link(String path, String target) {
+    public Link {
+      Objects.requireNonNull(path);
+      Objects.requireNonNull(target);
+    }
+  }
+
+  public FileSetNotes {
+    links = List.copyOf(links);
+  }
+
+  /** Reads the notes among the files of a set. */
+  public static FileSetNotes in(List<KeptFile> files) {
+    return files.stream()
+        .filter(file -> file.path().equals(PATH))
+        .findFirst()
+        .flatMap(KeptFile::content)
+        .map(json -> HeaderJson.read(FileSetNotes.class, PATH, json))
+        .orElse(NONE);
+  }
+
+  /** Returns the machine's own files and directories. */
+  public static List<KeptFile> without(List<KeptFile> files) {
+    return files.stream().filter(file -> !file.path().equals(PATH)).toList();
+  }
+
+  public Optional<String> linkTarget(String path) {
+    return links.stream().filter(link -> link.path().equals(path)).map(Link::target).findFirst();
+  }
+
+  public KeptFile toFile() {
+    String json = Base64.getEncoder().encodeToString(HeaderJson.write(this).toByteArray());
+    return new KeptFile(PATH, "root", "root", 0600, Optional.of(json));
+  }
+}
