@@ -174,6 +174,7 @@ final class ArchitectureTest {
             "client",
             "repository",
             "kubernetes",
+            "restore",
             "server",
             "backup",
             "migrate",

@@ -1,5 +1,7 @@
 package io.lodestone.cli.recover;
 
+import io.lodestone.api.LodestoneException;
+import io.lodestone.cli.option.CommaList;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.option.KeysetOption;
 import io.lodestone.cli.option.PointInTime;
@@ -12,6 +14,8 @@ import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.cli.process.Program;
 import io.lodestone.cli.restore.LeaseHolderReport;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.recover.HashProof;
@@ -20,6 +24,7 @@ import io.lodestone.restore.recover.Recovery;
 import io.lodestone.restore.recover.RecoveryOverview;
 import io.lodestone.restore.recover.RecoveryPlan;
 import io.lodestone.restore.recover.RecoverySource;
+import io.lodestone.restore.recover.Rejoin;
 import io.lodestone.revisions.leases.HolderChanges;
 import io.lodestone.server.DataDirectorySink;
 import java.io.BufferedReader;
@@ -52,10 +57,14 @@ import picocli.CommandLine.Spec;
     },
     footerHeading = "%nExamples:%n",
     footer = {
+      "  # before you need it, on any machine",
+      "  lodestone recover --rehearse --repository s3://backups/prod --keyset keyset.json",
+      "  # one member is lost, corrupt or diverged; on its machine",
+      "  lodestone recover --rejoin",
       "  # on each member's machine; all restore the same point",
-      "  lodestone recover --repository s3://backups/prod --at 'before the last mass deletion'",
-      "  # all machines from here, over ssh",
-      "  lodestone recover --repository s3://backups/prod --at '10 minutes ago' --hosts root@cp1,root@cp2,root@cp3",
+      "  lodestone recover --repository s3://backups/prod",
+      "  # roll back a running cluster, all machines from here over ssh",
+      "  lodestone recover --repository s3://backups/prod --at '10 minutes ago' --replace-running --hosts root@cp1,root@cp2,root@cp3",
       "  # from a snapshot, or from the surviving member",
       "  lodestone recover --from-snapshot-file last-night.zip",
       "  lodestone recover --hosts root@cp1,root@cp2,root@cp3",
@@ -119,9 +128,31 @@ public final class RecoverCommand implements Callable<Integer> {
   @Option(names = "--undo", description = "undo the last recovery by moving the old data back")
   private boolean undo;
 
+  @Option(
+      names = "--rejoin",
+      description =
+          "replace only this machine's member, with data from the cluster that still runs; loses no write and needs no backup")
+  private boolean rejoin;
+
+  @Option(
+      names = "--via",
+      split = ",",
+      preprocessor = CommaList.class,
+      paramLabel = "URL",
+      description =
+          "with --rejoin, the client URL of a running member; default: the members that this machine and the backup know")
+  private List<String> via = List.of();
+
+  @Option(
+      names = "--replace-files",
+      description =
+          "also replace the certificates and settings that differ from the kept ones; copies are saved")
+  private boolean replaceFiles;
+
   @Option(names = "--serve", hidden = true, description = "run the steps sent by --hosts")
   private boolean serve;
 
+  @Mixin private final RehearsalOptions rehearsal = new RehearsalOptions();
   @Mixin private final MachineOptions machines = new MachineOptions();
   @Mixin private final RepositoryAsOfOption asOf = new RepositoryAsOfOption();
   @Mixin private final KeysetOption keyset = new KeysetOption();
@@ -136,17 +167,113 @@ public final class RecoverCommand implements Callable<Integer> {
       Recovery.serve(Machine.local(), DataDirectorySink::new, in, command.commandLine().getOut());
       return ExitCodes.DONE;
     }
+    requireCompatibleOptions();
     PrintWriter err = command.commandLine().getErr();
+    if (rehearsal.isRequested()) {
+      return rehearse(err);
+    }
     Questions questions =
         new Questions(
             in, err, !yes && ProgressDisplay.isShown() && !snapshot.equals(Optional.of("-")));
     try (RecoveryDisplay display = new RecoveryDisplay(command);
-        Recovery recovery = machines.applyTo(Recovery.from(source()))) {
+        Recovery recovery =
+            machines.applyTo(Recovery.from(rejoin || undo ? optionalSource(display) : source()))) {
       recovery
           .withStoreFormat(DataDirectorySink::new)
           .spoolingIn(archives.unpackDirectory())
           .reportingTo(display);
+      if (replaceFiles) {
+        recovery.replacingFiles();
+      }
+      if (rejoin) {
+        return rejoin(recovery, display, questions);
+      }
       return undo ? undo(recovery, display, questions) : recover(recovery, display, questions);
+    }
+  }
+
+  private int rehearse(PrintWriter err) throws IOException, InterruptedException {
+    String address =
+        repository.orElseThrow(
+            () -> new ParameterException(command.commandLine(), "--rehearse needs --repository"));
+    Program program = Program.of(command);
+    try (ObjectStore store =
+        ObjectStores.open(asOf.applyTo(address), program.credentialsFor(address))) {
+      Repository opened =
+          Repository.open(store, keyset.cipher())
+              .forCluster(program.clusterFor(address))
+              .warningTo(RepositoryOption.warningsOf(command));
+      return rehearsal.run(opened, lineage, archives.unpackDirectory(), err, output);
+    }
+  }
+
+  private void requireCompatibleOptions() {
+    String[] ofFullRecovery = {
+      "--hosts",
+      "--at",
+      "--undo",
+      "--replace-running",
+      "--drop-leased-keys",
+      "--initial-cluster",
+      "--from-snapshot-file",
+      "--from-survivor"
+    };
+    if (rehearsal.isRequested()) {
+      refuse(
+          "cannot be used with --rehearse, which tests a repository's newest point",
+          ofFullRecovery);
+      refuse("cannot be used with --rehearse", "--rejoin", "--dry-run");
+    } else {
+      refuse("needs --rehearse", "--apiserver-binary");
+    }
+    if (rejoin) {
+      refuse(
+          "cannot be used with --rejoin, which copies the running cluster's data to this machine",
+          ofFullRecovery);
+    } else {
+      refuse("needs --rejoin", "--via");
+    }
+  }
+
+  private void refuse(String reason, String... options) {
+    for (String option : options) {
+      if (command.commandLine().getParseResult().hasMatchedOption(option)) {
+        throw new ParameterException(command.commandLine(), option + " " + reason);
+      }
+    }
+  }
+
+  /** An undo and a rejoin must also work when the key cannot be read. */
+  private RecoverySource optionalSource(RecoveryDisplay display) {
+    try {
+      return source();
+    } catch (IOException | LodestoneException e) {
+      display.warning("continuing without the backup: " + e.getMessage());
+      return RecoverySource.survivor();
+    }
+  }
+
+  private int rejoin(Recovery recovery, RecoveryDisplay display, Questions questions)
+      throws IOException, InterruptedException {
+    try (Rejoin member = recovery.rejoin(via)) {
+      Rejoin.Plan plan = member.plan();
+      display.rejoinPlan(plan);
+      Report report =
+          new Report().fact("member", plan.host().member()).fact("clusterId", plan.clusterId());
+      plan.oldId().ifPresent(id -> report.fact("oldMemberId", id));
+      if (!dryRun) {
+        if (!yes && plan.origin() != RecoveryOverview.Origin.FINISHED) {
+          questions.confirm();
+        }
+        Rejoin.Result result = member.run();
+        report
+            .fact("memberId", result.memberId())
+            .fact("proved", true)
+            .fact("hashKv", String.valueOf(result.hashKv()))
+            .fact("aside", result.aside());
+      }
+      output.print(report);
+      return ExitCodes.DONE;
     }
   }
 
@@ -193,14 +320,16 @@ public final class RecoverCommand implements Callable<Integer> {
           at.get().target(),
           String.join(" ", command.findOption("--at").originalStringValues()).strip());
     } else if (questions.canAsk()) {
+      recovery.requireNeeded();
       questions.choose(recovery.moments()).ifPresent(recovery::at);
     }
     RecoveryOverview overview = recovery.plan();
-    display.plan(overview);
+    RecoveryPlan.Point point = recovery.currentPoint();
+    display.plan(overview, point);
     Optional<HolderChanges> holders = recovery.holderChanges();
     holders.ifPresent(changes -> LeaseHolderReport.warn(changes, command.commandLine().getErr()));
     if (dryRun) {
-      Report report = describe(overview.plan());
+      Report report = describe(overview.plan(), point);
       holders.ifPresent(changes -> LeaseHolderReport.addTo(report, changes));
       output.print(report);
       return ExitCodes.DONE;
@@ -209,8 +338,8 @@ public final class RecoverCommand implements Callable<Integer> {
       questions.confirm();
     }
     List<RecoveredMember> members = recovery.run();
-    output.print(withMembers(describe(overview.plan()), members));
-    display.nextSteps(overview, members);
+    output.print(withMembers(describe(overview.plan(), point), members));
+    display.nextSteps(overview, members, recovery.hostsWithoutAgent());
     return ExitCodes.DONE;
   }
 
@@ -219,23 +348,33 @@ public final class RecoverCommand implements Callable<Integer> {
     RecoveryPlan plan = recovery.planToUndo();
     display.undoPlan(plan);
     if (dryRun) {
-      output.print(describe(plan));
+      output.print(describe(plan, plan.point()));
       return ExitCodes.DONE;
     }
     if (!yes) {
       questions.confirm();
     }
-    output.print(withMembers(describe(plan).fact("undone", true), recovery.undo()));
+    List<RecoveredMember> members = recovery.undo();
+    if (output.isTable()) {
+      Report report = new Report().fact("undone", true);
+      members.forEach(
+          one ->
+              report.row(
+                  "members", "host", one.host(), "member", one.member(), "aside", one.aside()));
+      output.print(report);
+    } else {
+      output.print(withMembers(describe(plan, plan.point()).fact("undone", true), members));
+    }
     return ExitCodes.DONE;
   }
 
-  private static Report describe(RecoveryPlan plan) {
+  private static Report describe(RecoveryPlan plan, RecoveryPlan.Point point) {
     Report report = new Report();
-    plan.point().lineage().ifPresent(name -> report.fact("lineage", name));
+    point.lineage().ifPresent(name -> report.fact("lineage", name));
     return report
-        .fact("restoredRevision", plan.point().revision())
-        .fact("stateOf", plan.point().stateAt())
-        .fact("leftOutRevisions", plan.point().lostRevisions())
+        .fact("restoredRevision", point.revision())
+        .fact("stateOf", point.stateAt())
+        .fact("leftOutRevisions", point.lostRevisions())
         .fact("revision", plan.newRevision());
   }
 

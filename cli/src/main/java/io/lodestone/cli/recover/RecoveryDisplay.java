@@ -3,6 +3,7 @@ package io.lodestone.cli.recover;
 import com.google.common.collect.Lists;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.Quantities;
+import io.lodestone.api.ShellWords;
 import io.lodestone.cli.restore.RestoreDisplay;
 import io.lodestone.restore.BackupPoint;
 import io.lodestone.restore.machine.Installation;
@@ -12,6 +13,7 @@ import io.lodestone.restore.recover.RecoveryListener;
 import io.lodestone.restore.recover.RecoveryListener.Step;
 import io.lodestone.restore.recover.RecoveryOverview;
 import io.lodestone.restore.recover.RecoveryPlan;
+import io.lodestone.restore.recover.Rejoin;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -25,6 +27,7 @@ import picocli.CommandLine.Model.CommandSpec;
 final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
   private final PrintWriter err;
   private List<String> elsewhere = List.of();
+  private boolean hasControlPlane;
 
   RecoveryDisplay(CommandSpec command) {
     super(command);
@@ -35,9 +38,9 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
     return at.truncatedTo(ChronoUnit.SECONDS).toString();
   }
 
-  void plan(RecoveryOverview overview) {
+  void plan(RecoveryOverview overview, RecoveryPlan.Point point) {
     RecoveryPlan plan = overview.plan();
-    RecoveryPlan.Point point = plan.point();
+
     elsewhere = overview.elsewhere();
     err.println(
         switch (overview.origin()) {
@@ -61,7 +64,7 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
     plan.members()
         .forEach(
             member -> line("member", member.name() + " at " + String.join(",", member.peerUrls())));
-    overview.hosts().forEach(this::steps);
+    overview.hosts().forEach(host -> steps(host, ", wait for a quorum, and verify its HashKV"));
     if (!elsewhere.isEmpty()) {
       line(
           "also",
@@ -89,7 +92,7 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
         + time(point.stateAt());
   }
 
-  private void steps(RecoveryOverview.Host host) {
+  private void steps(RecoveryOverview.Host host, String afterStart) {
     Installation installation = host.installation();
     err.println(
         KeyText.visible(
@@ -108,13 +111,23 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
               + ", in "
               + String.join(", ", folders(host.missingFiles())));
     }
+    host.files()
+        .replaced()
+        .forEach(
+            file -> line("replace", file + ", which differs from the kept file; a copy is saved"));
+    host.files()
+        .differing()
+        .forEach(
+            file ->
+                line("leave", file + ", which differs from the kept file; see --replace-files"));
     line(
         "put aside",
         "the old data, within "
             + installation.dataDirectory()
             + installation.walDirectory().map(wal -> " and " + wal).orElse(""));
-    line("start", installation.member().describe() + ", wait for a quorum, and verify its HashKV");
+    line("start", installation.member().describe() + afterStart);
     if (!installation.dependents().isEmpty()) {
+      hasControlPlane = true;
       line("then start", names(installation.dependents()));
     }
   }
@@ -128,6 +141,48 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
 
   private static String names(List<Service> services) {
     return services.stream().map(Service::describe).collect(Collectors.joining(", "));
+  }
+
+  void rejoinPlan(Rejoin.Plan plan) {
+    err.println(
+        switch (plan.origin()) {
+          case NEW, JOINED -> "The plan:";
+          case CONTINUED -> "Resuming the plan:";
+          case FINISHED -> "This rejoin has just finished, and will not be repeated:";
+        });
+    line("cluster", plan.clusterId() + " keeps serving at " + String.join(", ", plan.voters()));
+    plan.oldId().ifPresent(id -> line("remove", "member " + id));
+    line("add", "a learner at " + String.join(",", plan.host().installation().peerUrls()));
+    steps(plan.host(), ", verify its HashKV, and promote it");
+  }
+
+  @Override
+  public void rejoinStep(Rejoin.Step step) {
+    err.println(
+        switch (step) {
+          case STOP -> "stopping";
+          case REMOVE -> "removing the old member";
+          case ADD -> "adding the learner";
+          case REPLACE -> "setting the old data aside";
+          case START -> "starting the learner, which copies the leader's data";
+          case COMPARE -> "verifying HashKV";
+          case PROMOTE -> "promoting the learner";
+          case FINISH -> finishing();
+        });
+    err.flush();
+  }
+
+  private String finishing() {
+    return hasControlPlane
+        ? "finishing: starting the control plane, and waiting for the API server"
+        : "finishing";
+  }
+
+  @Override
+  public void newerSurvivor(String where, long revisionsAhead) {
+    RecoveryListener.super.newerSurvivor(where, revisionsAhead);
+    err.println(
+        "hint:  to keep those writes, use --from-survivor instead of the backup, on that machine or with --hosts");
   }
 
   void undoPlan(RecoveryPlan plan) {
@@ -155,7 +210,7 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
               "waiting for a quorum"
                   + (elsewhere.isEmpty() ? "" : " with " + String.join(", ", elsewhere));
           case PROVE -> "verifying HashKV";
-          case FINISH -> "finishing";
+          case FINISH -> finishing();
           case BRING_BACK -> "moving the old data back";
         };
     err.println(KeyText.visible(host + ": " + what));
@@ -172,7 +227,8 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
     show(rows);
   }
 
-  void nextSteps(RecoveryOverview overview, List<RecoveredMember> members) {
+  void nextSteps(
+      RecoveryOverview overview, List<RecoveredMember> members, List<String> withoutAgent) {
     for (RecoveredMember member : members) {
       member
           .proof()
@@ -184,11 +240,22 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
                           + " has a quorum, but could not be verified: "
                           + proof.remark()));
     }
-    err.println(
-        overview.plan().point().lineage().isPresent()
-            ? "next:  'backup agent' continues automatically in a new lineage; 'backup run'"
-                + " must be restarted. Check with 'lodestone backup describe'"
-            : "next:  start a continuous backup: lodestone backup run --help");
+    if (overview.plan().point().lineage().isEmpty()) {
+      err.println("next:  start a continuous backup: lodestone backup run --help");
+    } else if (withoutAgent.size() < members.size()) {
+      err.println(
+          "next:  'backup agent' continues in a new lineage. Check with 'lodestone status'");
+    } else {
+      warning(
+          "no backup agent runs on "
+              + String.join(", ", withoutAgent)
+              + "; unless one runs elsewhere, nothing is backed up");
+      err.println(
+          KeyText.visible(
+              "next:  start the agent or restart 'backup run'. On a replaced machine: lodestone init "
+                  + ShellWords.quote(overview.plan().point().source())
+                  + " --keyset FILE --service, with your earlier --keep"));
+    }
     err.println("next:  delete the old data once you no longer need --undo");
   }
 }

@@ -3,6 +3,7 @@ package io.lodestone.cli.setup;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Iterables;
 import io.lodestone.api.KeyText;
+import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.config.NamedCluster;
 import io.lodestone.backup.config.SettingsLocation;
 import io.lodestone.repository.ConfiguredCluster;
@@ -130,9 +131,25 @@ public final class SettingsDefaults {
   }
 
   private List<String> defaults(CommandSpec command, Map<String, String> given, PrintWriter err) {
-    if (Stream.of("--help", "--version", "--undo", "--serve").anyMatch(given::containsKey)) {
+    if (Stream.of("--help", "--version", "--serve").anyMatch(given::containsKey)) {
       return List.of();
     }
+    try {
+      return fromSettings(command, given, err);
+    } catch (LodestoneException e) {
+      // These two need no backup, so unusable settings must not stop them.
+      if (!given.containsKey("--undo") && !given.containsKey("--rejoin")) {
+        throw e;
+      }
+      err.println(
+          "warning: continuing without the settings: "
+              + KeyText.visible(String.valueOf(e.getMessage())));
+      return List.of();
+    }
+  }
+
+  private List<String> fromSettings(
+      CommandSpec command, Map<String, String> given, PrintWriter err) {
     Optional<String> name =
         Optional.ofNullable(given.get(CLUSTER)).or(() -> location.variable(CLUSTER_VARIABLE));
     boolean explicit = given.containsKey(CLUSTER) || given.containsKey(CONFIG);

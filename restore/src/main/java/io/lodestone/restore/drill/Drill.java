@@ -88,7 +88,11 @@ public final class Drill {
 
   /** Also starts this etcd program on the result. Fails with a hint if it is none. */
   public void useEtcd(Path program) throws IOException, InterruptedException {
-    witness = Optional.of(new EtcdWitness(program));
+    useEtcd(program, RestoredEtcdCheck.NONE);
+  }
+
+  void useEtcd(Path program, RestoredEtcdCheck further) throws IOException, InterruptedException {
+    witness = Optional.of(new EtcdWitness(program, further));
   }
 
   /** Reads {@code stream} to its end; the caller closes it. */

@@ -48,11 +48,13 @@ final class EtcdWitness {
 
   private final Path program;
   private final String version;
+  private final RestoredEtcdCheck further;
   private final String name = "lodestone-drill-" + UUID.randomUUID();
   private final String password = UUID.randomUUID().toString();
   private boolean needsLogin;
 
-  EtcdWitness(Path program) throws IOException, InterruptedException {
+  EtcdWitness(Path program, RestoredEtcdCheck further) throws IOException, InterruptedException {
+    this.further = further;
     this.program = program;
     this.version = StockEtcd.versionOf(program);
   }
@@ -122,6 +124,7 @@ final class EtcdWitness {
         faults.add("would never expire " + Quantities.count(withoutLease, "key"));
       }
       writeAndWatch(cluster, expected.revision()).ifPresent(faults::add);
+      further.run(cluster);
     } catch (LodestoneException e) {
       if (Thread.interrupted()) {
         throw new InterruptedException("the drill was interrupted");

@@ -102,8 +102,13 @@ public final class RepositoryDrill {
    * of the source cluster up to that point. Fails if it meets damage.
    */
   public Outcome run(RepositorySource source) throws IOException, InterruptedException {
+    return run(source, RestoredEtcdCheck.NONE);
+  }
+
+  Outcome run(RepositorySource source, RestoredEtcdCheck further)
+      throws IOException, InterruptedException {
     try {
-      return drill(source.withoutDetours());
+      return drill(source.withoutDetours(), further);
     } catch (LodestoneException e) {
       Damage damage = Damage.orRethrow(e);
       repository.recordDamage(source.lineage(), damage);
@@ -116,7 +121,8 @@ public final class RepositoryDrill {
     }
   }
 
-  private Outcome drill(RepositorySource source) throws IOException, InterruptedException {
+  private Outcome drill(RepositorySource source, RestoredEtcdCheck further)
+      throws IOException, InterruptedException {
     RestorePlan plan = source.plan();
     requireMajority(source.lineage(), plan.revision());
     Optional<MemberList> reported = RecordedMembers.lastReported(source);
@@ -136,7 +142,7 @@ public final class RepositoryDrill {
                 createdLeases -> {})) {
       Drill drill = new Drill(work.path(), captured, liveCluster, progress);
       if (etcd.isPresent()) {
-        drill.useEtcd(etcd.get());
+        drill.useEtcd(etcd.get(), further);
       }
       DrillReport report =
           drill

@@ -38,7 +38,7 @@ public final class StockEtcd implements AutoCloseable {
   private static final int MAX_LOG_CHARS = 400;
 
   /** Kills etcd when its input closes, so that it never outlives a drill that is killed. */
-  private static final String UNTIL_INPUT_CLOSES =
+  static final String UNTIL_INPUT_CLOSES =
       "exec 3<&0; (read -r _ <&3; kill -9 $$) >/dev/null 2>&1 & exec \"$@\"";
 
   private final ScratchDirectory folder;
@@ -51,9 +51,15 @@ public final class StockEtcd implements AutoCloseable {
 
   /** Looks for etcd on the PATH, and where packages and installers put it. */
   public static Optional<Path> find() {
-    String folders = System.getenv().getOrDefault("PATH", "") + ":/usr/local/bin:/usr/bin:/opt/bin";
+    return find("etcd");
+  }
+
+  static Optional<Path> find(String program) {
+    String folders =
+        System.getenv().getOrDefault("PATH", "")
+            + ":/usr/local/bin:/usr/bin:/opt/bin:/usr/sbin:/sbin";
     return Arrays.stream(folders.split(":"))
-        .map(name -> Path.of(name, "etcd"))
+        .map(name -> Path.of(name, program))
         .filter(file -> file.isAbsolute() && isProgram(file))
         .findFirst();
   }
@@ -85,7 +91,7 @@ public final class StockEtcd implements AutoCloseable {
     return version.group(1);
   }
 
-  private static ProcessBuilder isolated(String... command) {
+  static ProcessBuilder isolated(String... command) {
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     // etcd 3.4 does not start on ARM without that one variable.
     builder.environment().keySet().retainAll(Set.of("PATH", "ETCD_UNSUPPORTED_ARCH"));

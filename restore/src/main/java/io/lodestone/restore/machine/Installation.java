@@ -1,5 +1,8 @@
 package io.lodestone.restore.machine;
 
+import com.google.common.collect.Lists;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -73,5 +76,24 @@ public record Installation(
       }
     }
     return path;
+  }
+
+  /** Stops the dependents, then the member. */
+  public void stop(Machine machine) throws IOException, InterruptedException {
+    for (Service service : Lists.reverse(services())) {
+      service.stop(machine);
+    }
+  }
+
+  /** Starts the dependents, and waits this long for the API server if there is one. */
+  public void startDependents(Machine machine, Duration timeout)
+      throws IOException, InterruptedException {
+    for (Service dependent : dependents) {
+      dependent.start(machine);
+    }
+    Optional<ApiServer> server = ApiServer.of(machine, this);
+    if (server.isPresent()) {
+      server.get().awaitReady(machine, timeout);
+    }
   }
 }

@@ -28,6 +28,7 @@ public final class InstallationFinder {
       List.of("kube-apiserver", "kube-controller-manager", "kube-scheduler");
 
   private final Machine machine;
+  private final Map<Service, EtcdSettings> settingsByService = new HashMap<>();
 
   public InstallationFinder(Machine machine) {
     this.machine = machine;
@@ -58,12 +59,17 @@ public final class InstallationFinder {
     throw found.isEmpty() ? none(named) : several(found.keySet());
   }
 
+  /** Returns the comma-separated values of a flag of a member that this finder has found. */
+  public List<String> setting(Installation found, String flag) {
+    return settingsByService.getOrDefault(found.member(), new EtcdSettings(Map.of())).list(flag);
+  }
+
   private LodestoneException none(Optional<String> named) {
     return new LodestoneException(
             named.map(name -> name + " runs no etcd on ").orElse("no etcd is set up on ")
                 + machine.hostName(),
             "supported setups are kubeadm's static pod, and systemd units that run etcd,"
-                + " k3s, rke2, k0s or a store. A fresh machine needs its old host name, its"
+                + " k3s, rke2, k0s with embedded etcd, or a store. A fresh machine needs its old host name, its"
                 + " programs, and a backup that includes its files")
         .remediedBy(RecoveryRemedy.RESTORE_BY_HAND);
   }
@@ -109,6 +115,15 @@ public final class InstallationFinder {
 
   /** Where the machine has a path of the container. */
   private static String hostPath(YamlNode pod, YamlNode container, String path) {
+    return mountedPath(pod, container, path)
+        .orElseThrow(
+            () ->
+                new LodestoneException(
+                    path + " in " + StaticPod.manifestOf(ETCD) + " is not on a hostPath volume",
+                    "regenerate the manifest: kubeadm init phase etcd local"));
+  }
+
+  static Optional<String> mountedPath(YamlNode pod, YamlNode container, String path) {
     Path inside = Path.of("/").resolve(path);
     Map<String, String> volumes = new HashMap<>();
     for (YamlNode volume : pod.get("spec").get("volumes").items()) {
@@ -122,12 +137,7 @@ public final class InstallationFinder {
                 Path.of(volumes.getOrDefault(mount.get("name").text(), ""))
                     .resolve(Path.of(mount.get("mountPath").text()).relativize(inside)))
         .filter(Path::isAbsolute)
-        .map(Path::toString)
-        .orElseThrow(
-            () ->
-                new LodestoneException(
-                    path + " in " + StaticPod.manifestOf(ETCD) + " is not on a hostPath volume",
-                    "regenerate the manifest: kubeadm init phase etcd local"));
+        .map(Path::toString);
   }
 
   private Optional<Installation> ofUnit(UnitFile unit) throws IOException, InterruptedException {
@@ -137,7 +147,8 @@ public final class InstallationFinder {
           case "lodestone store" -> plain(Kind.STORE, unit);
           case "k3s server" -> rancher(Kind.K3S, unit, Optional.empty());
           case "rke2 server" -> rancher(Kind.RKE2, unit, Optional.of("rke2-killall.sh"));
-          case "k0s controller" -> k0s(unit);
+          case "k0s controller" ->
+              DistributionSettings.hasEmbeddedEtcd(machine, unit) ? k0s(unit) : null;
           default -> null;
         });
   }
@@ -161,6 +172,7 @@ public final class InstallationFinder {
       Optional<String> user,
       Service service)
       throws IOException, InterruptedException {
+    settingsByService.put(service, settings);
     String name = settings.get("name").orElse("default");
     String data = onMachine.apply(settings.get("data-dir").orElse(name + ".etcd"));
     List<String> peerUrls = settings.list("initial-advertise-peer-urls");
@@ -209,7 +221,7 @@ public final class InstallationFinder {
    */
   private Installation rancher(Kind kind, UnitFile unit, Optional<String> afterStop)
       throws IOException, InterruptedException {
-    String server = dataDirectory(kind, unit) + "/server";
+    String server = DistributionSettings.dataDirectory(machine, unit) + "/server";
     String data = server + "/db/etcd";
     if (machine.find(server + "/db/state.db").isPresent() && machine.find(data).isEmpty()) {
       throw new LodestoneException(
@@ -233,23 +245,9 @@ public final class InstallationFinder {
         List.of());
   }
 
-  private String dataDirectory(Kind kind, UnitFile unit) {
-    EtcdSettings flags = EtcdSettings.flags(unit.command());
-    return flags
-        .get("data-dir")
-        .or(() -> flags.get("d"))
-        .or(() -> Optional.ofNullable(unit.environment().get(kind.name() + "_DATA_DIR")))
-        .or(
-            () ->
-                machine
-                    .find("/etc/rancher/" + kind + "/config.yaml")
-                    .map(file -> YamlNode.read(file).texts().get("data-dir")))
-        .orElse("/var/lib/rancher/" + kind);
-  }
-
   /** k0s names its member after the machine, and gives it the data directory when it starts. */
   private Installation k0s(UnitFile unit) throws IOException, InterruptedException {
-    String home = EtcdSettings.flags(unit.command()).get("data-dir").orElse("/var/lib/k0s");
+    String home = DistributionSettings.dataDirectory(machine, unit);
     return new Installation(
         Kind.K0S,
         Optional.of(machine.hostName()),

@@ -9,20 +9,21 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The files, programs and processes of a machine. Paths are absolute as on that machine. Files that
- * it lacks may be read from a fallback tree, so that a plan can be made before they are put back.
- * Immutable.
+ * The files, programs and processes of a machine. Paths are absolute as on that machine. Kept files
+ * may be read from a second tree, so that a plan can be made before they are put back. Immutable.
  *
  * @param root where the machine's {@code /} is seen
  */
-public record Machine(Path root, String hostName, Optional<Path> fallback) {
+public record Machine(Path root, String hostName, Optional<Path> preview) {
   /** The PATH of sudo or ssh often lacks some of these. */
   private static final List<String> PROGRAM_FOLDERS =
       List.of(
@@ -50,7 +51,7 @@ public record Machine(Path root, String hostName, Optional<Path> fallback) {
     return new Machine(Path.of("/"), ThisHost.name(), Optional.empty());
   }
 
-  public Machine withFallback(Path tree) {
+  public Machine withPreview(Path tree) {
     return new Machine(root, hostName, Optional.of(tree));
   }
 
@@ -63,13 +64,13 @@ public record Machine(Path root, String hostName, Optional<Path> fallback) {
     return tree.resolve(Path.of("/").resolve(path).normalize().toString().substring(1));
   }
 
-  /** The machine's own file, or else that of the fallback tree. */
+  /** The file of the preview tree, or else the machine's own. */
   public Optional<Path> find(String path) {
     return places(path).filter(Files::exists).findFirst();
   }
 
   private Stream<Path> places(String path) {
-    return Stream.concat(Stream.of(root), fallback.stream()).map(tree -> below(tree, path));
+    return Stream.concat(preview.stream(), Stream.of(root)).map(tree -> below(tree, path));
   }
 
   Optional<String> text(String path) throws IOException {
@@ -103,6 +104,11 @@ public record Machine(Path root, String hostName, Optional<Path> fallback) {
   }
 
   Outcome run(String name, String... arguments) throws IOException, InterruptedException {
+    return run(Map.of(), name, arguments);
+  }
+
+  Outcome run(Map<String, String> variables, String name, String... arguments)
+      throws IOException, InterruptedException {
     Path program =
         program(name)
             .orElseThrow(
@@ -111,23 +117,36 @@ public record Machine(Path root, String hostName, Optional<Path> fallback) {
                         hostName + " has no program " + name,
                         "install it into one of " + String.join(", ", PROGRAM_FOLDERS)));
     List<String> command = Lists.asList(program.toString(), arguments);
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    builder.environment().putAll(variables);
+    Process process = builder.start();
     process.getOutputStream().close();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     return new Outcome(Lists.asList(name, arguments), process.waitFor(), output);
   }
 
+  /** Returns whether {@code lodestone backup agent} runs here. */
+  public boolean runsBackupAgent() throws IOException {
+    return runs("java", List.of("backup", "agent"));
+  }
+
   /** Whether a process runs {@code program} with all of these arguments. */
   boolean runs(String program, List<String> arguments) throws IOException {
+    return !processes(program, arguments).isEmpty();
+  }
+
+  /** Returns the ids of the processes that run {@code program} with all of these arguments. */
+  List<Long> processes(String program, List<String> arguments) throws IOException {
+    List<Long> found = new ArrayList<>();
     for (String id : list("/proc")) {
       List<String> words = id.matches("[0-9]+") ? commandLine(id) : List.of();
       if (!words.isEmpty()
           && baseName(words.get(0)).equals(program)
           && words.containsAll(arguments)) {
-        return true;
+        found.add(Long.parseLong(id));
       }
     }
-    return false;
+    return found;
   }
 
   private List<String> commandLine(String id) {

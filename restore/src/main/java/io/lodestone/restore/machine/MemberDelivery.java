@@ -120,7 +120,7 @@ public final class MemberDelivery {
     if (Files.notExists(data)) {
       out.println(SEND);
       out.flush();
-      MissingFiles.createDataDirectory(directory, installation.user());
+      FileOwners.createDataDirectory(directory, installation.user());
       Path partial = directory.resolve(MEMBER + ".partial");
       DurableFiles.deleteTree(partial);
       unpack(in, partial, identity);
@@ -146,7 +146,7 @@ public final class MemberDelivery {
   private static void giveTo(String user, Path tree) throws IOException {
     try (Stream<Path> files = Files.walk(tree)) {
       for (Path file : files.toList()) {
-        MissingFiles.setOwner(file, user, Optional.empty());
+        FileOwners.setOwner(file, user, Optional.empty());
       }
     }
   }

@@ -3,6 +3,7 @@ package io.lodestone.restore.machine;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.io.IOException;
+import java.util.List;
 
 /**
  * A program that the machine keeps running. Stopping or starting it twice is harmless. Immutable.
@@ -24,4 +25,10 @@ public sealed interface Service permits StaticPod, SystemdService {
 
   /** Returns before the program is ready. */
   void start(Machine machine) throws IOException, InterruptedException;
+
+  /** Returns the last lines of its log, or else says where to look. */
+  String recentLog(Machine machine) throws IOException, InterruptedException;
+
+  /** Returns the command line that it is set up with; empty if its manifest or unit is missing. */
+  List<String> command(Machine machine) throws IOException;
 }

@@ -1,14 +1,23 @@
 package io.lodestone.restore.machine;
 
+import com.google.common.base.Stopwatch;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.revisions.files.DurableFiles;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * A pod that the kubelet runs while its manifest is in place. Immutable.
@@ -20,6 +29,13 @@ public record StaticPod(String program, List<String> arguments, boolean wanted) 
   private static final String STOPPED = "/etc/kubernetes/lodestone-stopped/";
   private static final Duration STOP_TIMEOUT = Duration.ofMinutes(2);
   private static final long POLL_MILLIS = 100;
+  private static final int LOG_BYTES = 3000;
+
+  /** How long the kubelet gets to act on a manifest that was moved. */
+  private static final Duration KUBELET_DELAY = Duration.ofSeconds(10);
+
+  /** That delay, and the default grace period of a pod. */
+  private static final Duration KILL_AFTER = KUBELET_DELAY.plusSeconds(30);
 
   public StaticPod {
     arguments = List.copyOf(arguments);
@@ -42,27 +58,115 @@ public record StaticPod(String program, List<String> arguments, boolean wanted) 
     return "static pod " + program;
   }
 
+  /** A kubelet that has reached no API server since its start stops no pod, so this signals it. */
   @Override
   public void stop(Machine machine) throws IOException, InterruptedException {
     move(machine.resolve(manifestOf(program)), machine.resolve(stoppedManifest()));
-    long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
+    Stopwatch waited = Stopwatch.createStarted();
+    Set<ProcessHandle> signalled = new HashSet<>();
     while (machine.runs(program, arguments)) {
-      if (System.nanoTime() - deadline > 0) {
+      if (waited.elapsed().compareTo(KILL_AFTER) > 0) {
+        ownProcesses(machine).forEach(ProcessHandle::destroyForcibly);
+      } else if (waited.elapsed().compareTo(KUBELET_DELAY) > 0) {
+        for (ProcessHandle process : ownProcesses(machine)) {
+          if (signalled.add(process)) {
+            process.destroy();
+          }
+        }
+      }
+      if (waited.elapsed().compareTo(STOP_TIMEOUT) > 0) {
         throw new LodestoneException(
             program
                 + " still runs on "
                 + machine.hostName()
                 + ", though its manifest is in "
                 + STOPPED,
-            "start the kubelet, or stop the container with crictl; then run the recovery again");
+            "stop its container with crictl, then run the command again");
+      }
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+    }
+  }
+
+  /**
+   * Only a process with the manifest's whole command line, in the host's network, is this pod's.
+   */
+  private List<ProcessHandle> ownProcesses(Machine machine) throws IOException {
+    List<String> flags =
+        command(machine).stream().skip(1).filter(word -> !word.contains("$(")).toList();
+    if (flags.isEmpty() || !machine.root().equals(Path.of("/"))) {
+      return List.of();
+    }
+    return machine.processes(program, flags).stream()
+        .filter(StaticPod::usesHostNetwork)
+        .flatMap(id -> ProcessHandle.of(id).stream())
+        .toList();
+  }
+
+  private static boolean usesHostNetwork(long process) {
+    try {
+      return Files.isSameFile(
+          Path.of("/proc/" + process + "/ns/net"), Path.of("/proc/self/ns/net"));
+    } catch (IOException e) {
+      return false; // The process has ended since it was listed.
+    }
+  }
+
+  /**
+   * The kubelet delays a container that has crashed by up to five minutes. It keeps that delay in
+   * memory, so this restarts the kubelet if the program does not appear. Other pods keep running.
+   */
+  @Override
+  public void start(Machine machine) throws IOException, InterruptedException {
+    if (Files.notExists(machine.resolve(stoppedManifest()))) {
+      return;
+    }
+    move(machine.resolve(stoppedManifest()), machine.resolve(manifestOf(program)));
+    if (UnitFile.read(machine, "kubelet.service").isEmpty()) {
+      return;
+    }
+    Stopwatch waited = Stopwatch.createStarted();
+    while (!machine.runs(program, arguments)) {
+      if (waited.elapsed().compareTo(KUBELET_DELAY) > 0) {
+        // If this fails, the pod may still start. The caller waits for it, and reports if it does
+        // not.
+        Machine.Outcome unusedReload = machine.run("systemctl", "daemon-reload");
+        Machine.Outcome unused = machine.run("systemctl", "restart", "kubelet.service");
+        return;
       }
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
   }
 
   @Override
-  public void start(Machine machine) throws IOException {
-    move(machine.resolve(stoppedManifest()), machine.resolve(manifestOf(program)));
+  public List<String> command(Machine machine) {
+    return machine.find(manifestOf(program)).or(() -> machine.find(stoppedManifest())).stream()
+        .flatMap(file -> YamlNode.read(file).get("spec").get("containers").items().stream())
+        .filter(container -> container.get("name").text().equals(program))
+        .flatMap(container -> Stream.of(container.get("command"), container.get("args")))
+        .flatMap(words -> words.items().stream())
+        .map(YamlNode::text)
+        .toList();
+  }
+
+  @Override
+  public String recentLog(Machine machine) throws IOException {
+    List<Path> logs = new ArrayList<>();
+    for (String pod : machine.list("/var/log/pods")) {
+      if (pod.startsWith("kube-system_" + program + "-")) {
+        String folder = "/var/log/pods/" + pod + "/" + program + "/";
+        machine.list(folder).stream()
+            .filter(name -> name.endsWith(".log"))
+            .forEach(name -> logs.add(machine.resolve(folder + name)));
+      }
+    }
+    if (logs.isEmpty()) {
+      return "its container has not started; see 'journalctl -u kubelet'";
+    }
+    Path newest = Collections.max(logs, Comparator.comparing(log -> log.toFile().lastModified()));
+    try (InputStream in = Files.newInputStream(newest)) {
+      in.skipNBytes(Math.max(0, Files.size(newest) - LOG_BYTES));
+      return new String(in.readNBytes(LOG_BYTES), StandardCharsets.UTF_8).strip();
+    }
   }
 
   private static void move(Path from, Path to) throws IOException {

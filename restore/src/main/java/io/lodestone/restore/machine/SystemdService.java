@@ -1,6 +1,8 @@
 package io.lodestone.restore.machine;
 
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -39,7 +41,13 @@ public record SystemdService(String unit, Optional<String> afterStop, boolean wa
       stopped.requireSuccess();
     }
     if (afterStop.isPresent()) {
-      machine.run(afterStop.get()).requireSuccess();
+      // RKE2's script reads no settings, and finds the pods only through this variable.
+      Optional<UnitFile> file = UnitFile.read(machine, unit);
+      Map<String, String> variables =
+          file.isEmpty()
+              ? Map.of()
+              : Map.of("RKE2_DATA_DIR", DistributionSettings.dataDirectory(machine, file.get()));
+      machine.run(variables, afterStop.get()).requireSuccess();
     }
   }
 
@@ -56,5 +64,28 @@ public record SystemdService(String unit, Optional<String> afterStop, boolean wa
     // This lifts the limit on restarts, and fails harmlessly for a unit that has not failed.
     Machine.Outcome unused = machine.run(SYSTEMCTL, "reset-failed", "--", unit);
     machine.run(SYSTEMCTL, "start", "--no-block", "--", unit).requireSuccess();
+  }
+
+  @Override
+  public String recentLog(Machine machine) throws IOException, InterruptedException {
+    String log =
+        machine.hasProgram("journalctl")
+            ? machine
+                .run(
+                    "journalctl",
+                    "--quiet",
+                    "--no-pager",
+                    "--output=cat",
+                    "--lines=15",
+                    "--unit=" + unit)
+                .output()
+                .strip()
+            : "";
+    return log.isEmpty() ? "the journal has no entries; see 'systemctl status " + unit + "'" : log;
+  }
+
+  @Override
+  public List<String> command(Machine machine) throws IOException {
+    return UnitFile.read(machine, unit).map(UnitFile::command).orElse(List.of());
   }
 }

@@ -1,6 +1,9 @@
 package io.lodestone.restore.recover;
 
-import io.lodestone.restore.machine.MissingFiles;
+import io.lodestone.restore.machine.FileOwners;
+import io.lodestone.restore.machine.Installation;
+import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.OpenFiles;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.revisions.files.InPlaceDirectory;
 import io.lodestone.revisions.files.PrivateFiles;
@@ -9,7 +12,11 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -35,6 +42,41 @@ record DataSwap(Path directory, String aside, Predicate<String> isData) {
     return new DataSwap(directory, aside, name -> true);
   }
 
+  /** Returns that of a member's data directory, then that of its log's if it has its own. */
+  static List<DataSwap> of(Machine machine, Installation installation, String aside) {
+    Path directory = machine.resolve(installation.dataDirectory());
+    DataSwap data =
+        installation.kind() == Installation.Kind.STORE
+            ? ofAll(directory, aside)
+            : ofEtcd(directory, aside);
+    return installation
+        .walDirectory()
+        .map(wal -> List.of(data, ofAll(machine.resolve(wal), aside)))
+        .orElse(List.of(data));
+  }
+
+  /** Names the directory for the old and new data of a run that begins at this time. */
+  static String asideAt(Instant time) {
+    return PREFIX
+        + DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss.SSS'Z'", Locale.ROOT)
+            .withZone(ZoneOffset.UTC)
+            .format(time);
+  }
+
+  /** Fails with a hint if another process has the member's data open. */
+  void requireUnused() throws IOException, InterruptedException {
+    if (Files.isDirectory(directory)) {
+      OpenFiles.requireClosed(
+          InPlaceDirectory.content(directory).stream()
+              .filter(entry -> isMemberData(entry.getFileName().toString()))
+              .toList());
+    }
+  }
+
+  private boolean isMemberData(String name) {
+    return !name.startsWith(PREFIX) && isData.test(name);
+  }
+
   /** Where the restored data wait. */
   Path staged() {
     return directory.resolve(aside).resolve("new");
@@ -46,7 +88,7 @@ record DataSwap(Path directory, String aside, Predicate<String> isData) {
 
   /** Creates the directory if it is lost, and removes what an interrupted restore has written. */
   void prepare(Optional<String> user) throws IOException {
-    MissingFiles.createDataDirectory(directory, user);
+    FileOwners.createDataDirectory(directory, user);
     discardStaged();
     PrivateFiles.createDirectories(directory.resolve(aside));
   }
@@ -83,7 +125,7 @@ record DataSwap(Path directory, String aside, Predicate<String> isData) {
     PrivateFiles.createDirectories(to);
     for (Path entry : InPlaceDirectory.content(from)) {
       String name = entry.getFileName().toString();
-      if (name.startsWith(PREFIX) || !isData.test(name)) {
+      if (!isMemberData(name)) {
         continue;
       }
       Path target = to.resolve(name);

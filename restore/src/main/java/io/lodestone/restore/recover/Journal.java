@@ -58,4 +58,8 @@ record Journal(
   boolean underWay() {
     return stage != Stage.DONE && stage != Stage.UNDONE;
   }
+
+  boolean hasStoppedServices() {
+    return underWay() && !stage.isBefore(Stage.STOPPING);
+  }
 }

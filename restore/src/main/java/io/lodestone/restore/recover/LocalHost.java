@@ -1,6 +1,5 @@
 package io.lodestone.restore.recover;
 
-import com.google.common.collect.Lists;
 import io.grpc.Status;
 import io.lodestone.etcdfile.member.LogEnd;
 import io.lodestone.repository.MemberList;
@@ -9,10 +8,9 @@ import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreSource;
 import io.lodestone.restore.RestoreTarget;
 import io.lodestone.restore.RevisionBump;
+import io.lodestone.restore.machine.FileRestore;
 import io.lodestone.restore.machine.Installation;
-import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.MissingFiles;
 import io.lodestone.restore.machine.Service;
 import io.lodestone.restore.recover.Journal.Stage;
 import io.lodestone.revisions.RevisionStream;
@@ -28,11 +26,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -40,9 +36,6 @@ import java.util.Optional;
  */
 final class LocalHost implements RecoveryHost {
   static final int CHUNK_BYTES = 2 << 20;
-
-  private static final DateTimeFormatter ASIDE =
-      DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
   private final Machine machine;
   private final Optional<RestoreTarget.StoreFormat> storeFormat;
@@ -53,7 +46,11 @@ final class LocalHost implements RecoveryHost {
   private Optional<Surveyed> surveyed = Optional.empty();
   private Optional<Restore> source = Optional.empty();
 
-  private record Surveyed(Installation installation, MissingFiles files, MemberProbe probe) {}
+  private record Surveyed(MemberSetup setup, MemberProbe probe) {
+    Installation installation() {
+      return setup.installation();
+    }
+  }
 
   private LocalHost(
       Machine machine,
@@ -99,15 +96,19 @@ final class LocalHost implements RecoveryHost {
 
   @Override
   public Survey survey(Setup setup) throws IOException, InterruptedException {
-    MissingFiles files = new MissingFiles(machine, setup.files());
-    Machine complete = files.previewIn(scratch.path());
-    Installation installation =
-        journal.filter(Journal::underWay).isPresent()
-            ? journal.get().installation()
-            : new InstallationFinder(complete).find(setup.installation());
-    MemberProbe probe = new MemberProbe(complete, installation.access(), setup.login());
-    surveyed = Optional.of(new Surveyed(installation, files, probe));
-    return new Survey(installation, files.paths());
+    Optional<Journal> unfinished = journal.filter(Journal::hasStoppedServices);
+    Optional<Installation> rejoining =
+        state.rejoinJournal().filter(RejoinJournal::underWay).map(RejoinJournal::installation);
+    MemberSetup found =
+        MemberSetup.find(
+            machine,
+            unfinished.filter(last -> state.isReplacingFiles(last.aside())).isPresent()
+                ? setup.replacingFiles()
+                : setup,
+            unfinished.map(Journal::installation).or(() -> rejoining),
+            scratch.path());
+    surveyed = Optional.of(new Surveyed(found, found.probe(setup.login())));
+    return new Survey(found.installation(), found.files().changes());
   }
 
   @Override
@@ -123,6 +124,11 @@ final class LocalHost implements RecoveryHost {
   @Override
   public Optional<LogEnd> logEnd() throws IOException {
     return survivor().logEnd();
+  }
+
+  @Override
+  public long storedRevision() {
+    return survivor().storedRevision();
   }
 
   @Override
@@ -156,6 +162,10 @@ final class LocalHost implements RecoveryHost {
   public void begin(RecoveryPlan plan, String member) throws IOException {
     if (journal
         .filter(last -> last.plan().equals(plan) && last.stage() != Stage.UNDONE)
+        .filter(
+            last ->
+                reached(Stage.STOPPING)
+                    || last.installation().equals(surveyed.orElseThrow().installation()))
         .isEmpty()) {
       if (journal.isPresent() && !reached(Stage.STOPPING)) {
         discardStaged();
@@ -167,7 +177,7 @@ final class LocalHost implements RecoveryHost {
               plan,
               surveyed.orElseThrow().installation(),
               member,
-              DataSwap.PREFIX + ASIDE.format(now),
+              DataSwap.asideAt(now),
               Stage.BEGUN,
               Optional.empty(),
               now));
@@ -235,31 +245,28 @@ final class LocalHost implements RecoveryHost {
     return swaps.size() == 1 ? member : member.withWalDirectory(swaps.get(1).staged());
   }
 
-  /** That of the data directory, then that of the log's if it has its own. */
   private List<DataSwap> swaps() {
-    Installation installation = installation();
-    boolean store = installation.kind() == Installation.Kind.STORE;
-    String aside = journal().aside();
-    Path directory = machine.resolve(installation.dataDirectory());
-    DataSwap data = store ? DataSwap.ofAll(directory, aside) : DataSwap.ofEtcd(directory, aside);
-    return installation.walDirectory().isEmpty()
-        ? List.of(data)
-        : List.of(data, DataSwap.ofAll(machine.resolve(installation.walDirectory().get()), aside));
+    return DataSwap.of(machine, installation(), journal().aside());
   }
 
   @Override
   public void stop() throws IOException, InterruptedException {
+    if (surveyed.orElseThrow().setup().replacesAll()) {
+      state.recordReplacingFiles(journal().aside());
+    }
     if (!reached(Stage.STOPPING)) {
       advance(Stage.STOPPING);
     }
     if (!reached(Stage.REPLACED)) {
+      state.deleteRejoinJournal();
       stopServices();
     }
   }
 
   private void stopServices() throws IOException, InterruptedException {
-    for (Service service : Lists.reverse(installation().services())) {
-      service.stop(machine);
+    installation().stop(machine);
+    for (DataSwap swap : swaps()) {
+      swap.requireUnused();
     }
   }
 
@@ -268,7 +275,11 @@ final class LocalHost implements RecoveryHost {
     if (reached(Stage.REPLACED)) {
       return;
     }
-    surveyed.orElseThrow().files().putBack(installation());
+    surveyed
+        .orElseThrow()
+        .setup()
+        .files()
+        .putBack(installation(), state.replacedFiles(journal().aside()));
     if (!reached(Stage.OLD_SET_ASIDE)) {
       for (DataSwap swap : swaps()) {
         swap.setOldAside();
@@ -308,11 +319,31 @@ final class LocalHost implements RecoveryHost {
   }
 
   @Override
+  public String memberLog() throws IOException, InterruptedException {
+    return installation().member().recentLog(machine);
+  }
+
+  @Override
+  public void startDependents(Duration timeout) throws IOException, InterruptedException {
+    if (!reached(Stage.DONE)) {
+      installation().startDependents(machine, timeout);
+    }
+  }
+
+  @Override
+  public boolean runsAgent() throws IOException {
+    return machine.runsBackupAgent();
+  }
+
+  /** Returns whether the member has rejoined its cluster, or begun to, since its last recovery. */
+  boolean hasRejoined() throws IOException {
+    return state.rejoinJournal().isPresent() && journal.filter(Journal::underWay).isEmpty();
+  }
+
+  @Override
   public Journal finish() throws IOException, InterruptedException {
     if (!reached(Stage.DONE)) {
-      for (Service dependent : installation().dependents()) {
-        dependent.start(machine);
-      }
+
       Files.deleteIfExists(state.received());
       advance(Stage.DONE);
     }
@@ -341,6 +372,7 @@ final class LocalHost implements RecoveryHost {
     for (DataSwap swap : swaps()) {
       swap.bringOldBack();
     }
+    FileRestore.undo(machine, state.replacedFiles(journal().aside()));
     advance(Stage.OLD_BACK);
   }
 

@@ -17,8 +17,9 @@ import java.util.stream.Stream;
  * What is left of the cluster that a recovery replaces. Immutable.
  *
  * @param running the members that responded to a probe
+ * @param healthy whether the members on the machines all have a leader, and no second cluster runs
  */
-record OldCluster(RecordedMembers recorded, List<PeerStatus> running) {
+record OldCluster(RecordedMembers recorded, List<PeerStatus> running, boolean healthy) {
   /**
    * Probes the members on the recovery's machines, and every other one that is known.
    *
@@ -41,13 +42,24 @@ record OldCluster(RecordedMembers recorded, List<PeerStatus> running) {
                                     own.installation().peerUrls(), member.peerUrls())))
             .distinct()
             .toList();
-    for (RecoveryHosts.Host host : surveys.keySet()) {
+    boolean ownHaveLeader = true;
+    for (Map.Entry<RecoveryHosts.Host, RecoveryHost.Survey> survey : surveys.entrySet()) {
+      RecoveryHosts.Host host = survey.getKey();
       host.steps()
           .findRunning(others)
           .forEach(status -> running.put(host.name() + " " + status.endpoint(), status));
+      PeerStatus own =
+          running.get(host.name() + " " + survey.getValue().installation().access().endpoint());
+      ownHaveLeader &= own != null && own.state() == PeerStatus.State.HAS_LEADER;
       others = List.of();
     }
-    return new OldCluster(recorded, List.copyOf(running.values()));
+    long clusters =
+        running.values().stream()
+            .map(PeerStatus::clusterId)
+            .filter(id -> !id.isEmpty())
+            .distinct()
+            .count();
+    return new OldCluster(recorded, List.copyOf(running.values()), ownHaveLeader && clusters <= 1);
   }
 
   /** Returns the recorded members. If their rows may be stale, a running member completes them. */
@@ -72,7 +84,9 @@ record OldCluster(RecordedMembers recorded, List<PeerStatus> running) {
   /** Leaves out the members that other machines have already recovered by this plan. */
   OldCluster withoutRecovered(RecoveryOverview overview) {
     return new OldCluster(
-        recorded, running.stream().filter(status -> !isRecovered(status, overview)).toList());
+        recorded,
+        running.stream().filter(status -> !isRecovered(status, overview)).toList(),
+        healthy);
   }
 
   private static boolean isRecovered(PeerStatus status, RecoveryOverview overview) {
@@ -122,11 +136,12 @@ record OldCluster(RecordedMembers recorded, List<PeerStatus> running) {
     }
   }
 
-  private static LodestoneException refusal(String message) {
-    return new LodestoneException(
-            message,
-            "replace a single lost member with etcd's member remove and member add, restore"
-                + " only the missing keys, or confirm that you want to roll back the whole cluster")
-        .remediedBy(RecoveryRemedy.REPLACE_RUNNING);
+  private LodestoneException refusal(String message) {
+    return healthy
+        ? new LodestoneException(
+                message, "restore only what was deleted, which loses no later write")
+            .remediedBy(RecoveryRemedy.RESTORE_DELETED, RecoveryRemedy.REPLACE_RUNNING)
+        : new LodestoneException(message, "replace only the lost member, which loses no write")
+            .remediedBy(RecoveryRemedy.REJOIN, RecoveryRemedy.REPLACE_RUNNING);
   }
 }

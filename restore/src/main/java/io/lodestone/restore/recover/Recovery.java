@@ -1,12 +1,16 @@
 package io.lodestone.restore.recover;
 
+import com.google.common.base.Preconditions;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.etcdfile.member.MemberSpec;
+import io.lodestone.repository.MemberList;
 import io.lodestone.repository.RecoveryMoment;
 import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.files.KeptFile;
 import io.lodestone.restore.RestoreTarget;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.revisions.leases.HolderChanges;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -15,6 +19,8 @@ import java.io.Writer;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -51,6 +57,7 @@ public final class Recovery implements AutoCloseable {
   private Duration quorumTimeout = Duration.ofMinutes(30);
   private boolean replacesRunning;
   private boolean dropsLeasedKeys;
+  private boolean replacesFiles;
   private RecoveryListener listener = new RecoveryListener() {};
 
   private Optional<RecoveryHosts> connected = Optional.empty();
@@ -163,6 +170,13 @@ public final class Recovery implements AutoCloseable {
     return this;
   }
 
+  /** Also replaces the files that differ from the kept ones. {@link #undo} brings them back. */
+  @CanIgnoreReturnValue
+  public Recovery replacingFiles() {
+    replacesFiles = true;
+    return this;
+  }
+
   /** Sends progress and warnings to this listener. Without one, warnings are logged. */
   @CanIgnoreReturnValue
   public Recovery reportingTo(RecoveryListener chosen) {
@@ -173,6 +187,72 @@ public final class Recovery implements AutoCloseable {
   /** Returns the points to choose from; none if a recovery is to be continued or joined. */
   public List<RecoveryMoment> moments() throws IOException, InterruptedException {
     return planner().existing(askedAs).isPresent() ? List.of() : source.moments();
+  }
+
+  /**
+   * Fails if the cluster is healthy, as {@link #plan} would, but before a point has to be chosen.
+   */
+  public void requireNeeded() throws IOException, InterruptedException {
+    if (!replacesRunning && planner().existing(askedAs).isEmpty()) {
+      planner().requireUnhealthy();
+    }
+  }
+
+  /**
+   * Returns the point of the {@link #plan}, counting what the backup has received since it was
+   * made.
+   */
+  public RecoveryPlan.Point currentPoint() throws IOException, InterruptedException {
+    return plan().origin() == RecoveryOverview.Origin.JOINED
+        ? source.recount(plan().plan().point())
+        : plan().plan().point();
+  }
+
+  /** Returns the machines on which no backup agent runs. */
+  public List<String> hostsWithoutAgent() throws IOException, InterruptedException {
+    List<String> names = new ArrayList<>();
+    for (RecoveryHosts.Host host : hosts().all()) {
+      if (!host.steps().runsAgent()) {
+        names.add(host.name());
+      }
+    }
+    return names;
+  }
+
+  /** Returns whether a recovery or rejoin has stopped the machine's services, and has not ended. */
+  public static boolean isUnderWayOn(Machine machine) throws IOException {
+    return StateDirectory.isChanging(machine);
+  }
+
+  /**
+   * Opens a rejoin of this machine's member, to run instead of the recovery. The source supplies
+   * only kept files and the addresses of members, and may be unreachable. The caller closes the
+   * result.
+   *
+   * @param clientUrls running members, besides those that the machine and the source know
+   */
+  public Rejoin rejoin(List<String> clientUrls) throws IOException, InterruptedException {
+    Preconditions.checkState(remoteCommands.isEmpty(), "a rejoin runs on its member's machine");
+    source.reportTo(listener);
+    List<KeptFile> files = List.of();
+    List<MemberList.Entry> known = new ArrayList<>();
+    try {
+      Optional<RecoveryPlan.Point> newest = source.newestPoint();
+      if (newest.isPresent()) {
+        files = source.files(machine.hostName(), Instant.MAX);
+        known.addAll(source.members(newest.get()).members());
+      }
+    } catch (IOException | UncheckedIOException | LodestoneException e) {
+      listener.warning("continuing without the backup: " + e.getMessage());
+    }
+    return Rejoin.open(
+        machine,
+        new Rejoin.Request(
+            new RecoveryHost.Setup(installation, files, login, replacesFiles),
+            clientUrls,
+            known,
+            quorumTimeout),
+        listener);
   }
 
   /** Returns what {@link #run} will do. Fails if the cluster still has a quorum. */
@@ -223,6 +303,12 @@ public final class Recovery implements AutoCloseable {
 
   /** Returns the recovery that {@link #undo} will take back: the last one of these machines. */
   public RecoveryPlan planToUndo() throws IOException, InterruptedException {
+    if (hosts().local().isPresent() && hosts().local().get().hasRejoined()) {
+      throw new LodestoneException(
+              "the last change here was a rejoin, which cannot be undone: the cluster refuses a removed member's data",
+              "finish or repeat the rejoin")
+          .remediedBy(RecoveryRemedy.REJOIN);
+    }
     return hosts().all().stream()
         .flatMap(host -> host.journal().stream())
         .map(Journal::plan)
@@ -242,6 +328,13 @@ public final class Recovery implements AutoCloseable {
     RecoveryPlan plan = planToUndo();
     try {
       planner().withdraw(plan);
+      if (hosts().local().isPresent()
+          && plan.members().size() > 1
+          && plan.point().lineage().isPresent()
+          && source.records().isEmpty()) {
+        listener.warning(
+            "other machines can still join the plan; to withdraw it, undo again with the repository");
+      }
     } catch (IOException | UncheckedIOException | LodestoneException e) {
       listener.warning("cannot withdraw the plan from the repository: " + e.getMessage());
     }
@@ -263,7 +356,7 @@ public final class Recovery implements AutoCloseable {
 
   private RecoveryHosts hosts() throws IOException, InterruptedException {
     if (connected.isEmpty()) {
-      RecoveryHosts hosts = new RecoveryHosts(installation, login, temporary);
+      RecoveryHosts hosts = new RecoveryHosts(installation, login, temporary, replacesFiles);
       connected = Optional.of(hosts);
       if (remoteCommands.isEmpty()) {
         hosts.add(LocalHost.open(machine, storeFormat, clock));
@@ -271,7 +364,8 @@ public final class Recovery implements AutoCloseable {
       for (Map.Entry<String, List<String>> remote : remoteCommands.entrySet()) {
         hosts.add(HostProtocol.connect(remote.getKey(), remote.getValue()));
       }
-      source.attach(hosts, listener);
+      source.reportTo(listener);
+      source.attach(hosts);
     }
     return connected.get();
   }

@@ -4,8 +4,10 @@ import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.MemberList;
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.restore.RecordedMembers;
+import io.lodestone.restore.machine.FileRestore;
 import io.lodestone.restore.machine.Installation;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -19,10 +21,30 @@ interface RecoveryHost extends AutoCloseable {
   record Status(String hostName, Optional<Journal> journal) {}
 
   /** What a recovery will work with; {@code installation} names one of several. */
-  record Setup(Optional<String> installation, List<KeptFile> files, MemberLogin login) {}
+  record Setup(
+      Optional<String> installation,
+      List<KeptFile> files,
+      MemberLogin login,
+      boolean replacesFiles) {
+    public Setup(Optional<String> installation, List<KeptFile> files, MemberLogin login) {
+      this(installation, files, login, false);
+    }
+
+    Setup replacingFiles() {
+      return new Setup(installation, files, login, true);
+    }
+  }
 
   /** What a machine runs, and the kept files that it lacks. */
-  record Survey(Installation installation, List<String> missingFiles) {}
+  record Survey(Installation installation, FileRestore.Changes files) {
+    public Survey(Installation installation, List<String> missingFiles) {
+      this(installation, new FileRestore.Changes(missingFiles, List.of(), List.of()));
+    }
+
+    public List<String> missingFiles() {
+      return files.missing();
+    }
+  }
 
   /** A member that knows a leader. Its revision is 0 if unknown. */
   record Quorum(String endpoint, long revision) {
@@ -69,6 +91,11 @@ interface RecoveryHost extends AutoCloseable {
   /** Empty if the member has no data. */
   Optional<LogEnd> logEnd() throws IOException;
 
+  /**
+   * The revision in the member's database, which its log may exceed; 0 if it is lost or damaged.
+   */
+  long storedRevision();
+
   Export export() throws IOException, InterruptedException;
 
   /** Reads the next bytes of the exported snapshot; none at its end. */
@@ -94,7 +121,16 @@ interface RecoveryHost extends AutoCloseable {
 
   HashProof prove() throws IOException, InterruptedException;
 
-  /** Starts what depends on the member, and returns the finished journal. */
+  /** Returns the end of the member's log. */
+  String memberLog() throws IOException, InterruptedException;
+
+  /** Starts what depends on the member, and waits this long for the API server if there is one. */
+  void startDependents(Duration timeout) throws IOException, InterruptedException;
+
+  /** Returns whether a backup agent runs on the machine. */
+  boolean runsAgent() throws IOException;
+
+  /** Returns the finished journal. */
   Journal finish() throws IOException, InterruptedException;
 
   /** Stops the member, and puts the new data aside and the old data back. */

@@ -31,6 +31,7 @@ final class RecoveryHosts implements AutoCloseable {
   private final Optional<String> installation;
   private final MemberLogin login;
   private final Path temporary;
+  private final boolean replacesFiles;
   private final Closer closer = Closer.create();
   private final List<Host> all = new ArrayList<>();
   private Optional<Path> scratch = Optional.empty();
@@ -38,7 +39,9 @@ final class RecoveryHosts implements AutoCloseable {
   /**
    * @param temporary where snapshots wait on their way to other machines
    */
-  RecoveryHosts(Optional<String> installation, MemberLogin login, Path temporary) {
+  RecoveryHosts(
+      Optional<String> installation, MemberLogin login, Path temporary, boolean replacesFiles) {
+    this.replacesFiles = replacesFiles;
     this.installation = installation;
     this.login = login;
     this.temporary = temporary;
@@ -62,7 +65,7 @@ final class RecoveryHosts implements AutoCloseable {
 
   RecoveryHost.Survey survey(Host host, List<KeptFile> files)
       throws IOException, InterruptedException {
-    return host.steps().survey(new RecoveryHost.Setup(installation, files, login));
+    return host.steps().survey(new RecoveryHost.Setup(installation, files, login, replacesFiles));
   }
 
   /** Returns a local file with the snapshot that a machine has exported. */

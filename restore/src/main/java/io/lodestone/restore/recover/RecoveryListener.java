@@ -1,5 +1,6 @@
 package io.lodestone.restore.recover;
 
+import io.lodestone.api.Quantities;
 import io.lodestone.restore.RestoreListener;
 
 /** Receives the progress of a recovery, on its thread. */
@@ -19,4 +20,17 @@ public interface RecoveryListener extends RestoreListener {
 
   /** Reports that a step begins on a machine. */
   default void step(Step step, String host) {}
+
+  /** Reports that the member on this host or endpoint has revisions that the plan would lose. */
+  default void newerSurvivor(String where, long revisionsAhead) {
+    warning(
+        "the member on "
+            + where
+            + " is "
+            + Quantities.count(revisionsAhead, "revision")
+            + " ahead of the backup");
+  }
+
+  /** Reports that a step of a {@link Rejoin} begins. */
+  default void rejoinStep(Rejoin.Step step) {}
 }

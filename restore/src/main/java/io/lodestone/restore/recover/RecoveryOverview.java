@@ -1,5 +1,6 @@
 package io.lodestone.restore.recover;
 
+import io.lodestone.restore.machine.FileRestore;
 import io.lodestone.restore.machine.Installation;
 import java.util.List;
 import java.util.Optional;
@@ -35,8 +36,17 @@ public record RecoveryOverview(
   /**
    * One machine.
    *
-   * @param missingFiles the kept files that are put back
+   * @param files how its files differ from the kept ones
    */
   public record Host(
-      String name, String member, Installation installation, List<String> missingFiles) {}
+      String name, String member, Installation installation, FileRestore.Changes files) {
+    public Host(String name, String member, Installation installation, List<String> missingFiles) {
+      this(name, member, installation, new FileRestore.Changes(missingFiles, List.of(), List.of()));
+    }
+
+    /** Returns the kept files that the machine lacks. */
+    public List<String> missingFiles() {
+      return files.missing();
+    }
+  }
 }

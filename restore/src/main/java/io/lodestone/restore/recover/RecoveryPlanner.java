@@ -20,7 +20,9 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,12 +37,15 @@ final class RecoveryPlanner {
   private static final long STRIDE = 1_000_000_000;
 
   /** Two elections, with etcd's default timeout. */
-  private static final Duration ELECTION = Duration.ofSeconds(4);
+  static final Duration ELECTION = Duration.ofSeconds(4);
 
   private static final Duration JOINABLE = Duration.ofDays(1);
 
+  /** The old cluster may take writes this long after a plan, while its machines join one by one. */
+  private static final Duration ROLLOUT = Duration.ofMinutes(30);
+
   /** A command that comes this soon after the end repeats one whose end nobody saw. */
-  private static final Duration JUST_FINISHED = Duration.ofMinutes(10);
+  static final Duration JUST_FINISHED = Duration.ofMinutes(10);
 
   private final RecoverySource source;
   private final RecoveryHosts hosts;
@@ -83,14 +88,13 @@ final class RecoveryPlanner {
         return Optional.of(new Chosen(plan, Origin.CONTINUED));
       }
       // One that has stopped nothing yet, perhaps since its source was damaged, is given up.
-      if (journals.stream()
-          .anyMatch(it -> it.underWay() && !it.stage().isBefore(Journal.Stage.STOPPING))) {
+      if (journals.stream().anyMatch(Journal::hasStoppedServices)) {
         throw new LodestoneException(
                 "another recovery is in progress, to revision "
                     + plan.point().revision()
                     + " of "
                     + plan.point().source(),
-                "rerun the command that started it, or undo it")
+                "rerun the command that started it")
             .remediedBy(RecoveryRemedy.UNDO);
       }
     }
@@ -135,21 +139,53 @@ final class RecoveryPlanner {
             && plan.madeAt().plus(JOINABLE).isAfter(clock.instant())
             && journals().stream().noneMatch(journal -> journal.plan().equals(plan))
             && records.get().isOpen(number, hosts.all().get(0).name(), plan.members().size());
+    if (open && source.recount(plan.point()).knownUntil().isAfter(plan.madeAt().plus(ROLLOUT))) {
+      listener.warning(
+          "ignoring the plan of " + plan.madeAt() + ", since the cluster kept running after it");
+      return Optional.empty();
+    }
     return open ? Optional.of(plan) : Optional.empty();
+  }
+
+  /** Refuses a healthy cluster before the search for a point, which can take minutes. */
+  void requireUnhealthy() throws IOException, InterruptedException {
+    OldCluster old;
+    try {
+      Optional<RecoveryPlan.Point> newest = source.newestPoint();
+      if (newest.isEmpty()) {
+        return;
+      }
+      old = probe(survey(newest.get()), newest.get(), List.of());
+    } catch (LodestoneException e) {
+      return; // An earlier point may be intact. Its plan repeats this check, and reports what
+              // fails.
+    }
+    if (old.healthy()) {
+      old.requireLost();
+    }
+  }
+
+  private Map<RecoveryHosts.Host, RecoveryHost.Survey> survey(RecoveryPlan.Point point)
+      throws IOException, InterruptedException {
+    Map<RecoveryHosts.Host, RecoveryHost.Survey> found = new LinkedHashMap<>();
+    for (RecoveryHosts.Host host : hosts.all()) {
+      found.put(host, hosts.survey(host, source.files(host.name(), point.stateAt())));
+    }
+    return found;
   }
 
   /** Fails if the old cluster still has a quorum, unless the request replaces it. */
   RecoveryOverview overview(Request request) throws IOException, InterruptedException {
     Optional<Chosen> existing = existing(request.askedAs());
+    if (existing.isEmpty() && !request.replacesRunning() && request.target().before().isPresent()) {
+      requireUnhealthy();
+    }
     Optional<RecoverySource.Offer> offer =
         existing.isEmpty() ? Optional.of(source.offer(request.target())) : Optional.empty();
     RecoveryPlan.Point point =
         existing.map(it -> it.plan().point()).orElseGet(() -> offer.orElseThrow().point());
 
-    Map<RecoveryHosts.Host, RecoveryHost.Survey> surveys = new LinkedHashMap<>();
-    for (RecoveryHosts.Host host : hosts.all()) {
-      surveys.put(host, hosts.survey(host, source.files(host.name(), point)));
-    }
+    Map<RecoveryHosts.Host, RecoveryHost.Survey> surveys = survey(point);
     return existing.isPresent()
         ? resume(request, existing.get(), surveys)
         : propose(request, offer.orElseThrow(), surveys);
@@ -203,7 +239,23 @@ final class RecoveryPlanner {
     if (!request.replacesRunning()) {
       old.withoutRecovered(overview).requireLost();
     }
+    if (point.lostRevisions() == 0) {
+      reportNewerSurvivor(old.withoutRecovered(overview), point);
+    }
     return overview;
+  }
+
+  private void reportNewerSurvivor(OldCluster old, RecoveryPlan.Point point) {
+    if (old.running().stream().anyMatch(status -> status.state() == PeerStatus.State.HAS_LEADER)) {
+      return;
+    }
+    NavigableMap<Long, String> byRevision = new TreeMap<>();
+    old.running().forEach(status -> byRevision.put(status.revision(), status.endpoint()));
+    hosts.all().forEach(host -> byRevision.put(host.steps().storedRevision(), host.name()));
+    Map.Entry<Long, String> newest = byRevision.lastEntry();
+    if (newest.getKey() > point.revision()) {
+      listener.newerSurvivor(newest.getValue(), newest.getKey() - point.revision());
+    }
   }
 
   private OldCluster probe(
@@ -253,7 +305,7 @@ final class RecoveryPlanner {
           }
           shown.add(
               new RecoveryOverview.Host(
-                  host.name(), member, survey.installation(), survey.missingFiles()));
+                  host.name(), member, survey.installation(), survey.files()));
         });
     return new RecoveryOverview(
         plan, origin, shown, elsewhere, source.fileForOthers().filter(any -> !elsewhere.isEmpty()));

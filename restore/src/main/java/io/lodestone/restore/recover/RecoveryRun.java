@@ -1,6 +1,8 @@
 package io.lodestone.restore.recover;
 
+import com.google.common.collect.Comparators;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.concurrent.BackgroundTask;
 import io.lodestone.restore.recover.Journal.Stage;
 import io.lodestone.restore.recover.RecoveryListener.Step;
 import io.lodestone.restore.remedy.RecoveryRemedy;
@@ -14,6 +16,9 @@ import java.util.stream.Collectors;
 
 /** Leads all machines through each step before the next one. Confined to one thread. */
 final class RecoveryRun {
+  /** Longer than the longest delay of the kubelet before it restarts a container. */
+  static final Duration START_TIMEOUT = Duration.ofMinutes(6);
+
   private static final long PROBE_MILLIS = 100;
 
   /** systemd gives up on a member that waits long for its quorum. */
@@ -40,17 +45,19 @@ final class RecoveryRun {
     if (overview.origin() != RecoveryOverview.Origin.FINISHED) {
       provide(overview.plan(), source);
       each(Step.RESTORE, RecoveryHost::stage);
-      each(Step.STOP, RecoveryHost::stop);
+      inParallel(Step.STOP, RecoveryHost::stop);
       each(Step.REPLACE, RecoveryHost::replace);
-      each(Step.START, RecoveryHost::startMember);
+      inParallel(Step.START, RecoveryHost::startMember);
       long deadline = System.nanoTime() + quorumTimeout.toNanos();
       each(Step.AWAIT_QUORUM, host -> awaitQuorum(host, deadline, overview.elsewhere()));
       source.recordStart(overview.plan());
       each(Step.PROVE, RecoveryHost::prove);
     }
+    inParallel(
+        Step.FINISH, host -> host.startDependents(Comparators.min(quorumTimeout, START_TIMEOUT)));
     List<RecoveredMember> members = new ArrayList<>();
     for (RecoveryHosts.Host host : hosts.all()) {
-      listener.step(Step.FINISH, host.name());
+
       members.add(RecoveredMember.of(host.name(), host.steps().finish()));
     }
     return members;
@@ -70,20 +77,29 @@ final class RecoveryRun {
     }
   }
 
-  private static void awaitQuorum(RecoveryHost host, long deadline, List<String> elsewhere)
+  private void awaitQuorum(RecoveryHost host, long deadline, List<String> elsewhere)
       throws IOException, InterruptedException {
     long started = System.nanoTime();
+    boolean logShown = false;
     for (Optional<String> reason = host.probe(); reason.isPresent(); reason = host.probe()) {
       if (System.nanoTime() - deadline > 0) {
         throw new LodestoneException(
-                "the recovered member has no quorum yet: " + reason.get(),
+                "the recovered member has no quorum yet: "
+                    + reason.get()
+                    + ". Its log ends with:\n"
+                    + host.memberLog(),
                 (elsewhere.isEmpty()
                         ? "check the members' logs"
                         : "recover " + String.join(", ", elsewhere) + " too")
-                    + "; then run the command again to resume, or undo it")
+                    + "; then run the command again to resume")
             .remediedBy(RecoveryRemedy.UNDO);
       }
       if (System.nanoTime() - started > START_AGAIN.toNanos()) {
+        if (!logShown && elsewhere.isEmpty()) {
+          listener.warning("the member has no quorum yet. Its log ends with:");
+          host.memberLog().lines().forEach(listener::warning);
+          logShown = true;
+        }
         host.startMember();
         started = System.nanoTime();
       }
@@ -109,6 +125,28 @@ final class RecoveryRun {
     for (RecoveryHosts.Host host : hosts.all()) {
       listener.step(step, host.name());
       action.on(host.steps());
+    }
+  }
+
+  /** Gives each machine a thread for this step, and returns when all of them have ended. */
+  private void inParallel(Step step, Action action) throws IOException, InterruptedException {
+    List<BackgroundTask<Boolean>> tasks = new ArrayList<>();
+    try {
+      for (RecoveryHosts.Host host : hosts.all()) {
+        listener.step(step, host.name());
+        tasks.add(
+            BackgroundTask.start(
+                "recover-host",
+                () -> {
+                  action.on(host.steps());
+                  return true;
+                }));
+      }
+      for (BackgroundTask<Boolean> task : tasks) {
+        boolean unused = task.result();
+      }
+    } finally {
+      tasks.forEach(BackgroundTask::close);
     }
   }
 }

@@ -13,6 +13,7 @@ import io.lodestone.restore.Restore;
 import io.lodestone.restore.archive.SnapshotArchive;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -69,8 +70,11 @@ public abstract class RecoverySource implements AutoCloseable {
     return new SurvivorRecoverySource();
   }
 
+  /** Sets who receives warnings. */
+  void reportTo(RecoveryListener listener) {}
+
   /** Called first. */
-  void attach(RecoveryHosts hosts, RecoveryListener listener) {}
+  void attach(RecoveryHosts hosts) {}
 
   abstract Offer offer(RecoveryTarget target) throws IOException, InterruptedException;
 
@@ -93,9 +97,21 @@ public abstract class RecoverySource implements AutoCloseable {
     return List.of();
   }
 
-  /** The files that were kept of a machine at the point. */
-  List<KeptFile> files(String host, RecoveryPlan.Point point) throws IOException {
+  /** The files that were kept of a machine at that time. */
+  List<KeptFile> files(String host, Instant at) throws IOException {
     return List.of();
+  }
+
+  /** The newest point of a backup that goes on while its cluster runs; empty for other sources. */
+  Optional<RecoveryPlan.Point> newestPoint() throws IOException, InterruptedException {
+    return Optional.empty();
+  }
+
+  /**
+   * Returns a point that was planned earlier, with the revisions that the source has after it now.
+   */
+  RecoveryPlan.Point recount(RecoveryPlan.Point point) throws IOException {
+    return point;
   }
 
   /** Records that the new cluster serves clients, so that a later bump starts above it. */

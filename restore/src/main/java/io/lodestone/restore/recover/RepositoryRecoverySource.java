@@ -74,7 +74,7 @@ final class RepositoryRecoverySource extends RecoverySource {
   }
 
   @Override
-  void attach(RecoveryHosts hosts, RecoveryListener told) {
+  void reportTo(RecoveryListener told) {
     listener = told;
   }
 
@@ -119,6 +119,28 @@ final class RepositoryRecoverySource extends RecoverySource {
             lost,
             end),
         highest);
+  }
+
+  @Override
+  Optional<RecoveryPlan.Point> newestPoint() throws IOException, InterruptedException {
+    return Optional.of(offer(RecoveryTarget.NEWEST).point());
+  }
+
+  @Override
+  RecoveryPlan.Point recount(RecoveryPlan.Point point) throws IOException {
+    return repository()
+        .tail(point.lineage().flatMap(Lineage::parse).orElseThrow())
+        .filter(tail -> tail.revision() > point.revision() + point.lostRevisions())
+        .map(
+            tail ->
+                new RecoveryPlan.Point(
+                    point.source(),
+                    point.lineage(),
+                    point.revision(),
+                    point.stateAt(),
+                    tail.revision() - point.revision(),
+                    tail.at()))
+        .orElse(point);
   }
 
   /** When the revision after this one was captured; empty if that part of the log is damaged. */
@@ -211,10 +233,10 @@ final class RepositoryRecoverySource extends RecoverySource {
   }
 
   @Override
-  List<KeptFile> files(String host, RecoveryPlan.Point point) throws IOException {
+  List<KeptFile> files(String host, Instant at) throws IOException {
     FileSets sets = repository().fileSets();
     try {
-      Optional<FileSet> kept = sets.at(host, point.stateAt());
+      Optional<FileSet> kept = sets.at(host, at);
       if (kept.isEmpty() && !sets.hosts().isEmpty()) {
         listener.warning(
             "the backup has no files from "

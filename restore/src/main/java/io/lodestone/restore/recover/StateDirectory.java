@@ -1,6 +1,7 @@
 package io.lodestone.restore.recover;
 
 import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -11,6 +12,7 @@ import io.lodestone.json.JsonMappers;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.revisions.files.PrivateFiles;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
@@ -27,6 +29,9 @@ import java.util.concurrent.TimeUnit;
 final class StateDirectory implements AutoCloseable {
   static final String PATH = "/var/lib/lodestone-recover";
   static final String EXPORTED = "survivor.db";
+  private static final String JOURNAL = "journal.json";
+  private static final String REJOIN = "rejoin.json";
+  private static final String REPLACE_FILES = "replace-files";
 
   /** A recovery whose connection broke finishes its step first. */
   private static final Duration LOCK_TIMEOUT = Duration.ofMinutes(3);
@@ -92,20 +97,65 @@ final class StateDirectory implements AutoCloseable {
     return path.resolve(EXPORTED);
   }
 
+  /** The tree with the files that the run of this name has replaced. */
+  Path replacedFiles(String aside) {
+    return path.resolve(aside).resolve("replaced");
+  }
+
+  /** Records that a run replaces all files that differ, so that it also does when it is resumed. */
+  void recordReplacingFiles(String aside) throws IOException {
+    DurableFiles.replace(
+        PrivateFiles.createDirectories(path.resolve(aside)).resolve(REPLACE_FILES), "");
+  }
+
+  boolean isReplacingFiles(String aside) {
+    return Files.exists(path.resolve(aside).resolve(REPLACE_FILES));
+  }
+
+  /**
+   * Returns whether a recovery or rejoin has begun to stop services, and has not ended. Takes no
+   * lock.
+   */
+  static boolean isChanging(Machine machine) throws IOException {
+    Path path = machine.resolve(PATH);
+    return Files.isReadable(path)
+        && (read(path.resolve(JOURNAL), Journal.class, Journal.VERSION)
+                .filter(Journal::hasStoppedServices)
+                .isPresent()
+            || read(path.resolve(REJOIN), RejoinJournal.class, RejoinJournal.VERSION)
+                .filter(RejoinJournal::underWay)
+                .isPresent());
+  }
+
   Optional<Journal> journal() throws IOException {
-    Path file = path.resolve("journal.json");
+    return read(path.resolve(JOURNAL), Journal.class, Journal.VERSION);
+  }
+
+  /** The last rejoin, unless a recovery came after it. */
+  Optional<RejoinJournal> rejoinJournal() throws IOException {
+    return read(path.resolve(REJOIN), RejoinJournal.class, RejoinJournal.VERSION);
+  }
+
+  void deleteRejoinJournal() throws IOException {
+    Files.deleteIfExists(path.resolve(REJOIN));
+  }
+
+  private static <T> Optional<T> read(Path file, Class<T> type, int version) throws IOException {
     if (Files.notExists(file)) {
       return Optional.empty();
     }
     try {
       JsonNode tree = JSON.readTree(file.toFile());
-      if (tree.path("version").asInt() > Journal.VERSION) {
+      if (tree.path("version").asInt() > version) {
         throw new UnsupportedFormatException(
             file + " has format version " + tree.path("version"),
             "use the release that wrote it, or a newer one");
       }
-      return Optional.of(JSON.readValue(file.toFile(), Journal.class));
-    } catch (JacksonException e) {
+      if (!tree.isObject()) {
+        throw new JsonParseException("expected an object");
+      }
+      return Optional.of(JSON.treeToValue(tree, type));
+    } catch (JacksonException | CharConversionException e) {
       throw new CorruptDataException(
           "the journal of the last recovery, " + file + ", is damaged",
           "move it away and recover again; the old data is in lodestone-recover-* in the"
@@ -116,7 +166,11 @@ final class StateDirectory implements AutoCloseable {
 
   /** When this returns, the journal is on disk. */
   void write(Journal journal) throws IOException {
-    DurableFiles.replace(path.resolve("journal.json"), JSON.writeValueAsString(journal));
+    DurableFiles.replace(path.resolve(JOURNAL), JSON.writeValueAsString(journal));
+  }
+
+  void write(RejoinJournal journal) throws IOException {
+    DurableFiles.replace(path.resolve(REJOIN), JSON.writeValueAsString(journal));
   }
 
   @Override

@@ -3,7 +3,10 @@ package io.lodestone.restore.recover;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.TruncatedDataException;
+import io.lodestone.etcdfile.db.EtcdDatabase;
+import io.lodestone.etcdfile.db.ItemReader;
 import io.lodestone.etcdfile.wal.MemberLog;
+import io.lodestone.repository.MemberList;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreResult;
 import io.lodestone.restore.RestoreSource;
@@ -12,9 +15,12 @@ import io.lodestone.restore.StoppedMember;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.remedy.RecoveryRemedy;
+import io.lodestone.revisions.StreamItem;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -67,6 +73,31 @@ record SurvivingMember(Machine machine, Installation installation) {
               "recover from a backup, or salvage what is left first",
               e)
           .remediedBy(RecoveryRemedy.SALVAGE);
+    }
+  }
+
+  /** Returns the revision in its database; 0 if that cannot be read. */
+  long storedRevision() {
+    try (EtcdDatabase database = EtcdDatabase.open(data().resolve("member/snap/db"))) {
+      return database.revision();
+    } catch (IOException | UncheckedIOException | LodestoneException e) {
+      return 0; // Lost or damaged data are the usual reason for a recovery.
+    }
+  }
+
+  /** Returns the members that its database lists; none if that cannot be read. */
+  List<MemberList.Entry> storedMembers() {
+    try (EtcdDatabase database = EtcdDatabase.open(data().resolve("member/snap/db"))) {
+      List<MemberList.Entry> members = new ArrayList<>();
+      ItemReader<StreamItem.SideState> items = database.nonKeyStateExceptLeases();
+      for (var item = items.next(); item.isPresent(); item = items.next()) {
+        if (item.get() instanceof StreamItem.MemberState row) {
+          members.add(MemberList.Entry.of(row.member()));
+        }
+      }
+      return members;
+    } catch (IOException | UncheckedIOException | LodestoneException e) {
+      return List.of(); // Lost or damaged data are the usual reason for a rejoin.
     }
   }
 }

@@ -21,7 +21,7 @@ final class SurvivorRecoverySource extends RecoverySource {
   private RecordedMembers members = new RecordedMembers(List.of(), true);
 
   @Override
-  void attach(RecoveryHosts hosts, RecoveryListener listener) {
+  void attach(RecoveryHosts hosts) {
     attached = Optional.of(hosts);
   }
 

@@ -10,6 +10,9 @@
  * machine through {@code HostProtocol}. {@code RecoveryPlanner} continues, joins or makes the plan.
  * {@code RecoveryRun} leads all hosts through each step, in which {@code LocalHost} writes the
  * {@code Journal}, {@code DataSwap} renames, and {@code MemberProbe} proves.
+ *
+ * <p>{@link io.lodestone.restore.recover.Rejoin} replaces one member of a cluster that still runs.
+ * {@code RemainingCluster} decides whether that is safe, and {@code RejoinRun} does the steps.
  */
 @NullMarked
 package io.lodestone.restore.recover;

@@ -15,5 +15,14 @@ public enum RecoveryRemedy implements Remedy {
   NAME_HOSTS,
   NAME_REMOTE_COMMAND,
   /** Save what is left of damaged files. */
-  SALVAGE
+  SALVAGE,
+  /** Replace one member of a cluster that still has a quorum. */
+  REJOIN,
+  /** Give the client URL of a member that runs. */
+  NAME_HEALTHY_MEMBER,
+  REMOVE_MEMBER,
+  /** Write deleted keys or objects back into the running cluster. */
+  RESTORE_DELETED,
+  /** Restore the whole cluster. */
+  RECOVER_CLUSTER
 }

@@ -203,4 +203,19 @@ final class InstallationFinderTest {
       assertThatThrownBy(this::find).hasMessage("no etcd is set up on cp1.example");
     }
   }
+
+  @Test
+  void ignoresK0sWithoutEmbeddedEtcd() throws Exception {
+    unit("k0scontroller", "ExecStart=/usr/bin/k0s controller --single=true");
+    assertThatThrownBy(this::find).hasMessageContaining("no etcd is set up");
+    write("/etc/k0s/k0s.yaml", "spec: {storage: {type: etcd}}");
+    assertThat(find().dataDirectory()).isEqualTo("/var/lib/k0s/etcd");
+
+    unit("k0scontroller", "ExecStart=/usr/bin/k0s controller -c /etc/own.yaml");
+    for (String storage :
+        List.of("type: kine", "etcd: {externalCluster: {endpoints: [etcd.example]}}")) {
+      write("/etc/own.yaml", "spec: {storage: {" + storage + "}}");
+      assertThatThrownBy(this::find).hasMessageContaining("no etcd is set up");
+    }
+  }
 }

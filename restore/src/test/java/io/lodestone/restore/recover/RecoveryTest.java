@@ -29,6 +29,7 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -44,7 +45,6 @@ import org.junit.jupiter.api.io.TempDir;
  * place of systemctl; {@code RecoverCommandTest} has the real one.
  */
 @Tag("slow")
-@Tag("ci")
 final class RecoveryTest {
   private static final Keyset KEYSET = Keyset.generate();
   private static final String SETTINGS = "/etc/etcd/etcd.env";
@@ -180,6 +180,7 @@ final class RecoveryTest {
   }
 
   @Test
+  @Tag("ci")
   void aClusterWithAQuorumIsRefusedAndGoesOn() {
     assertThatThrownBy(() -> run(fromBackup())).hasMessageContaining("still has a quorum");
     assertThatThrownBy(() -> run(Recovery.from(RecoverySource.survivor()).on(machine)))
@@ -188,6 +189,7 @@ final class RecoveryTest {
   }
 
   @Test
+  @Tag("ci")
   void brokenOffBeforeAnyStepItIsUndoneOrContinued() throws Exception {
     List<Step> steps =
         List.of(Step.RESTORE, Step.STOP, Step.REPLACE, Step.START, Step.PROVE, Step.FINISH);
@@ -211,6 +213,7 @@ final class RecoveryTest {
   }
 
   @Test
+  @Tag("ci")
   void aMemberThatWasStartedEmptyBetweenTwoMovesHidesNoData() throws Exception {
     breakOffBefore(Step.REPLACE);
     try (Stream<Path> entries = Files.list(machine.resolve("/var/lib/etcd"))) {
@@ -233,6 +236,7 @@ final class RecoveryTest {
   }
 
   @Test
+  @Tag("ci")
   void theProofHoldsWhileClientsWrite() throws Exception {
     Event writes =
         () -> {
@@ -248,6 +252,7 @@ final class RecoveryTest {
   }
 
   @Test
+  @Tag("ci")
   void aMemberThatRunsOnOtherDataFailsTheProof() throws Exception {
     write(
         SETTINGS,
@@ -257,6 +262,7 @@ final class RecoveryTest {
   }
 
   @Test
+  @Tag("ci")
   void aDamagedSourceStopsNothing() throws Exception {
     byte[] bytes = Files.readAllBytes(folder.resolve("snapshot.db"));
     bytes[bytes.length - 1]++;
@@ -273,6 +279,7 @@ final class RecoveryTest {
   }
 
   @Test
+  @Tag("ci")
   void reportsChangedLockHolderAndDropsLeasedKeys() throws Exception {
     for (String holder : List.of("first", "second")) {
       etcdctl(
@@ -302,6 +309,7 @@ final class RecoveryTest {
   }
 
   @Test
+  @Tag("ci")
   void startsAboveRecoveryThatWasUndone() throws Exception {
     run(fromBackup().replacingRunningCluster());
     assertThatThrownBy(() -> run(fromBackup().withoutLeasedKeys()))
@@ -315,6 +323,7 @@ final class RecoveryTest {
   }
 
   @Test
+  @Tag("ci")
   void theSurvivorIsItsOwnSource() throws Exception {
     systemctl("stop");
     run(Recovery.from(RecoverySource.survivor()).on(machine));
@@ -322,6 +331,7 @@ final class RecoveryTest {
   }
 
   @Test
+  @Tag("ci")
   void withAuthenticationTheProofNeedsALogin() throws Exception {
     etcdctl("user", "add", "root:secret");
     etcdctl("user", "grant-role", "root", "root");
@@ -347,6 +357,7 @@ final class RecoveryTest {
   }
 
   @Test
+  @Tag("ci")
   void aBareMachineGetsTheFilesOfThatMoment() throws Exception {
     String settings = Files.readString(machine.resolve(SETTINGS));
     try (Repository repository = openBackup()) {
@@ -392,5 +403,73 @@ final class RecoveryTest {
     String encoded = Base64.getEncoder().encodeToString(content.getBytes(StandardCharsets.UTF_8));
     return new KeptFile(
         path, own.owner().getName(), own.group().getName(), 0640, Optional.of(encoded));
+  }
+
+  @Test
+  void movesNoDataThatAnotherProcessHasOpen() throws Exception {
+    Path database = machine.resolve("/var/lib/etcd/member/snap/db");
+    Process holder = new ProcessBuilder("sleep", "120").redirectInput(database.toFile()).start();
+    try {
+      assertThatThrownBy(() -> run(fromBackup().replacingRunningCluster()))
+          .hasMessageContaining("process " + holder.pid());
+      assertThat(Files.isSameFile(database, Path.of("/proc/" + holder.pid() + "/fd/0"))).isTrue();
+      assertThat(Recovery.isUnderWayOn(machine)).isTrue();
+    } finally {
+      holder.destroyForcibly().waitFor();
+    }
+    run(fromBackup());
+    awaitKeys("early");
+    assertThat(Recovery.isUnderWayOn(machine)).isFalse();
+  }
+
+  private static RecoveryListener collecting(List<String> warnings) {
+    return new RecoveryListener() {
+      @Override
+      public void warning(String text) {
+        warnings.add(text);
+      }
+    };
+  }
+
+  private void stopWithDatabaseCommitted() throws Exception {
+    etcdctl("snapshot", "save", folder.resolve("later.db").toString());
+    systemctl("stop");
+  }
+
+  @Test
+  void reportsSurvivorAheadOfBackup() throws Exception {
+    stopWithDatabaseCommitted();
+    List<String> warnings = new ArrayList<>();
+    try (Recovery recovery = fromBackup().reportingTo(collecting(warnings))) {
+      assertThat(recovery.plan().plan().point().revision()).isEqualTo(2);
+    }
+    assertThat(warnings).contains("the member on host is 1 revision ahead of the backup");
+  }
+
+  @Test
+  void recountsLossOfJoinedPlanAndIgnoresOutdatedOne() throws Exception {
+    stopWithDatabaseCommitted();
+    RecoveryPlan plan;
+    try (Recovery recovery = fromBackup()) {
+      plan = recovery.plan().plan();
+    }
+    try (Repository repository = openBackup()) {
+      SnapshotImport.of(List.of(folder.resolve("later.db").toString())).into(repository);
+      assertThat(repository.recoveries().propose(1, plan)).isTrue();
+      try (Recovery recovery = fromBackup()) {
+        assertThat(recovery.plan().origin()).isEqualTo(RecoveryOverview.Origin.JOINED);
+        assertThat(recovery.currentPoint().lostRevisions()).isEqualTo(1);
+      }
+      RecoveryPlan outdated =
+          new RecoveryPlan(
+              plan.madeAt().minus(Duration.ofHours(1)),
+              "",
+              plan.point(),
+              plan.newRevision(),
+              plan.members());
+      assertThat(repository.recoveries().propose(2, outdated)).isTrue();
+    }
+    run(fromBackup());
+    awaitKeys("early", "late");
   }
 }

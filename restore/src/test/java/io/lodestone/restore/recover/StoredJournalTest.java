@@ -1,11 +1,15 @@
 package io.lodestone.restore.recover;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lodestone.api.CorruptDataException;
+import io.lodestone.api.UnsupportedFormatException;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.SystemdService;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +34,30 @@ final class StoredJournalTest {
       assertThat(journal.plan().members()).hasSize(3);
       assertThat(journal.installation().dataDirectory()).isEqualTo("/var/lib/etcd/default");
       assertThat(journal.installation().member()).isInstanceOf(SystemdService.class);
+    }
+  }
+
+  @Test
+  void readsRejoinJournalOfVersion1() throws Exception {
+    try (StateDirectory state = StateDirectory.open(new Machine(root, "node", Optional.empty()))) {
+      Path file =
+          Files.copy(
+              Path.of("src/test/resources/stored/rejoin-journal-1.json"),
+              state.path().resolve("rejoin.json"));
+      RejoinJournal journal = state.rejoinJournal().orElseThrow();
+      assertThat(journal.stage()).isEqualTo(RejoinJournal.Stage.DONE);
+      assertThat(journal.voters()).hasSize(2);
+      assertThat(journal.newId()).isPresent().isNotEqualTo(journal.oldId());
+
+      String text = Files.readString(file);
+      Files.writeString(file, "\uFEFF" + text.replace("\n", "\r\n"));
+      assertThat(state.rejoinJournal()).contains(journal);
+      for (String damaged : List.of("", "null", "{}", text.substring(0, text.length() / 2))) {
+        Files.writeString(file, damaged);
+        assertThatThrownBy(state::rejoinJournal).isInstanceOf(CorruptDataException.class);
+      }
+      Files.writeString(file, "{\"version\": 2}");
+      assertThatThrownBy(state::rejoinJournal).isInstanceOf(UnsupportedFormatException.class);
     }
   }
 }

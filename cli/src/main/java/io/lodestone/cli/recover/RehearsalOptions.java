@@ -1,0 +1,84 @@
+package io.lodestone.cli.recover;
+
+import io.lodestone.api.KeyText;
+import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.Repository;
+import io.lodestone.restore.drill.Rehearsal;
+import io.lodestone.restore.drill.RehearsalCheck;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Consumer;
+import picocli.CommandLine.Option;
+
+/** The options of {@code recover --rehearse}, and its report. */
+final class RehearsalOptions {
+  @Option(
+      names = "--rehearse",
+      description =
+          "test the recovery in scratch space, on any machine and without contacting the cluster; exits with 3 if a check fails")
+  private boolean requested;
+
+  @Option(
+      names = "--etcd-binary",
+      paramLabel = "FILE",
+      description = "the etcd for a rehearsal; default: the one on the PATH")
+  private Optional<Path> etcd = Optional.empty();
+
+  @Option(
+      names = "--apiserver-binary",
+      paramLabel = "FILE",
+      description = "the kube-apiserver for a rehearsal; default: the one on the PATH")
+  private Optional<Path> apiServer = Optional.empty();
+
+  boolean isRequested() {
+    return requested;
+  }
+
+  int run(
+      Repository repository,
+      Optional<String> lineage,
+      Path scratch,
+      PrintWriter err,
+      OutputOption output)
+      throws IOException, InterruptedException {
+    Clock clock = Clock.systemUTC();
+    Consumer<String> steps =
+        line -> {
+          err.println(KeyText.visible(line));
+          err.flush();
+        };
+    Rehearsal.Outcome outcome =
+        new Rehearsal(repository, scratch, etcd, apiServer, clock, steps)
+            .run(
+                repository
+                    .resolver(clock)
+                    .naming(lineage)
+                    .toRestore(RecoveryTarget.NEWEST)
+                    .lineage());
+    Report report =
+        new Report()
+            .fact("passed", outcome.passed())
+            .fact("lineage", outcome.lineage())
+            .fact("revision", outcome.revision())
+            .fact("seconds", outcome.elapsed().toMillis() / 1000.0);
+    for (RehearsalCheck check : outcome.checks()) {
+      report.row(
+          "checks",
+          "check",
+          check.name(),
+          "result",
+          check.result().name().toLowerCase(Locale.ROOT),
+          "detail",
+          check.detail());
+    }
+    output.print(report);
+    return outcome.passed() ? ExitCodes.DONE : ExitCodes.DAMAGE;
+  }
+}

@@ -1,0 +1,184 @@
+package io.lodestone.restore.drill;
+
+import com.google.common.base.Stopwatch;
+import io.lodestone.api.CorruptDataException;
+import io.lodestone.api.TruncatedDataException;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.etcdfile.member.MemberSpec;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.RehearsalRecord;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
+import io.lodestone.restore.RecordedMembers;
+import io.lodestone.restore.machine.ApiServer;
+import io.lodestone.revisions.RevisionStream;
+import io.lodestone.revisions.StreamItem;
+import io.lodestone.revisions.files.ScratchDirectory;
+import io.lodestone.settings.InvalidConfigException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Tests whether a cluster could be recovered on bare machines from its repository alone. Runs a
+ * {@link RepositoryDrill} of the newest point, checks each machine's kept files, and starts an API
+ * server on both. Contacts no cluster, and records the result in the repository. Immutable.
+ *
+ * @param parent where the scratch space is made
+ * @param etcd the etcd program; empty to look for one
+ * @param apiServer the kube-apiserver program; empty to look for one
+ * @param steps receives a line when a step begins
+ */
+@NullMarked
+public record Rehearsal(
+    Repository repository,
+    Path parent,
+    Optional<Path> etcd,
+    Optional<Path> apiServer,
+    Clock clock,
+    Consumer<String> steps) {
+  /** What a rehearsal has found. */
+  public record Outcome(
+      Lineage lineage, long revision, Duration elapsed, List<RehearsalCheck> checks) {
+    public List<String> names(RehearsalCheck.Result result) {
+      return checks.stream()
+          .filter(check -> check.result() == result)
+          .map(RehearsalCheck::name)
+          .toList();
+    }
+
+    public boolean passed() {
+      return names(RehearsalCheck.Result.FAILED).isEmpty();
+    }
+  }
+
+  /** Rehearses the recovery of a lineage. Fails, as a drill does, if its data are damaged. */
+  public Outcome run(Lineage lineage) throws IOException, InterruptedException {
+    if (apiServer
+        .filter(program -> !Files.isExecutable(program) || Files.isDirectory(program))
+        .isPresent()) {
+      throw new InvalidConfigException(
+          apiServer.get() + " is not an executable program",
+          "name the kube-apiserver of your cluster's release");
+    }
+    Stopwatch elapsed = Stopwatch.createStarted();
+    RepositorySource source = repository.source(lineage);
+    List<RehearsalCheck> checks = new ArrayList<>();
+    try (ScratchDirectory scratch = ScratchDirectory.create(parent, "rehearsal")) {
+      steps.accept("checking the kept files");
+      List<KeptMachine> machines = checkMachines(members(source), scratch.path(), checks);
+      steps.accept("restoring the data");
+      DrillReport drill =
+          new RepositoryDrill(repository, scratch.path(), Optional.empty(), rows -> {})
+              .withEtcd(etcd.or(StockEtcd::find))
+              .run(
+                  source,
+                  restored -> checks.add(checkKubernetes(machines, restored, scratch.path())))
+              .report();
+      checks.add(0, checkData(drill));
+      if (drill.etcdVersion().isEmpty()) {
+        checks.add(RehearsalCheck.skipped("etcd and API server", "found no etcd program"));
+      }
+      Outcome outcome =
+          new Outcome(lineage, drill.transfer().revision(), elapsed.elapsed(), List.copyOf(checks));
+      repository.recordRehearsal(
+          lineage,
+          new RehearsalRecord(
+              clock.instant(),
+              outcome.revision(),
+              outcome.names(RehearsalCheck.Result.FAILED),
+              outcome.names(RehearsalCheck.Result.SKIPPED)));
+      return outcome;
+    }
+  }
+
+  private static RecordedMembers members(RepositorySource source)
+      throws IOException, InterruptedException {
+    try (RevisionStream base = source.readingAhead(0).openAtBase(StreamItem.Reason.INITIAL)) {
+      return RecordedMembers.read(base, RecordedMembers.lastReported(source));
+    }
+  }
+
+  /**
+   * Returns the machines that were checked. Kept files never expire, so former members are left
+   * out.
+   */
+  private List<KeptMachine> checkMachines(
+      RecordedMembers members, Path scratch, List<RehearsalCheck> checks)
+      throws IOException, InterruptedException {
+    List<KeptMachine> machines = new ArrayList<>();
+    for (String host : repository.fileSets().hosts()) {
+      try {
+        KeptMachine machine =
+            KeptMachine.extract(
+                host, repository.fileSets().at(host, Instant.MAX).orElseThrow().files(), scratch);
+        if (!members.reliable()
+            || machine.installation().isEmpty()
+            || members.namedVoters().stream().anyMatch(machine::runs)) {
+          machines.add(machine);
+          checks.add(machine.checkFiles());
+          checks.add(machine.checkCertificates(clock.instant()));
+        }
+      } catch (CorruptDataException | TruncatedDataException e) {
+        checks.add(RehearsalCheck.failed("files of " + host, String.valueOf(e.getMessage())));
+      }
+    }
+    for (MemberSpec member : members.namedVoters()) {
+      if (machines.stream().noneMatch(machine -> machine.runs(member))) {
+        String name = "member " + member.name();
+        checks.add(
+            machines.stream().anyMatch(machine -> machine.installation().isEmpty())
+                ? RehearsalCheck.skipped(
+                    name, "no kept manifest or unit sets it up; its package may")
+                : RehearsalCheck.failed(
+                    name, "its machine's files are not kept; run an agent with keep-files there"));
+      }
+    }
+    return machines;
+  }
+
+  private static RehearsalCheck checkData(DrillReport drill) {
+    return drill.proved()
+        ? RehearsalCheck.passed(
+            "data",
+            "restored"
+                + drill.etcdVersion().map(version -> ", and served by etcd " + version).orElse(""))
+        : RehearsalCheck.failed(
+            "data",
+            drill.violations().stream()
+                .findFirst()
+                .orElse("what was restored is not what was backed up"));
+  }
+
+  private RehearsalCheck checkKubernetes(
+      List<KeptMachine> machines, EtcdConnection restored, Path scratch)
+      throws IOException, InterruptedException {
+    for (KeptMachine machine : machines) {
+      Optional<ApiServer> settings;
+      try {
+        settings = machine.apiServer();
+      } catch (InvalidConfigException e) {
+        return RehearsalCheck.failed(KubernetesCheck.NAME, String.valueOf(e.getMessage()));
+      }
+      if (settings.isPresent()) {
+        steps.accept("checking the API server of " + machine.machine().hostName());
+        return new KubernetesCheck(
+                machine,
+                settings.get(),
+                apiServer.or(() -> StockEtcd.find("kube-apiserver")),
+                scratch)
+            .run(restored);
+      }
+    }
+    return RehearsalCheck.skipped(
+        KubernetesCheck.NAME, "no kept manifest or unit of a member's machine runs one");
+  }
+}

@@ -1,0 +1,78 @@
+package io.lodestone.restore.machine;
+
+import com.google.common.base.Stopwatch;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.tls.InsecureTrustManager;
+import io.lodestone.tls.TlsContexts;
+import java.io.IOException;
+import java.net.Proxy;
+import java.net.URL;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.HttpsURLConnection;
+
+/** The {@code kube-apiserver} of a machine, with the flags of its manifest or unit. Immutable. */
+public record ApiServer(Service service, Map<String, String> flags) {
+  private static final int PROBE_TIMEOUT_MILLIS = 5000;
+
+  /** Returns the API server that depends on this member, if the machine has one. */
+  public static Optional<ApiServer> of(Machine machine, Installation installation)
+      throws IOException {
+    for (Service service : installation.dependents()) {
+      List<String> command = service.command(machine);
+      if (command.stream().anyMatch(word -> Machine.baseName(word).equals("kube-apiserver"))) {
+        return Optional.of(new ApiServer(service, EtcdSettings.flags(command).values()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Waits until it is ready. Fails with the end of its log if it is not in time. */
+  public void awaitReady(Machine machine, Duration timeout)
+      throws IOException, InterruptedException {
+    Stopwatch waited = Stopwatch.createStarted();
+    for (Optional<String> reason = probe(); reason.isPresent(); reason = probe()) {
+      if (waited.elapsed().compareTo(timeout) > 0) {
+        throw new LodestoneException(
+            "etcd is back, but "
+                + service.describe()
+                + " is not ready ("
+                + reason.get()
+                + "). Its log ends with:\n"
+                + service.recentLog(machine),
+            "fix the cause, then run the command again to resume");
+      }
+      TimeUnit.MILLISECONDS.sleep(500);
+    }
+  }
+
+  /** Like the kubelet's probe, this sends no credentials and verifies no certificate. */
+  private Optional<String> probe() throws IOException {
+    String bound = flags.getOrDefault("bind-address", "0.0.0.0");
+    String host = Set.of("0.0.0.0", "::").contains(bound) ? "127.0.0.1" : bound;
+    URL url =
+        new URL(
+            "https", host, Integer.parseInt(flags.getOrDefault("secure-port", "6443")), "/readyz");
+    HttpsURLConnection https = (HttpsURLConnection) url.openConnection(Proxy.NO_PROXY);
+    https.setSSLSocketFactory(
+        TlsContexts.of(Optional.empty(), new InsecureTrustManager()).getSocketFactory());
+    https.setHostnameVerifier((name, session) -> true);
+    https.setConnectTimeout(PROBE_TIMEOUT_MILLIS);
+    https.setReadTimeout(PROBE_TIMEOUT_MILLIS);
+    try {
+      int code = https.getResponseCode();
+      // A server that refuses anonymous requests shows only that it serves.
+      return Set.of(200, 401, 403).contains(code)
+          ? Optional.empty()
+          : Optional.of(url + " returns " + code);
+    } catch (IOException e) {
+      return Optional.of(url + ": " + e.getMessage());
+    } finally {
+      https.disconnect();
+    }
+  }
+}

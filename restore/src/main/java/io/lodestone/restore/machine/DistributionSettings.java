@@ -1,0 +1,93 @@
+package io.lodestone.restore.machine;
+
+import io.lodestone.settings.InvalidConfigException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads where k3s, RKE2 and k0s keep their data, from their units and configuration files. */
+public final class DistributionSettings {
+  private static final Logger LOG = LoggerFactory.getLogger(DistributionSettings.class);
+  private static final Set<String> SERVERS = Set.of("k3s server", "rke2 server", "k0s controller");
+
+  private DistributionSettings() {}
+
+  /** Returns the data directory of each such server that the machine has a unit for. */
+  public static List<String> dataDirectories(Machine machine) throws IOException {
+    List<String> directories = new ArrayList<>();
+    for (String name : UnitFile.names(machine)) {
+      Optional<UnitFile> unit =
+          name.matches("(k3s|rke2|k0s).*") ? UnitFile.read(machine, name) : Optional.empty();
+      if (unit.isPresent()
+          && SERVERS.contains(unit.get().program() + " " + unit.get().subcommand())) {
+        try {
+          directories.add(dataDirectory(machine, unit.get()));
+        } catch (InvalidConfigException e) {
+          LOG.atWarn()
+              .addKeyValue("reason", e.getMessage())
+              .log("cannot read a server's data directory");
+        }
+      }
+    }
+    return directories;
+  }
+
+  static String dataDirectory(Machine machine, UnitFile unit) throws IOException {
+    EtcdSettings flags = EtcdSettings.flags(unit.command());
+    if (unit.program().equals("k0s")) {
+      return flags.get("data-dir").orElse("/var/lib/k0s");
+    }
+    Optional<String> given =
+        flags.get("data-dir").or(() -> flags.get("d")).or(() -> variable(unit, "DATA_DIR"));
+    if (given.isPresent()) {
+      return given.get();
+    }
+    String config =
+        configFlag(flags)
+            .or(() -> variable(unit, "CONFIG_FILE"))
+            .orElse("/etc/rancher/" + unit.program() + "/config.yaml");
+    Stream<String> dropIns =
+        machine.list(config + ".d").stream()
+            .filter(name -> name.matches("(?i).*\\.ya?ml"))
+            .map(name -> config + ".d/" + name);
+    return Stream.concat(Stream.of(config), dropIns)
+        .flatMap(path -> machine.find(path).stream())
+        .map(file -> YamlNode.read(file).get("data-dir").text())
+        .filter(directory -> !directory.isEmpty())
+        .reduce("/var/lib/rancher/" + unit.program(), (earlier, later) -> later);
+  }
+
+  /**
+   * Returns whether a k0s controller runs etcd itself, and uses neither kine nor an external one.
+   */
+  static boolean hasEmbeddedEtcd(Machine machine, UnitFile k0s) {
+    EtcdSettings flags = EtcdSettings.flags(k0s.command());
+    YamlNode storage =
+        machine
+            .find(configFlag(flags).orElse("/etc/k0s/k0s.yaml"))
+            .map(YamlNode::read)
+            .orElse(new YamlNode(Map.of()))
+            .get("spec")
+            .get("storage");
+    String type = storage.get("type").text();
+    boolean single = flags.get("single").filter(value -> !value.equals("false")).isPresent();
+    return (type.isEmpty() ? !single : type.equals("etcd"))
+        && storage.get("etcd").get("externalCluster").get("endpoints").items().isEmpty();
+  }
+
+  private static Optional<String> configFlag(EtcdSettings flags) {
+    return flags.get("config").or(() -> flags.get("c"));
+  }
+
+  private static Optional<String> variable(UnitFile unit, String suffix) {
+    return Optional.ofNullable(
+        unit.environment().get(unit.program().toUpperCase(Locale.ROOT) + "_" + suffix));
+  }
+}

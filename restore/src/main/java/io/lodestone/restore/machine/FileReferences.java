@@ -1,0 +1,107 @@
+package io.lodestone.restore.machine;
+
+import com.google.protobuf.ByteString;
+import io.lodestone.repository.files.KeptFile;
+import io.lodestone.settings.InvalidConfigException;
+import io.lodestone.settings.YamlFile;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Finds the files that kept manifests, units and settings name. */
+public final class FileReferences {
+  private static final Pattern SETTINGS =
+      Pattern.compile(".*(\\.(ya?ml|env|conf|service)|/(default|sysconfig)/[^/]+)");
+
+  /** As in {@code --cert-file=/a}, {@code client-key: "/a"} and {@code EnvironmentFile=-/a}. */
+  private static final Pattern NAMED_FILE =
+      Pattern.compile(
+          "(?i)(?<!log[-_]|pid[-_]|lock[-_]|pid)(?:file|config|client-certificate|client-key|certificate-authority)[\"']?[ =:]+[\"']?(-?)(/[^\\s\"',]+)");
+
+  /** The kubelet's bootstrap file is deleted once it has joined, but stays in its flags. */
+  private static final Pattern TEMPORARY =
+      Pattern.compile(
+          "/(dev|proc|sys|run|var/run|var/log)/.*|.*/bootstrap-kubelet.conf|.*[%$\\p{Cntrl}].*");
+
+  private static final Pattern CONTROL_PLANE =
+      Pattern.compile("(etcd|kube-apiserver|kube-controller-manager|kube-scheduler)\\.yaml");
+
+  /**
+   * One named file.
+   *
+   * @param written the path as the program sees it, which may be inside a container
+   * @param path the path on the machine
+   * @param required whether the program cannot start without the machine's file
+   */
+  public record Reference(String written, String path, boolean required) {}
+
+  private FileReferences() {}
+
+  public static List<Reference> in(KeptFile file) {
+    String text =
+        file.content()
+            .filter(any -> SETTINGS.matcher(file.path()).matches())
+            .map(ByteString::toStringUtf8)
+            .orElse("");
+    boolean manifest = file.path().startsWith(StaticPod.MANIFESTS);
+    // Other pods may name files of their images.
+    boolean essential = !manifest || CONTROL_PLANE.matcher(Machine.baseName(file.path())).matches();
+    YamlNode pod = manifest ? parse(file.path(), text) : new YamlNode(Map.of());
+    return text.lines()
+        .filter(line -> !line.strip().startsWith("#"))
+        .flatMap(line -> NAMED_FILE.matcher(line).results())
+        .filter(named -> !TEMPORARY.matcher(named.group(2)).matches() && isPath(named.group(2)))
+        .map(
+            named ->
+                new Reference(
+                    named.group(2),
+                    onHost(pod, named.group(2)),
+                    essential && named.group(1).isEmpty()))
+        .toList();
+  }
+
+  private static boolean isPath(String text) {
+    try {
+      return Path.of(text).isAbsolute();
+    } catch (InvalidPathException e) {
+      return false; // The locale cannot encode it.
+    }
+  }
+
+  private static YamlNode parse(String path, String text) {
+    try {
+      return new YamlNode(new YamlFile(Path.of(path)).valuesOf(text));
+    } catch (InvalidConfigException e) {
+      return new YamlNode(
+          Map.of()); // A broken manifest is kept too, and its paths count as written.
+    }
+  }
+
+  private static String onHost(YamlNode pod, String path) {
+    return Path.of(
+            pod.get("spec").get("containers").items().stream()
+                .flatMap(container -> InstallationFinder.mountedPath(pod, container, path).stream())
+                .findFirst()
+                .orElse(path))
+        .normalize()
+        .toString();
+  }
+
+  /** Returns the required paths that these files name and do not include, in order. */
+  public static List<String> notKept(Collection<KeptFile> files) {
+    Set<String> kept = files.stream().map(KeptFile::path).collect(Collectors.toSet());
+    return files.stream()
+        .flatMap(file -> in(file).stream())
+        .filter(Reference::required)
+        .map(Reference::path)
+        .filter(path -> !kept.contains(path))
+        .distinct()
+        .sorted()
+        .toList();
+  }
+}

@@ -1,0 +1,196 @@
+package io.lodestone.restore.machine;
+
+import com.google.protobuf.ByteString;
+import io.lodestone.repository.files.FileSetNotes;
+import io.lodestone.repository.files.KeptFile;
+import io.lodestone.revisions.files.DurableFiles;
+import io.lodestone.revisions.files.PrivateFiles;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Puts a machine's kept files back. Missing files are always restored. A file that differs is
+ * replaced only if it is selected, and a copy of it is saved first. Every step may be repeated.
+ * Immutable.
+ */
+public final class FileRestore {
+  private final Machine machine;
+  private final List<KeptFile> kept;
+  private final FileSetNotes notes;
+  private final Predicate<String> replaces;
+
+  /** Describes a restore that replaces the differing files whose paths match {@code replaces}. */
+  public FileRestore(Machine machine, List<KeptFile> kept, Predicate<String> replaces) {
+    this.machine = machine;
+    this.kept = FileSetNotes.without(kept);
+    this.notes = FileSetNotes.in(kept);
+    this.replaces = replaces;
+  }
+
+  /**
+   * The paths of the files that are not as they were kept.
+   *
+   * @param replaced those that differ, and are replaced
+   * @param differing those that differ, and stay as they are
+   */
+  public record Changes(List<String> missing, List<String> replaced, List<String> differing) {}
+
+  public Changes changes() throws IOException {
+    Changes changes = new Changes(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    for (KeptFile file : kept) {
+      Path place = machine.resolve(file.path());
+      if (file.contentBase64().isPresent() && isAbsent(place)) {
+        changes.missing().add(file.path());
+      } else if (differs(file, place)) {
+        (replaces.test(file.path()) ? changes.replaced() : changes.differing()).add(file.path());
+      }
+    }
+    return changes;
+  }
+
+  private static boolean isAbsent(Path place) {
+    return Files.notExists(place, LinkOption.NOFOLLOW_LINKS);
+  }
+
+  private static boolean differs(KeptFile file, Path place) throws IOException {
+    Optional<ByteString> content = file.content();
+    return content.isPresent()
+        && Files.isRegularFile(place)
+        && (Files.size(place) != content.get().size()
+            || !content.get().equals(ByteString.copyFrom(Files.readAllBytes(place))));
+  }
+
+  private boolean needsWriting(KeptFile file, Path place) throws IOException {
+    return isAbsent(place) || (replaces.test(file.path()) && differs(file, place));
+  }
+
+  /** Writes them into a private tree, and returns the machine as it will be with them. */
+  public Machine previewIn(Path tree) throws IOException {
+    for (KeptFile file : kept) {
+      Optional<ByteString> content = file.content();
+      Path own = machine.resolve(file.path());
+      if (content.isPresent()
+          && (Files.notExists(own) || needsWriting(file, own))
+          && !isUnitAlias(file)) {
+        Path place = Machine.below(tree, file.path());
+        PrivateFiles.createDirectories(DurableFiles.parent(place));
+        Files.write(place, content.get().toByteArray());
+      }
+    }
+    return machine.withPreview(tree);
+  }
+
+  /** As a plain file, an alias such as Debian's etcd2.service would look like a second member. */
+  private boolean isUnitAlias(KeptFile file) {
+    return file.path().endsWith(".service")
+        && notes
+            .linkTarget(file.path())
+            .filter(target -> !Machine.baseName(target).equals(Machine.baseName(file.path())))
+            .isPresent();
+  }
+
+  /**
+   * Puts them back with their owners and modes. Each appears complete, and is then on disk.
+   *
+   * @param saved the tree that receives the files that are replaced
+   */
+  public void putBack(Installation installation, Path saved) throws IOException {
+    List<KeptFile> pending = new ArrayList<>(kept);
+    while (!pending.isEmpty()) {
+      KeptFile file =
+          pending.stream().filter(one -> isReady(one, pending)).findFirst().orElse(pending.get(0));
+      pending.remove(file);
+      String path = installation.placeWhileStopped(file.path());
+      Path place = machine.resolve(path);
+      if (needsWriting(file, place)) {
+        if (!isAbsent(place) && isAbsent(Machine.below(saved, path))) {
+          copy(place, Machine.below(saved, path));
+        }
+        write(file, place);
+      }
+    }
+  }
+
+  /** An entry comes after its directories, and a link after its target. */
+  private boolean isReady(KeptFile file, List<KeptFile> pending) {
+    Path path = Path.of(file.path());
+    Path target = notes.linkTarget(file.path()).map(path::resolveSibling).orElse(path).normalize();
+    return pending.stream()
+        .map(KeptFile::path)
+        .noneMatch(
+            other ->
+                !other.equals(file.path()) && (path.startsWith(other) || target.startsWith(other)));
+  }
+
+  /** A link whose target is missing becomes a plain file or directory. */
+  private void write(KeptFile file, Path place) throws IOException {
+    Files.createDirectories(DurableFiles.parent(place));
+    Path partial = partial(place);
+    Files.deleteIfExists(partial);
+    Optional<String> target = notes.linkTarget(file.path());
+    Optional<ByteString> content = file.content();
+    if (target.isPresent()
+        && Files.exists(place.resolveSibling(target.get()))
+        && (isAbsent(place) || !differs(file, place.resolveSibling(target.get())))) {
+      Files.createSymbolicLink(partial, Path.of(target.get()));
+    } else {
+      if (content.isPresent()) {
+        Files.write(
+            PrivateFiles.createFile(partial), content.get().toByteArray(), StandardOpenOption.SYNC);
+      } else {
+        PrivateFiles.createDirectory(partial);
+      }
+      FileOwners.setOwner(partial, file.owner(), Optional.of(file.group()));
+      Files.setAttribute(partial, "unix:mode", file.mode());
+    }
+    publish(partial, place);
+  }
+
+  /** Brings back the files that {@link #putBack} has saved. The services must be stopped. */
+  public static void undo(Machine machine, Path saved) throws IOException {
+    if (Files.isDirectory(saved)) {
+      try (Stream<Path> tree = Files.walk(saved)) {
+        for (Path file :
+            tree.filter(path -> !Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)).toList()) {
+          copy(file, machine.resolve(saved.relativize(file).toString()));
+        }
+      }
+    }
+  }
+
+  private static void copy(Path from, Path to) throws IOException {
+    PrivateFiles.createDirectories(DurableFiles.parent(to));
+    Path partial =
+        Files.copy(
+            from,
+            partial(to),
+            LinkOption.NOFOLLOW_LINKS,
+            StandardCopyOption.COPY_ATTRIBUTES,
+            StandardCopyOption.REPLACE_EXISTING);
+    if (!Files.isSymbolicLink(partial)) {
+      try (FileChannel channel = FileChannel.open(partial)) {
+        channel.force(true);
+      }
+    }
+    publish(partial, to);
+  }
+
+  private static Path partial(Path place) {
+    return place.resolveSibling("." + place.getFileName() + ".lodestone");
+  }
+
+  private static void publish(Path partial, Path place) throws IOException {
+    Files.move(partial, place, StandardCopyOption.ATOMIC_MOVE);
+    DurableFiles.syncDirectory(DurableFiles.parent(place));
+  }
+}
