@@ -10,6 +10,7 @@ import io.lodestone.cli.backup.BackupDiffCommand;
 import io.lodestone.cli.backup.BackupDropCommand;
 import io.lodestone.cli.backup.BackupExpireCommand;
 import io.lodestone.cli.backup.BackupExportCommand;
+import io.lodestone.cli.backup.BackupFilesCommand;
 import io.lodestone.cli.backup.BackupGetCommand;
 import io.lodestone.cli.backup.BackupHistoryCommand;
 import io.lodestone.cli.backup.BackupImportCommand;
@@ -132,6 +133,7 @@ final class Commands {
               BackupHistoryCommand.class,
               BackupDiffCommand.class,
               BackupExportCommand.class,
+              BackupFilesCommand.class,
               BackupVerifyCommand.class,
               BackupCopyCommand.class,
               BackupCompactCommand.class,

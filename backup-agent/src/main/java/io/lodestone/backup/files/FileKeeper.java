@@ -5,11 +5,15 @@ import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.TruncatedDataException;
+import io.lodestone.api.UnsupportedFormatException;
 import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.files.FileSet;
+import io.lodestone.repository.files.FileSetNotes;
 import io.lodestone.repository.files.FileSets;
 import io.lodestone.repository.files.KeptFile;
+import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.recover.Recovery;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -56,7 +60,15 @@ public final class FileKeeper {
   /** Compares the files with the newest set, and stores them if they differ. */
   public void keep(FileSets sets) throws IOException {
     sets.requireKeyset();
-    NavigableMap<String, KeptFile> files = MachineFiles.read(root, selection);
+
+    boolean wasRecovering = isRecovering();
+    MachineFiles present = MachineFiles.read(root, selection);
+    if (wasRecovering || isRecovering()) {
+      LOG.atWarn().addKeyValue("host", host).log("keeping no files until the recovery has ended");
+      return;
+    }
+    NavigableMap<String, KeptFile> files = present.files();
+    NavigableMap<String, FileSetNotes.Link> links = present.links();
     Optional<FileSet> newest = newest(sets);
     List<KeptFile> before = newest.map(FileSet::files).orElse(List.of());
     Set<String> inUse =
@@ -64,20 +76,42 @@ public final class FileKeeper {
             .filter(file -> file.contentBase64().isPresent())
             .map(FileKeeper::directory)
             .collect(Collectors.toSet());
-    for (KeptFile file : before) {
+    FileSetNotes earlier = FileSetNotes.in(before);
+    for (KeptFile file : FileSetNotes.without(before)) {
       if (file.contentBase64().isEmpty()
           || !inUse.contains(directory(file))
           || selection.paths().contains(Path.of(file.path()))) {
-        files.putIfAbsent(file.path(), file);
+        if (files.putIfAbsent(file.path(), file) == null) {
+          earlier
+              .linkTarget(file.path())
+              .ifPresent(
+                  target -> links.put(file.path(), new FileSetNotes.Link(file.path(), target)));
+        }
       }
     }
     requireFound(files);
+    FileSetNotes notes = new FileSetNotes(List.copyOf(links.values()));
+    if (!notes.equals(FileSetNotes.NONE)) {
+      files.put(FileSetNotes.PATH, notes.toFile());
+    }
     if (!List.copyOf(files.values()).equals(before)) {
       // A clock that went back must not hide the new set behind an older one.
       Instant least = newest.map(set -> set.at().plusMillis(1)).orElse(Instant.EPOCH);
       sets.add(
           host, new FileSet(Comparators.max(clock.instant(), least), List.copyOf(files.values())));
       LOG.atInfo().addKeyValue("host", host).addKeyValue("files", files.size()).log("kept files");
+    }
+  }
+
+  /** A recovery moves manifests away, and a set without them could not bring the machine back. */
+  private boolean isRecovering() throws IOException {
+    try {
+      return Recovery.isUnderWayOn(new Machine(root, host, Optional.empty()));
+    } catch (CorruptDataException | UnsupportedFormatException e) {
+      LOG.atWarn()
+          .addKeyValue("reason", FailureText.reason(e))
+          .log("ignoring a recovery's journal");
+      return false;
     }
   }
 

@@ -2,14 +2,16 @@ package io.lodestone.backup.files;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.Iterables;
-import io.lodestone.repository.files.KeptFile;
+import io.lodestone.repository.format.ThisHost;
+import io.lodestone.restore.machine.DistributionSettings;
+import io.lodestone.restore.machine.Machine;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
+import java.util.Optional;
 
 /** Lists what each distribution needs besides etcd's data, to run again on a bare machine. */
 final class KnownFiles {
@@ -18,14 +20,27 @@ final class KnownFiles {
           "/etc/kubernetes/pki",
           "/etc/kubernetes/manifests",
           "/etc/kubernetes/*.conf",
-          "/var/lib/kubelet/config.yaml",
+          "/var/lib/kubelet/{config,instance-config}.yaml",
           "/var/lib/kubelet/kubeadm-flags.env",
           "/var/lib/kubelet/pki");
 
+  private static final List<String> KUBESPRAY =
+      List.of("/etc/kubernetes/{ssl,kubelet.env,kubelet-config.yaml}");
+
+  /** What k3s, RKE2 and k0s have below a data directory that is not the default one. */
+  private static final List<String> IN_DATA_DIRECTORY =
+      List.of(
+          "server/token",
+          "server/tls",
+          "server/cred",
+          "server/db/etcd/name",
+          "server/db/etcd/config",
+          "pki");
+
   private static final List<String> SYSTEMD =
       List.of(
-          "/etc/systemd/system/{etcd,k3s,rke2-server,k0scontroller,lodestone-store}*",
-          "/etc/{default,sysconfig}/{etcd,k3s,rke2-server}",
+          "/etc/systemd/system/{etcd,k3s,rke2-server,k0scontroller,lodestone-store,kubelet,kube-}*",
+          "/etc/{default,sysconfig}/{etcd,k3s,rke2-server,kubelet}",
           "/etc/etcd",
           "/etc/etcd.env",
           "/etc/ssl/etcd");
@@ -39,26 +54,22 @@ final class KnownFiles {
 
   private static final List<String> K0S = List.of("/etc/k0s", "/var/lib/k0s/pki");
 
-  /** Settings that may name further files. */
-  private static final Pattern SETTINGS =
-      Pattern.compile(".*(\\.(ya?ml|env|conf|service)|/(default|sysconfig)/[^/]+)");
-
-  /** As in {@code --cert-file=/a}, {@code ETCD_KEY_FILE="/a"} and {@code EnvironmentFile=-/a}. */
-  private static final Pattern NAMED_FILE =
-      Pattern.compile(
-          "(?i)(?<!log[-_]|pid[-_])(?:file|provider-config)[\"']?[ =:]+[\"']?-?(/[^\\s\"',]+)");
-
   private KnownFiles() {}
 
   /** The known files and directories that exist below {@code root}, by their absolute paths. */
   static List<Path> present(Path root) throws IOException {
     List<Path> found = new ArrayList<>();
-    for (String pattern : Iterables.concat(KUBEADM, SYSTEMD, K3S_AND_RKE2, K0S)) {
+    for (String pattern : Iterables.concat(KUBEADM, KUBESPRAY, SYSTEMD, K3S_AND_RKE2, K0S)) {
       List<Path> matches = List.of(Path.of("/"));
       for (String name : Splitter.on('/').omitEmptyStrings().split(pattern)) {
         matches = children(root, matches, name);
       }
       found.addAll(matches);
+    }
+    for (String directory :
+        DistributionSettings.dataDirectories(
+            new Machine(root, ThisHost.name(), Optional.empty()))) {
+      IN_DATA_DIRECTORY.forEach(name -> found.add(Path.of("/", directory, name).normalize()));
     }
     return found;
   }
@@ -75,15 +86,5 @@ final class KnownFiles {
       }
     }
     return children;
-  }
-
-  /** The files that a settings file names, such as the configuration of encryption at rest. */
-  static List<Path> namedIn(KeptFile file) {
-    return file.content().filter(any -> SETTINGS.matcher(file.path()).matches()).stream()
-        .flatMap(content -> NAMED_FILE.matcher(content.toStringUtf8()).results())
-        .map(named -> named.group(1))
-        .filter(path -> path.indexOf(0) < 0 && !path.matches("/(dev|proc|sys|run|var/log)/.*"))
-        .map(path -> Path.of(path).normalize())
-        .toList();
   }
 }

@@ -1,8 +1,10 @@
 package io.lodestone.backup.files;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.files.FileSetNotes;
 import io.lodestone.repository.files.FileSets;
 import io.lodestone.repository.files.KeptFile;
+import io.lodestone.restore.machine.FileReferences;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -14,13 +16,17 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Reads the selected files of a machine once. Follows symbolic links. Confined to one thread. */
+/**
+ * Reads the selected files of a machine once. Follows symbolic links, and records them. Confined to
+ * one thread.
+ */
 final class MachineFiles {
   private static final int MOST_LEVELS = 16;
   private static final int PERMISSION_BITS = 07777;
 
   private final Path root;
   private final NavigableMap<String, KeptFile> files = new TreeMap<>();
+  private final NavigableMap<String, FileSetNotes.Link> links = new TreeMap<>();
   private long bytes;
 
   private MachineFiles(Path root) {
@@ -28,8 +34,16 @@ final class MachineFiles {
   }
 
   /** Returns the files and their directories, by their absolute paths. */
-  static NavigableMap<String, KeptFile> read(Path root, FileSelection selection)
-      throws IOException {
+  NavigableMap<String, KeptFile> files() {
+    return new TreeMap<>(files);
+  }
+
+  /** Returns those of them that are symbolic links. */
+  NavigableMap<String, FileSetNotes.Link> links() {
+    return new TreeMap<>(links);
+  }
+
+  static MachineFiles read(Path root, FileSelection selection) throws IOException {
     MachineFiles machine = new MachineFiles(root);
     for (Path path : selection.known() ? KnownFiles.present(root) : List.<Path>of()) {
       machine.addTree(path, 0);
@@ -37,7 +51,10 @@ final class MachineFiles {
     // A unit names its environment file, and that names the certificates.
     for (int round = 0; round < 2; round++) {
       for (Path named :
-          machine.files.values().stream().map(KnownFiles::namedIn).flatMap(List::stream).toList()) {
+          machine.files.values().stream()
+              .flatMap(file -> FileReferences.in(file).stream())
+              .map(reference -> Path.of(reference.path()))
+              .toList()) {
         if (Files.isRegularFile(below(root, named))) {
           machine.addTree(named, 0);
         }
@@ -46,7 +63,7 @@ final class MachineFiles {
     for (Path path : selection.paths()) {
       machine.addTree(path, 0);
     }
-    return machine.files;
+    return machine;
   }
 
   static Path below(Path root, Path absolute) {
@@ -67,6 +84,15 @@ final class MachineFiles {
         }
       }
     }
+    if (Files.isSymbolicLink(place) && level < MOST_LEVELS) {
+      Path target = path.resolveSibling(Files.readSymbolicLink(place)).normalize();
+      // A package's own files come back with the package.
+      if (!target.startsWith("/lib")
+          && !target.startsWith("/usr/lib")
+          && !files.containsKey(target.toString())) {
+        addTree(target, level + 1);
+      }
+    }
   }
 
   private String content(Path file) throws IOException {
@@ -81,6 +107,11 @@ final class MachineFiles {
 
   private void add(Path path, Optional<String> content) throws IOException {
     Path place = below(root, path);
+    if (Files.isSymbolicLink(place)) {
+      links.put(
+          path.toString(),
+          new FileSetNotes.Link(path.toString(), Files.readSymbolicLink(place).toString()));
+    }
     PosixFileAttributes attributes = Files.readAttributes(place, PosixFileAttributes.class);
     int mode = (int) Files.getAttribute(place, "unix:mode") & PERMISSION_BITS;
     files.put(

@@ -151,6 +151,7 @@ public record BackupStatus(
             cluster.source("cacert").map(FilePaths::parse),
             now)
         .forEach(text -> warnings.add(remark(text, CertificateExpiry.HINT)));
+    warnings.addAll(KeptFileWarnings.of(repository.fileSets()));
     List<Mark> marks = repository.marks(lineage);
     Map<Long, String> deleted =
         marks.isEmpty() ? Map.of() : new DeletionReports(repository, lineage).descriptions();

@@ -7,6 +7,7 @@ import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.repository.files.FileSet;
+import io.lodestone.repository.files.FileSetNotes;
 import io.lodestone.repository.files.FileSets;
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.repository.format.ContentCipher;
@@ -14,6 +15,10 @@ import io.lodestone.repository.format.HeaderJson;
 import io.lodestone.repository.format.SealedObject;
 import io.lodestone.repository.keys.Keyset;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.restore.machine.FileReferences;
+import io.lodestone.restore.machine.FileRestore;
+import io.lodestone.restore.machine.InstallationFinder;
+import io.lodestone.restore.machine.Machine;
 import io.lodestone.revisions.files.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +29,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -148,5 +154,82 @@ final class FileKeeperTest {
     write("/srv/large", "x".repeat(FileSets.MAX_BYTES + 1));
     assertThatThrownBy(() -> keep(FileSelection.parse("/srv")))
         .hasMessageContaining("exceed 8 MiB");
+  }
+
+  private List<KeptFile> newest() throws IOException {
+    return sets("backup", KEYSET).at("cp1", now).orElseThrow().files();
+  }
+
+  @Test
+  void restoresLinksOfKubesprayAndKubelet() throws Exception {
+    String current = "/var/lib/kubelet/pki/kubelet-client-current.pem";
+    List<String> plain =
+        List.of(
+            "/etc/kubernetes/ssl/ca.key",
+            "/etc/kubernetes/kubelet.env",
+            "/etc/kubernetes/kubelet-config.yaml",
+            "/var/lib/kubelet/instance-config.yaml",
+            "/var/lib/kubelet/rotated.pem");
+    for (String file : plain) {
+      write(file, "x");
+    }
+    write("/etc/systemd/system/etcd.service", "ExecStart=/usr/bin/etcd");
+    Files.createSymbolicLink(path("/etc/kubernetes/pki"), Path.of("ssl"));
+    Files.createDirectories(path(current).getParent());
+    Files.createSymbolicLink(path(current), Path.of("../rotated.pem"));
+    keep(FileSelection.KNOWN);
+    DurableFiles.deleteTree(path("/var"));
+    keep(FileSelection.KNOWN);
+    Machine bare = new Machine(folder.resolve("bare"), "cp1", Optional.empty());
+    FileRestore restore = new FileRestore(bare, newest(), any -> false);
+
+    restore.putBack(
+        new InstallationFinder(restore.previewIn(folder.resolve("preview"))).find(Optional.empty()),
+        folder.resolve("saved"));
+
+    assertThat(bare.resolve("/etc/kubernetes/pki")).isSymbolicLink();
+    assertThat(bare.resolve(current)).isSymbolicLink().hasContent("x");
+    plain.forEach(file -> assertThat(bare.resolve(file)).hasContent("x"));
+    assertThat(bare.resolve(FileSetNotes.PATH)).doesNotExist();
+  }
+
+  @Test
+  void keepsFilesOfMountedVolumesAndCustomDataDirectory() throws IOException {
+    write(
+        "/etc/kubernetes/manifests/kube-apiserver.yaml",
+        """
+     spec:
+       containers:
+       - command:
+         - --authorization-config=/inside/authz.yaml
+         - --kubelet-client-key=/inside/absent.key
+         # - --audit-policy-file=/inside/unused.yaml
+         volumeMounts: [{name: own, mountPath: /inside}]
+       volumes: [{name: own, hostPath: {path: /srv/api}}]
+     """);
+    write("/srv/api/authz.yaml", "x");
+    write("/lib/systemd/system/rke2-server.service", "ExecStart=/usr/bin/rke2 server");
+    write("/etc/rancher/rke2/config.yaml", "data-dir: /overridden");
+    write("/etc/rancher/rke2/config.yaml.d/50-disk.yaml", "data-dir: /srv/rke2");
+    write("/srv/rke2/server/token", "x");
+
+    keep(FileSelection.KNOWN);
+
+    assertThat(keptAt(now)).containsKeys("/srv/api/authz.yaml", "/srv/rke2/server/token");
+    assertThat(FileReferences.notKept(newest())).containsExactly("/srv/api/absent.key");
+  }
+
+  @Test
+  void keepsNoSetDuringRecovery() throws IOException {
+    String journal =
+        Files.readString(Path.of("../restore/src/test/resources/stored/recovery-journal-1.json"));
+    for (String stage : List.of("STAGED", "STOPPING", "PROVED", "DONE")) {
+      write(
+          "/var/lib/lodestone-recover/journal.json",
+          journal.replaceFirst("(\"stage\" *: *\")\\w+", "$1" + stage));
+      write(CA, stage);
+      keep(FileSelection.KNOWN);
+      assertThat(keptAt(now)).containsEntry(CA, stage.equals("DONE") ? "DONE" : "STAGED");
+    }
   }
 }
