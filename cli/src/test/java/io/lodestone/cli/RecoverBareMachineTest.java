@@ -138,4 +138,43 @@ final class RecoverBareMachineTest {
     assertThat(machine.run("stat -c '%U %a' " + client + ".key"))
         .isEqualToIgnoringNewLines("etcd 640");
   }
+
+  @Test
+  void recoversRke2WithCustomDataDirectoryAndNewerCredentials() throws Exception {
+    String server = "/var/lib/own/server";
+    String ca = server + "/tls/etcd/server-ca.crt";
+    String client = server + "/tls/etcd/client";
+    try (SystemdMachine machine = machine(ca, client)) {
+      machine.write("/etc/rancher/rke2/config.yaml.d/disk.yaml", "data-dir: /var/lib/own");
+      machine.write(server + "/cred/passwd", "kept");
+      machine.write(server + "/db/etcd/name", "host-1");
+      machine.program(
+          "rke2",
+          "grep kept %s/cred/passwd || exit 1\netcd --name host-1 --data-dir %1$s/db/etcd%s &\necho $! >/var/lib/own/pid; wait"
+              .formatted(server, FLAGS.formatted(ca, client)));
+      machine.program(
+          "rke2-killall.sh",
+          "while kill -9 $(cat ${RKE2_DATA_DIR:-/var/lib/rancher/rke2}/pid); do sleep 0.1; done");
+      machine.unit("rke2-server", "ExecStart=/usr/local/bin/rke2 server\nKillMode=process");
+      machine.boot("--net");
+      machine.run("systemctl start rke2-server");
+      await()
+          .atMost(SystemdMachine.TIMEOUT)
+          .ignoreException(IOException.class)
+          .until(() -> machine.run(etcdctl(ca, client) + "put precious 42").contains("OK"));
+      Path keyset = Files.writeString(folder.resolve("keyset.json"), Keyset.generate().toJson());
+      String backup = " --repository " + folder.resolve("backup") + " --keyset " + keyset;
+      machine.run("lodestone backup snapshot --keep-files auto" + tls(ca, client) + backup);
+      machine.write(server + "/cred/passwd", "rotated");
+
+      assertThat(
+              machine.run(
+                  "lodestone recover --yes --replace-running --quorum-timeout 1m --output json"
+                      + backup))
+          .contains("\"proved\" : true");
+
+      machine.run("lodestone recover --undo --yes");
+      assertThat(machine.path(server + "/cred/passwd")).hasContent("rotated");
+    }
+  }
 }
