@@ -227,7 +227,7 @@ public final class ClusterTransition implements Transition, Closeable {
       if (migration.journal().last(Event.RETURNED).isEmpty()) {
         Rollback.switchClients(migration);
       }
-      forward.stopRelay();
+      bridge.takeOverFrom(forward);
       relayLeases();
       awaitBridge();
     }

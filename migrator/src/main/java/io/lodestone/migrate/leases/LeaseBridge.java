@@ -91,6 +91,7 @@ public final class LeaseBridge implements Closeable {
   private volatile Optional<Set<LeaseId>> onActive = Optional.empty();
   private volatile Optional<String> error = Optional.empty();
   private volatile boolean stopped;
+  private volatile Set<LeaseId> heldByPredecessor = Set.of();
 
   private volatile boolean polling = true;
 
@@ -137,9 +138,19 @@ public final class LeaseBridge implements Closeable {
    * Stops renewing on the active cluster, where a bridge in the other direction would see a client
    * in that.
    */
-  public void stopRelay() {
+  private void stopRelay() {
     relay.close();
     meter.close();
+  }
+
+  /**
+   * Follows a bridge in the other direction, which must stay open until this one knows all leases.
+   * It holds the live ones until then, so the returning clients meet no flood of renewals.
+   */
+  public void takeOverFrom(LeaseBridge predecessor) {
+    predecessor.stopRelay();
+    predecessor.hold(Hold.LIVE);
+    heldByPredecessor = Set.copyOf(predecessor.leases.keySet());
   }
 
   public void hold(Hold which) {
@@ -321,7 +332,7 @@ public final class LeaseBridge implements Closeable {
     if (!relay.keeps(id)) {
       if (lease.isPolled()) {
         relay.keep(id, lease.ttlSeconds());
-      } else {
+      } else if (!heldByPredecessor.contains(id)) {
         relay.keep(id);
       }
     }

@@ -20,6 +20,7 @@ import io.lodestone.client.RetryingCalls;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
@@ -33,6 +34,9 @@ public final class LeaseCalls {
 
   /** Any other member would forward each call to the leader. */
   private volatile Endpoint leader;
+
+  /** How many searches in a row have found no leader. */
+  private final AtomicInteger misses = new AtomicInteger();
 
   public LeaseCalls(EtcdConnection cluster) {
     this.cluster = cluster;
@@ -119,13 +123,18 @@ public final class LeaseCalls {
         found = member;
         running = true;
         if (status.getLeader() == status.getHeader().getMemberId()) {
-          break;
+          misses.set(0);
+          leader = member;
+          return true;
         }
       } catch (LodestoneException e) {
         running |= !isRefusedConnection(e);
       }
     }
-    leader = found;
+    // A leader that is only slow gets slower if a follower forwards the calls to it.
+    if (misses.incrementAndGet() > 1) {
+      leader = found;
+    }
     return running;
   }
 

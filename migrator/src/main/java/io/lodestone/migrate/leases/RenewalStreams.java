@@ -32,6 +32,9 @@ final class RenewalStreams {
   /** A busy member answered fewer than ten renewals a second on each stream. */
   static final int MOST_STREAMS = 48;
 
+  /** Few, since streams also get stuck on an overloaded member. */
+  private static final int SINGLE_STREAMS = 16;
+
   private static final Duration DEADLINE = Duration.ofSeconds(3);
 
   /** Is told about each renewal. Must not block. */
@@ -50,12 +53,12 @@ final class RenewalStreams {
   private final Listener listener;
   private final int batchSize;
   private final Semaphore sharedStreams;
-  private final Semaphore singleStreams;
+  private final Semaphore singleStreams = new Semaphore(SINGLE_STREAMS);
   private final Set<LeaseId> stuck = ConcurrentHashMap.newKeySet();
 
   RenewalStreams(LeaseCalls calls, Listener listener, int batchSize, int streams) {
     this.sharedStreams = new Semaphore(streams);
-    this.singleStreams = new Semaphore(streams);
+
     this.batchSize = batchSize;
     this.calls = calls;
     this.listener = listener;
