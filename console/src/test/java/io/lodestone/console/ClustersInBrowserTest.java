@@ -498,6 +498,7 @@ final class ClustersInBrowserTest {
         visitor
             .follow("Continue")
             .sees("Still at the source", lease.toString(), "<b>lock", "requests a second");
+        Migration.builder(options).build().forceFinish();
       }
     }
   }
