@@ -35,8 +35,14 @@ final class PeerProbe {
 
   private final MemberProbe access;
   private final String ownEndpoint;
+  private final Duration callTimeout;
 
   PeerProbe(MemberProbe access, String ownEndpoint) {
+    this(access, ownEndpoint, TIMEOUT);
+  }
+
+  PeerProbe(MemberProbe access, String ownEndpoint, Duration callTimeout) {
+    this.callTimeout = callTimeout;
     this.access = access;
     this.ownEndpoint = ownEndpoint;
   }
@@ -91,7 +97,7 @@ final class PeerProbe {
 
   /** Returns the status of the member at a client URL; empty if it does not respond. */
   Optional<PeerStatus> askClientPort(String url) {
-    try (EtcdConnection member = EtcdConnection.open(access.options(url, TIMEOUT))) {
+    try (EtcdConnection member = EtcdConnection.open(access.options(url, callTimeout))) {
       StatusResponse status = member.status(member.endpoints().get(0));
       return Optional.of(
           new PeerStatus(
@@ -132,7 +138,7 @@ final class PeerProbe {
 
   private List<MemberList.Entry> membersAtPeerPort(String url) {
     try {
-      ClientOptions options = access.options(url, TIMEOUT);
+      ClientOptions options = access.options(url, callTimeout);
       String page = new MetricsScraper(options).page(options.endpoints().get(0), "/members");
       List<MemberList.Entry> members = new ArrayList<>();
       for (JsonNode row : JsonMappers.withOptionalsAndTimes().build().readTree(page)) {

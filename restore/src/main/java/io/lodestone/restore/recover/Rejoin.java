@@ -139,7 +139,8 @@ public final class Rejoin implements AutoCloseable {
     Installation installation = setup.installation();
     requireSupported(installation);
     PeerProbe peers =
-        new PeerProbe(setup.probe(request.setup().login()), installation.access().endpoint());
+        new PeerProbe(
+            setup.probe(request.setup().login()), installation.access().endpoint(), CALL_TIMEOUT);
 
     RemainingCluster cluster = findCluster(setup, peers, last);
     // Not asked earlier, since the first connection of a process can time out on a busy machine.
