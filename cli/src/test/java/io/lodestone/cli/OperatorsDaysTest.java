@@ -1,5 +1,6 @@
 package io.lodestone.cli;
 
+import com.google.common.base.Splitter;
 import io.lodestone.repository.Repository;
 import io.lodestone.restore.InitialCluster;
 import io.lodestone.restore.Restore;
@@ -30,7 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
  * -Dlodestone.days.events=N} happen in a day, and {@code -Dlodestone.days.keys=N} are deleted in
  * one revision. The seed also says what the members are, and where backups are kept, unless {@code
  * -Dlodestone.days.store=garage} or {@code azurite} does. {@code -Dlodestone.days.badLink=true}
- * makes the way to the bucket slow and unreliable.
+ * makes the way to the bucket slow and unreliable, and {@code -Dlodestone.days.members=3.5,3.4}
+ * leaves stores out.
  */
 @Tag("slow")
 @Tag("ci")
@@ -41,7 +43,8 @@ final class OperatorsDaysTest {
   private static final Duration TIME =
       Duration.parse("PT" + System.getProperty("lodestone.days.for", "0s"));
   private static final int EVENTS_BETWEEN_CHECKS = 7;
-  private static final List<String> KINDS = List.of("3.5", "store", "3.4");
+  private static final List<String> KINDS =
+      Splitter.on(',').splitToList(System.getProperty("lodestone.days.members", "3.5,store,3.4"));
 
   /** With the logs of all processes. */
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
