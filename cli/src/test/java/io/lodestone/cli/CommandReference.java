@@ -2,10 +2,16 @@ package io.lodestone.cli;
 
 import static java.util.stream.Collectors.joining;
 
+import com.google.common.collect.ImmutableMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.Multisets;
 import io.lodestone.cli.process.Shutdown;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
@@ -22,6 +28,8 @@ final class CommandReference {
   }
 
   private static final List<String> UNLISTED = List.of("--help", "--version");
+  private static final int SHARED_BY = 4;
+  private static final String EXPLANATIONS = "| argument | meaning |\n|---|---|\n";
 
   private final CommandLine program = Commands.all(new Lodestone(new Shutdown()));
   private final List<Group> groups =
@@ -48,6 +56,63 @@ final class CommandReference {
         + below(program).map(this::row).collect(joining())
         + "\n| group | options |\n|---|---|\n"
         + groups.stream().map(this::row).collect(joining());
+  }
+
+  /** A table for each command. An option that many have with the same meaning is explained once. */
+  String explanations() {
+    Multiset<String> rows =
+        below(program)
+            .flatMap(CommandReference::arguments)
+            .map(CommandReference::explanation)
+            .collect(ImmutableMultiset.toImmutableMultiset());
+    Map<String, String> shared = new TreeMap<>();
+    for (String row : Multisets.copyHighestCountFirst(rows).elementSet()) {
+      if (rows.count(row) >= SHARED_BY && row.startsWith("| `--")) {
+        shared.putIfAbsent(row.split("[` ]", -1)[2], row);
+      }
+    }
+    return below(program).map(command -> section(command, shared.values())).collect(joining())
+        + "## Shared options\n\n"
+        + EXPLANATIONS
+        + String.join("", shared.values());
+  }
+
+  private static String section(CommandSpec command, Collection<String> shared) {
+    String own =
+        arguments(command)
+            .map(CommandReference::explanation)
+            .filter(row -> !shared.contains(row))
+            .collect(joining());
+    String others =
+        arguments(command)
+            .filter(argument -> shared.contains(explanation(argument)))
+            .map(argument -> name((OptionSpec) argument))
+            .collect(joining(" "));
+    return "## "
+        + command.qualifiedName().replaceFirst("lodestone ", "")
+        + "\n\n"
+        + purpose(command)
+        + "\n\n"
+        + (own.isEmpty() ? "" : EXPLANATIONS + own + "\n")
+        + (others.isEmpty() ? "" : "[Shared options](#shared-options): `" + others + "`\n\n");
+  }
+
+  private static Stream<ArgSpec> arguments(CommandSpec command) {
+    return Stream.<ArgSpec>concat(
+            command.positionalParameters().stream(),
+            command.options().stream().filter(option -> !UNLISTED.contains(name(option))))
+        .filter(argument -> !argument.hidden());
+  }
+
+  private static String explanation(ArgSpec argument) {
+    String value = argument.arity().max() > 0 ? argument.paramLabel() : "";
+    String usage =
+        argument instanceof OptionSpec option ? (name(option) + " " + value).strip() : value;
+    String meaning =
+        String.join(" ", argument.description())
+            .replaceAll("\\s+", " ")
+            .replaceAll("[|<*]", "\\\\$0");
+    return "| `" + usage.replace("|", "\\|") + "` | " + meaning + " |\n";
   }
 
   /** The keys of {@code migration.yaml}. */

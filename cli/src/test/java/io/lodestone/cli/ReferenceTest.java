@@ -29,6 +29,13 @@ final class ReferenceTest {
   }
 
   @Test
+  void explainsEveryOption() throws IOException {
+    ManualPage page = ManualPage.named("reference/options.md");
+    assertCurrent(page, withEnd(page.text(), COMMANDS.explanations()));
+    assertThat(COMMANDS.explanations().lines()).filteredOn(line -> line.endsWith("|  |")).isEmpty();
+  }
+
+  @Test
   void theSettingsAreCurrentAndExplained() throws IOException {
     ManualPage page = ManualPage.named("reference/settings.md");
     String tables = new SettingsReference(folder).regenerate(page.text());
