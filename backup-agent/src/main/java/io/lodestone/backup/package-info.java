@@ -5,7 +5,7 @@
  * <p>A backup runs on the thread that calls it. The package {@code daemon} runs many, by settings
  * and schedules.
  *
- * <p>{@code BackupSession} drives one run. It takes over the log with a CLAIM, has {@code
+ * <p>{@code WriterOpener} takes over the log with a CLAIM. {@code BackupSession} then has {@code
  * EtcdClusterSource} open a watch and download a snapshot from the same member, and hands each item
  * to {@code RepositoryWriter}, which packs frames into parts of 8 MiB. The base exists once its
  * entry is created. Changes then pass {@code KeyspaceWatch}, {@code RevisionAssembler} and {@code
@@ -16,8 +16,8 @@
  * BaseDraft} on a thread of its own, and the session appends it between two revisions. While the
  * store fails, {@code OutageRetry} keeps the writer trying and the stream open.
  *
- * <p>{@code BackupMonitor} audits on its own thread. Every 5 s it looks for the newest base (two
- * requests) and for a CORRUPT alarm (for a prefix, once a minute). Every 20 s (55 s in a bucket),
+ * <p>{@code BackupMonitor} audits on its own thread. Every 5 s it looks for the newest base (not in
+ * a bucket) and for a CORRUPT alarm (for a prefix, once a minute). Every 20 s (55 s in a bucket),
  * and after each base and task, it checks the objects of the newest point: about 15 requests, one
  * for each new entry up to 200, and one for each 1,000 entries up to 10,000, after which the next
  * round continues. Sizes are compared for the newest 2,000 entries, and for merged entries and
