@@ -103,7 +103,7 @@ public final class VerdictReader {
   public static void prefetch(EntryLog log) throws IOException {
     LineageObjectNames names = log.names();
     List<String> notes = new ArrayList<>(List.of(names.writer(), names.origin(), names.proof()));
-    Stream.of("audit", "verify", "drill", "snapshot", "members")
+    Stream.of("audit", "verify", "drill", "snapshot", "members", "rehearsal")
         .map(names::check)
         .forEach(notes::add);
     Notes.prefetch(log, notes);
