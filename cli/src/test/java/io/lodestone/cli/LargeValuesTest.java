@@ -16,7 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -30,58 +31,79 @@ import org.junit.jupiter.api.io.TempDir;
 final class LargeValuesTest {
   private static final int KEYS = 90;
   private static final int VALUE_BYTES = 1_500_000;
+  private static final String REPOSITORY = " --repository @/repository --keyset @/keys.json";
 
   @TempDir Path folder;
 
   private final Random random = new Random(1);
-  private final SoftAssertions all = new SoftAssertions();
+
   private Path launcher;
 
-  @Test
-  void handlesLargeValuesInEveryCommand() throws Exception {
+  private EtcdCluster source;
+  private String cluster;
+
+  /** The revision at which all keys were still small. */
+  private long small;
+
+  @BeforeEach
+  void backUp() throws Exception {
     launcher = InstalledLauncher.in(folder.resolve("program"));
-    try (EtcdCluster source = start("source");
-        EtcdCluster restored = start("restored");
+    source = start("source");
+    cluster = " --endpoints " + source.endpoints().get(0);
+    Cli.report("backup", "keygen", "--file", folder.resolve("keys.json").toString());
+    small = write(source, KEYS, 1);
+    write(source, KEYS, VALUE_BYTES);
+    run("backup snapshot" + cluster + REPOSITORY);
+  }
+
+  @AfterEach
+  void stop() {
+    source.close();
+  }
+
+  @Test
+  void writesLargeValuesIntoClustersAndStores() throws Exception {
+    run("inspect --max-backup-age 1h" + cluster + REPOSITORY);
+    run("restore --store-dir @/store" + REPOSITORY);
+    run(
+        "restore keys --dry-run --overwrite --prefix /large/ --to-revision "
+            + small
+            + cluster
+            + REPOSITORY);
+    try (EtcdCluster restored = start("restored");
         EtcdCluster copied = start("copied")) {
-      String cluster = " --endpoints " + source.endpoints().get(0);
-      String repository = " --repository @/repository --keyset @/keys.json";
-      Cli.report("backup", "keygen", "--file", folder.resolve("keys.json").toString());
-      long small = write(source, KEYS, 1);
-      write(source, KEYS, VALUE_BYTES);
-      run("backup snapshot" + cluster + repository);
-      write(source, 2, VALUE_BYTES);
-      run("backup run --until-caught-up" + cluster + repository);
-      run("backup snapshot --prefix /large/ --repository @/prefix" + cluster);
-      for (String command :
-          List.of(
-              "backup get --prefix /large/",
-              "backup history /large/0",
-              "backup diff --from " + small,
-              "restore keys --dry-run --overwrite --prefix /large/ --to-revision "
-                  + small
-                  + cluster,
-              "backup export",
-              "backup synthesize",
-              "backup verify",
-              "restore drill --compare-source" + cluster,
-              "restore --output-file @/snapshot.db",
-              "restore keys --prefix /large/ --endpoints " + restored.endpoints().get(0),
-              "inspect" + cluster)) {
-        run(command + repository);
-      }
-      run("backup copy --from @/repository --to @/copy --keyset @/keys.json");
-      run("backup import @/snapshot.db --repository @/imported");
-      run("restore salvage @/snapshot.db --output-file @/salvaged.db");
+      run("restore keys --prefix /large/ --endpoints " + restored.endpoints().get(0) + REPOSITORY);
       run(
           "migrate copy --once --prefix /large/ --to-endpoints "
               + copied.endpoints().get(0)
               + cluster);
-      all.assertAll();
       for (int key = 0; key < KEYS; key++) {
         assertThat(List.of(value(restored, key), value(copied, key)))
             .containsOnly(value(source, key));
       }
     }
+  }
+
+  @Test
+  void readsAndMaintainsBackupsOfLargeValues() throws Exception {
+    write(source, 2, VALUE_BYTES);
+    for (String command :
+        List.of(
+            "backup run --until-caught-up" + cluster,
+            "backup get --prefix /large/",
+            "backup history /large/0",
+            "backup diff --from " + small,
+            "backup export",
+            "backup synthesize",
+            "backup verify",
+            "restore drill --compare-source" + cluster,
+            "restore --output-file @/snapshot.db")) {
+      run(command + REPOSITORY);
+    }
+    run("backup snapshot --prefix /large/ --repository @/prefix" + cluster);
+    run("backup copy --from @/repository --to @/copy --keyset @/keys.json");
+    run("backup import @/snapshot.db --repository @/imported");
+    run("restore salvage @/snapshot.db --output-file @/salvaged.db");
   }
 
   private EtcdCluster start(String name) throws Exception {
@@ -121,7 +143,7 @@ final class LargeValuesTest {
     Splitter.on(' ').split(line).forEach(word -> command.add(word.replace("@", folder.toString())));
     try (ChildProcess process =
         ChildProcess.start(command, Map.of(), Files.createTempFile(folder, "errors", ".log"))) {
-      all.assertThat(process.waitFor(180)).as("%s: %s", line, process.output()).isZero();
+      assertThat(process.waitFor(180)).as("%s: %s", line, process.output()).isZero();
     }
   }
 }
