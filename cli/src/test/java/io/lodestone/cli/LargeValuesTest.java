@@ -63,7 +63,7 @@ final class LargeValuesTest {
 
   @Test
   void writesLargeValuesIntoClustersAndStores() throws Exception {
-    run("inspect --max-backup-age 1h" + cluster + REPOSITORY);
+
     run("restore --store-dir @/store" + REPOSITORY);
     run(
         "restore keys --dry-run --overwrite --prefix /large/ --to-revision "
@@ -82,6 +82,7 @@ final class LargeValuesTest {
             .containsOnly(value(source, key));
       }
     }
+    run("inspect --max-backup-age 1h" + cluster + REPOSITORY);
   }
 
   @Test
@@ -139,7 +140,14 @@ final class LargeValuesTest {
   /** {@code @} stands for the test's folder. */
   private void run(String line) throws Exception {
     List<String> command =
-        new ArrayList<>(List.of("sh", "-c", "exec \"$0\" \"$@\" >/dev/null", launcher.toString()));
+        new ArrayList<>(
+            List.of(
+                "bash",
+                "-o",
+                "pipefail",
+                "-c",
+                "\"$0\" \"$@\" | tail -c 2400 | cat -v",
+                launcher.toString()));
     Splitter.on(' ').split(line).forEach(word -> command.add(word.replace("@", folder.toString())));
     try (ChildProcess process =
         ChildProcess.start(command, Map.of(), Files.createTempFile(folder, "errors", ".log"))) {

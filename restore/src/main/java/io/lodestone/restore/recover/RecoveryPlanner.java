@@ -158,7 +158,7 @@ final class RecoveryPlanner {
       old = probe(survey(newest.get()), newest.get(), List.of());
     } catch (LodestoneException e) {
       return; // An earlier point may be intact. Its plan repeats this check, and reports what
-              // fails.
+      // fails.
     }
     if (old.healthy()) {
       old.requireLost();
