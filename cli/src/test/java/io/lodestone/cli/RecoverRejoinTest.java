@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -169,12 +170,17 @@ final class RecoverRejoinTest {
             BackgroundTask.start(
                 "writer",
                 () -> {
-                  long count = 0;
-                  while (!done.get()) {
-                    put(other, "w/" + count++);
-                    TimeUnit.MILLISECONDS.sleep(50);
-                  }
-                  return count;
+                  AtomicLong count = new AtomicLong();
+                  await("the end of the rejoin")
+                      .atMost(10, TimeUnit.MINUTES)
+                      .pollInSameThread()
+                      .pollInterval(50, TimeUnit.MILLISECONDS)
+                      .until(
+                          () -> {
+                            put(other, "w/" + count.getAndIncrement());
+                            return done.get();
+                          });
+                  return count.get();
                 })) {
       LOG.warn(machine.run(RECOVER + " --rejoin" + via()));
       done.set(true);
