@@ -1,9 +1,9 @@
 package io.lodestone.bench;
 
-import io.lodestone.sandbox.AzuriteServer;
-import io.lodestone.sandbox.GarageServer;
 import io.lodestone.sandbox.S3Product;
 import io.lodestone.sandbox.S3Server;
+import io.lodestone.testkit.AzuriteServer;
+import io.lodestone.testkit.GarageServer;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.lodestone.cli;
 
-import io.lodestone.sandbox.AzuriteServer;
-import io.lodestone.sandbox.GarageServer;
 import io.lodestone.sandbox.S3Server;
+import io.lodestone.testkit.AzuriteServer;
+import io.lodestone.testkit.GarageServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

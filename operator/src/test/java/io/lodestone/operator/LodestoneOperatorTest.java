@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.sun.net.httpserver.HttpServer;
-import io.lodestone.sandbox.AzuriteServer;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.S3Server;
+import io.lodestone.testkit.AzuriteServer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

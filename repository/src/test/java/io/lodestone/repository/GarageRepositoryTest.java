@@ -8,7 +8,7 @@ import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.revisions.StreamItem;
-import io.lodestone.sandbox.GarageServer;
+import io.lodestone.testkit.GarageServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
-@EnabledIf("io.lodestone.sandbox.GarageServer#isInstalled")
+@EnabledIf("io.lodestone.testkit.GarageServer#isInstalled")
 final class GarageRepositoryTest {
   private static GarageServer server;
 

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
-import io.lodestone.sandbox.AzuriteServer;
 import io.lodestone.sandbox.FreePorts;
+import io.lodestone.testkit.AzuriteServer;
 import io.lodestone.tls.ReloadingSecret;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs against Azurite, Microsoft's emulator. */
 @Tag("slow")
-@EnabledIf("io.lodestone.sandbox.AzuriteServer#isInstalled")
+@EnabledIf("io.lodestone.testkit.AzuriteServer#isInstalled")
 final class AzureObjectStoreTest extends ObjectStoreContract {
   private static final ByteString SOME = ByteString.copyFromUtf8("some");
   private static final String KEY = AzuriteServer.KEYS.get(0);

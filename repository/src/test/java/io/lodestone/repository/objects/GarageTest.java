@@ -3,7 +3,7 @@ package io.lodestone.repository.objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.lodestone.sandbox.GarageServer;
+import io.lodestone.testkit.GarageServer;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** With ballots, Garage keeps what every store promises. */
 @Tag("slow")
-@EnabledIf("io.lodestone.sandbox.GarageServer#isInstalled")
+@EnabledIf("io.lodestone.testkit.GarageServer#isInstalled")
 final class GarageTest extends ObjectStoreContract {
   private static GarageServer server;
 

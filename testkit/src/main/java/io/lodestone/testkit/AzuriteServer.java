@@ -1,7 +1,10 @@
-package io.lodestone.sandbox;
+package io.lodestone.testkit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.lodestone.sandbox.ChildProcess;
+import io.lodestone.sandbox.FreePorts;
+import io.lodestone.sandbox.ProgramFolders;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;

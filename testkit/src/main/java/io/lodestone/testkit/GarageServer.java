@@ -1,5 +1,8 @@
-package io.lodestone.sandbox;
+package io.lodestone.testkit;
 
+import io.lodestone.sandbox.ChildProcess;
+import io.lodestone.sandbox.FreePorts;
+import io.lodestone.sandbox.ProgramFolders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
