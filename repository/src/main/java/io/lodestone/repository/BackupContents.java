@@ -5,8 +5,6 @@ import io.lodestone.api.KeyRange;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.detour.LineageReader;
-import io.lodestone.repository.lookup.KeyHistory;
-import io.lodestone.repository.lookup.StateDiff;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
 import io.lodestone.revisions.RevisionRecord;

@@ -13,7 +13,6 @@ import io.lodestone.repository.lookup.LiveRows.Cursor;
 import io.lodestone.repository.lookup.LiveRows.TombstoneAtCompact;
 import io.lodestone.repository.lookup.SelectedRows;
 import io.lodestone.repository.lookup.SelectedRows.Query;
-import io.lodestone.repository.lookup.StateDiff;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
 import io.lodestone.revisions.RevisionRecord;

@@ -74,7 +74,7 @@ public final class SelectedRows implements AutoCloseable {
   }
 
   /** The next row, or the Complete after it; empty at the end. */
-  Optional<StreamItem> next() throws IOException {
+  public Optional<StreamItem> next() throws IOException {
     while (frames.isPresent() || openFrames()) {
       Optional<StreamItem> item = frames.get().next();
       if (item.isEmpty()) {

@@ -1,12 +1,11 @@
-package io.lodestone.repository.lookup;
+package io.lodestone.repository;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.repository.BackupContents.ChangeVisitor;
 import io.lodestone.repository.BackupState.ValueChangeVisitor;
-import io.lodestone.repository.KeyChange;
-import io.lodestone.repository.KeyVersion;
+import io.lodestone.repository.lookup.LiveRows;
 import io.lodestone.repository.lookup.LiveRows.Cursor;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.spill.EntryCursor;
@@ -26,7 +25,7 @@ import java.util.function.Predicate;
  * rows. If there are more, the keys are divided into shares, and both states are read again for
  * each share. Confined to one thread.
  */
-public final class StateDiff {
+final class StateDiff {
   /** The most rows that are held in memory, without their values. */
   static final int MOST_AT_ONCE = 50_000;
 
@@ -40,7 +39,7 @@ public final class StateDiff {
   private final LiveRows after;
   private final int mostAtOnce;
 
-  public StateDiff(LiveRows before, LiveRows after) {
+  StateDiff(LiveRows before, LiveRows after) {
     this(before, after, MOST_AT_ONCE);
   }
 
@@ -55,7 +54,7 @@ public final class StateDiff {
     void only(RevisionRecord row, boolean inAfter) throws IOException;
   }
 
-  public void visit(ChangeVisitor visitor) throws IOException {
+  void visit(ChangeVisitor visitor) throws IOException {
     long[] differing = {0};
     compare((row, inAfter) -> differing[0]++);
     long shares = (differing[0] + mostAtOnce - 1) / mostAtOnce;
@@ -68,8 +67,7 @@ public final class StateDiff {
    * Visits the differing keys with their values, in one pass. Sorting puts the two rows of a key
    * next to each other.
    */
-  public void visitValues(
-      Predicate<ByteString> wanted, SpillingMap sorter, ValueChangeVisitor visitor)
+  void visitValues(Predicate<ByteString> wanted, SpillingMap sorter, ValueChangeVisitor visitor)
       throws IOException {
     compare(
         (row, inAfter) -> {

@@ -1,13 +1,13 @@
-package io.lodestone.repository.lookup;
+package io.lodestone.repository;
 
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.BackupContents.VersionValueVisitor;
-import io.lodestone.repository.KeyVersion;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.SpanName;
 import io.lodestone.repository.detour.LineageReader;
+import io.lodestone.repository.lookup.SelectedRows;
 import io.lodestone.repository.lookup.SelectedRows.Query;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
@@ -25,20 +25,20 @@ import java.util.Optional;
  * even if several bases (full snapshots) have it. Passes over damaged entries with a warning.
  * Confined to one thread.
  */
-public final class KeyHistory {
+final class KeyHistory {
   private final LineageReader reader;
   private final EntryLog log;
   private final KeyRange keys;
   private final long lastRevision;
 
-  public KeyHistory(LineageReader reader, EntryLog log, KeyRange keys, long lastRevision) {
+  KeyHistory(LineageReader reader, EntryLog log, KeyRange keys, long lastRevision) {
     this.reader = reader;
     this.log = log;
     this.keys = keys;
     this.lastRevision = lastRevision;
   }
 
-  public void visit(RecoveryPointIndex recoveryPoints, long after, VersionValueVisitor visitor)
+  void visit(RecoveryPointIndex recoveryPoints, long after, VersionValueVisitor visitor)
       throws IOException {
     long shown = after;
     if (!recoveryPoints.damage().isEmpty()) {
