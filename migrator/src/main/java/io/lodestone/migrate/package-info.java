@@ -13,5 +13,7 @@
  * before the cutover lifts the fence; only what was compared is reported as equal; a lease that is
  * renewed on one side does not expire on the other. Only the thread that calls {@code run} writes
  * the journal.
+ *
+ * <p><b>Supported API.</b>
  */
 package io.lodestone.migrate;

@@ -11,5 +11,7 @@
  * <p>This package is the API. The work is done in a package for each feature: {@code write}, {@code
  * point}, {@code detour}, {@code lookup}, {@code lineage}, {@code retention}, {@code copy}, {@code
  * verify} and {@code notes}. Their types are public for this module only, and may change.
+ *
+ * <p><b>Supported API.</b>
  */
 package io.lodestone.repository;

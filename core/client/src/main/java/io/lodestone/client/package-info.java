@@ -24,5 +24,7 @@
  * 16 MiB wait in memory, then up to 8 GiB in the spool, and then the stream fails. A second thread
  * polls leases, the compact revision and users, and a third downloads a snapshot while the watch
  * goes on.
+ *
+ * <p><b>Supported API.</b>
  */
 package io.lodestone.client;

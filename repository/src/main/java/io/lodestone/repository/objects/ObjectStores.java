@@ -24,6 +24,8 @@ import java.util.stream.Stream;
  * }</pre>
  *
  * <p>Opening does not talk to the store yet.
+ *
+ * <p><b>Supported API.</b>
  */
 public final class ObjectStores {
   static final String AZURE = "azure://";

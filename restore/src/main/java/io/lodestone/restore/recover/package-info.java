@@ -13,6 +13,8 @@
  *
  * <p>{@link io.lodestone.restore.recover.Rejoin} replaces one member of a cluster that still runs.
  * {@code RemainingCluster} decides whether that is safe, and {@code RejoinRun} does the steps.
+ *
+ * <p><b>Supported API.</b>
  */
 @NullMarked
 package io.lodestone.restore.recover;

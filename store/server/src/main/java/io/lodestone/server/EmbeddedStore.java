@@ -21,6 +21,8 @@ import java.util.Optional;
  *   ...
  * }
  * }</pre>
+ *
+ * <p><b>Supported API.</b>
  */
 public final class EmbeddedStore implements AutoCloseable {
   private final StoreServer server;

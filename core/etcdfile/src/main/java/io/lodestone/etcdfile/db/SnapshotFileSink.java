@@ -13,6 +13,8 @@ import java.nio.file.Path;
  * restore} accept, with its SHA-256 trailer. One-shot: the file is written under a temporary name
  * in the same directory and appears at {@link #commit}, which can be called once. Confined to one
  * thread.
+ *
+ * <p><b>Supported API.</b>
  */
 public final class SnapshotFileSink implements RevisionSink {
   private final Path target;
