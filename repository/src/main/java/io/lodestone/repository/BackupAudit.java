@@ -1,11 +1,13 @@
 package io.lodestone.repository;
 
 import com.google.common.collect.Lists;
+import io.lodestone.api.BuildInfo;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.repository.format.EntryHeader;
+import io.lodestone.repository.notes.AgentBuilds;
 import io.lodestone.repository.notes.CheckResults;
 import io.lodestone.repository.notes.CheckResults.Audit;
 import io.lodestone.repository.objects.ReadCachingStore;
@@ -46,6 +48,7 @@ public final class BackupAudit {
   private final PresenceCheck presence = new PresenceCheck();
 
   private long rounds;
+  private boolean buildRecorded;
   private List<String> landmarks = List.of();
 
   BackupAudit(EntryLog log, Lineage lineage, Clock clock) {
@@ -111,8 +114,16 @@ public final class BackupAudit {
             List.copyOf(damage));
     if (byAgent.isPresent()) {
       checks.set(result);
+      recordBuildOnce();
     }
     return new VerdictReader(log, lineage).read(index, Optional.of(result));
+  }
+
+  private void recordBuildOnce() throws IOException {
+    if (!buildRecorded) {
+      new AgentBuilds(opened).record(BuildInfo.current(), clock.instant());
+      buildRecorded = true;
+    }
   }
 
   /** The damage of the last recorded round that was not repaired since. */

@@ -19,6 +19,7 @@ import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.lineage.LineageDrop;
 import io.lodestone.repository.lineage.OriginFinder;
 import io.lodestone.repository.lookup.SelectedRows;
+import io.lodestone.repository.notes.AgentBuilds;
 import io.lodestone.repository.notes.CheckResults;
 import io.lodestone.repository.notes.DamageListener;
 import io.lodestone.repository.notes.DrillProofs;
@@ -363,6 +364,11 @@ public final class Repository implements AutoCloseable {
   /** Lists the lineages before {@code current}, and plans their expiry. */
   public PredecessorRetention predecessors(Lineage current) {
     return new PredecessorRetention(this, origins(), current);
+  }
+
+  /** Lists the builds of the agents that have written a lineage, oldest first. */
+  public List<AgentBuild> agentBuilds(Lineage lineage) throws IOException {
+    return new AgentBuilds(log(lineage)).read();
   }
 
   /** Makes an audit, which looks whether the objects of a lineage exist. */

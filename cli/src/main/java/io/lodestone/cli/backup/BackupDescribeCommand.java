@@ -6,6 +6,7 @@ import io.lodestone.cli.option.RepositoryOrSnapshotOption;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.repository.AgentBuild;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.DrillProof;
 import io.lodestone.repository.Lineage;
@@ -51,6 +52,17 @@ public final class BackupDescribeCommand implements Callable<Integer> {
       Report report =
           report(opened.describe(chosen), opened.restorable(verdict), marks, proof, hash);
       addVerdict(report, verdict);
+      report.list("agentBuilds");
+      for (AgentBuild agent : opened.agentBuilds(chosen)) {
+        report.row(
+            "agentBuilds",
+            "version",
+            agent.build().version(),
+            "commit",
+            agent.build().commit(),
+            "since",
+            agent.since());
+      }
       report.list("otherLineages");
       for (Lineage other : opened.lineages()) {
         if (!other.equals(chosen)) {
