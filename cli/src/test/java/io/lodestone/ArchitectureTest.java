@@ -141,7 +141,7 @@ final class ArchitectureTest {
         .whereLayer("compare")
         .mayOnlyAccessLayers("api", "concurrent", "revisions", "etcdfile", "client")
         .whereLayer("ports")
-        .mayOnlyAccessLayers("api", "settings", "tls", "revisions")
+        .mayOnlyAccessLayers("api", "metrics", "settings", "tls", "revisions")
         .whereLayer("ports")
         .mayOnlyBeAccessedByLayers("server", "proxy", "replica", "migrate", "operator", "cli")
         .whereLayer("server")
@@ -237,6 +237,17 @@ final class ArchitectureTest {
         .ignoreDependency(
             JavaClass.Predicates.resideInAPackage("io.lodestone.migrate"),
             JavaClass.Predicates.resideInAPackage("io.lodestone.migrate.*"))
+        .check(HOUSE);
+  }
+
+  @Test
+  void lookupDoesNotDependOnTheRepositoryApi() {
+    noClasses()
+        .that()
+        .resideInAPackage("io.lodestone.repository.lookup")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("io.lodestone.repository")
         .check(HOUSE);
   }
 

@@ -1,5 +1,6 @@
 package io.lodestone.cli;
 
+import io.lodestone.api.BuildInfo;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.config.SettingsLocation;
 import io.lodestone.cli.backup.BackupAgentCommand;
@@ -33,7 +34,7 @@ import picocli.CommandLine.RunLast;
 @Command(
     name = "lodestone",
     mixinStandardHelpOptions = true,
-    version = "lodestone 0.1.0",
+    versionProvider = Lodestone.Version.class,
     description =
         "Backs up, restores and migrates etcd clusters, and runs an etcd-compatible store.",
     synopsisSubcommandLabel = "COMMAND",
@@ -78,6 +79,14 @@ public final class Lodestone implements Program {
     this.shutdown = shutdown;
     this.location = location;
     this.defaults = new SettingsDefaults(location);
+  }
+
+  /** The text of {@code --version}. Scripts take its second word for the version. */
+  static final class Version implements CommandLine.IVersionProvider {
+    @Override
+    public String[] getVersion() {
+      return new String[] {"lodestone " + BuildInfo.current()};
+    }
   }
 
   public static void main(String[] arguments) {

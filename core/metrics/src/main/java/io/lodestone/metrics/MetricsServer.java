@@ -23,7 +23,7 @@ public final class MetricsServer implements AutoCloseable {
   }
 
   /**
-   * Starts a server.
+   * Starts a server, and adds the {@link BuildMetric} to its registry.
    *
    * @param address port 0 stands for any free port
    * @param setting where the user has named the address; the hint of a failure advises to change it
@@ -37,6 +37,7 @@ public final class MetricsServer implements AutoCloseable {
       PrometheusRegistry registry,
       Map<String, HttpHandler> pages) {
     HttpServer server = bind(address, setting);
+    BuildMetric.register(registry);
     ExecutorService thread = Executors.newSingleThreadExecutor(Threads.daemons(threadName));
     server.createContext("/metrics", new MetricsHandler(registry));
     pages.forEach(server::createContext);

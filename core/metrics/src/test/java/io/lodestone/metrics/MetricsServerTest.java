@@ -39,7 +39,9 @@ final class MetricsServerTest {
     Counter.builder().name("puts_total").register(registry).inc(3);
 
     try (MetricsServer server = open(ANY_PORT)) {
-      assertThat(get(server, "/metrics").body()).contains("puts_total 3.0");
+      assertThat(get(server, "/metrics").body())
+          .contains("puts_total 3.0")
+          .containsPattern("lodestone_build_info\\{commit=\".+\",version=\".+\"} 1");
       assertThat(get(server, "/health").statusCode()).isEqualTo(200);
       assertThat(get(server, "/").statusCode()).isEqualTo(404);
     }

@@ -1,5 +1,6 @@
 package io.lodestone.ports.metrics;
 
+import io.lodestone.metrics.BuildMetric;
 import io.prometheus.metrics.config.EscapingScheme;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
 import io.prometheus.metrics.core.metrics.Counter;
@@ -62,6 +63,7 @@ public final class MetricList {
    */
   public GrpcMetrics addServer(boolean extensive) {
     ProcessMetrics.register(this);
+    BuildMetric.register(registry);
     return new GrpcMetrics(this, extensive);
   }
 
