@@ -20,6 +20,7 @@
     <!-- The last module has the machine for itself, and most of its tests wait for processes. -->
     <test.forks>2</test.forks>
     <maven.javadoc.skip>true</maven.javadoc.skip>
+    <cyclonedx.skip>false</cyclonedx.skip>
     <unmerged.groups>io.lodestone,org.rocksdb</unmerged.groups>
   </properties>
 
@@ -121,6 +122,18 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
+      <groupId>io.lodestone</groupId>
+      <artifactId>lodestone-packaging</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.lodestone</groupId>
+      <artifactId>lodestone-junit5</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
@@ -175,7 +188,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- The program as it runs, in app/lib: our jars, RocksDB's, which scripts/image cuts down, and one with all other libraries. -->
+        <!-- The program as it runs, in app/lib: our jars, RocksDB's, which is the largest, and one with all other libraries. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
@@ -210,13 +223,28 @@
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
+            <!-- In this module, so that a new commit makes Maven compile no other again. -->
+            <id>build-info</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${project.basedir}/../scripts/build-info</executable>
+              <arguments>
+                <argument>${project.build.outputDirectory}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
             <id>merge-libraries</id>
             <phase>${jar.phase}</phase>
             <goals>
               <goal>java</goal>
             </goals>
             <configuration>
-              <mainClass>io.lodestone.cli.packaging.JarMerger</mainClass>
+              <mainClass>io.lodestone.packaging.JarMerger</mainClass>
+              <classpathScope>compile</classpathScope>
               <arguments>
                 <argument>${project.build.directory}/app/lib/libraries.jar</argument>
                 <argument>${merged.libraries}</argument>

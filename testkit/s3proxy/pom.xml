@@ -40,7 +40,8 @@
         <executions>
           <execution>
             <id>lay-out-jars</id>
-            <phase>generate-test-resources</phase>
+            <!-- Early enough for scripts/build, since the demo starts this server too. -->
+            <phase>process-classes</phase>
             <goals>
               <goal>copy-dependencies</goal>
             </goals>

@@ -1,4 +1,4 @@
-package io.lodestone.cli.packaging;
+package io.lodestone.packaging;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

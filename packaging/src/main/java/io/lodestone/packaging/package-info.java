@@ -1,5 +1,5 @@
 /** What the build runs to assemble the program. */
 @NullMarked
-package io.lodestone.cli.packaging;
+package io.lodestone.packaging;
 
 import org.jspecify.annotations.NullMarked;
