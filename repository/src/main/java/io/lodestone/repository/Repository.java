@@ -752,6 +752,11 @@ public final class Repository implements AutoCloseable {
         "the failed drill", warnings, () -> new CheckResults(log(lineage)).set(failed));
   }
 
+  /** Returns the last rehearsal of a lineage, whether it passed or not. */
+  public Optional<RehearsalRecord> lastRehearsal(Lineage lineage) throws IOException {
+    return new CheckResults(log(lineage)).rehearsal();
+  }
+
   /** Records a rehearsal. The verdict shows a failed one until a later one passes. */
   public void recordRehearsal(Lineage lineage, RehearsalRecord rehearsal) {
     OptionalWrites.tryWrite(
