@@ -20,9 +20,8 @@ public final class SourceTooFastException extends LodestoneException {
             + writtenPerSecond
             + " revisions per second, but the destination replays only "
             + replayedPerSecond,
-        "start over and ship the log; or seed the destination late, or provide a stop"
-            + " command so that the migration can do that itself");
-    remediedBy(MigrationRemedy.BY_LOG, MigrationRemedy.LATE_SEED, MigrationRemedy.STOP_COMMAND);
+        "start over with a faster method (for a store, a late seed)");
+    remediedBy(MigrationRemedy.BY_LOG);
     this.writtenPerSecond = writtenPerSecond;
     this.replayedPerSecond = replayedPerSecond;
   }

@@ -213,8 +213,8 @@ public final class Preflight {
                         + ", but the API can be relied on for only about "
                         + replayed
                         + ", so the destination may never catch up",
-                    "run the migration near the destination, ship the log to new etcd members, or migrate at a quieter time or with a late seed")
-                .remediedBy(MigrationRemedy.BY_LOG, MigrationRemedy.LATE_SEED)
+                    "choose a faster method (for a store, a late seed)")
+                .remediedBy(MigrationRemedy.BY_LOG)
             : PreflightCheck.fine("rate", what));
     recommendMethod();
   }
