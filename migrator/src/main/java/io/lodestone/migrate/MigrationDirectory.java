@@ -2,6 +2,7 @@ package io.lodestone.migrate;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.collect.Lists;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.json.JsonMappers;
 import io.lodestone.migrate.journal.Journal;
@@ -88,10 +89,8 @@ public final class MigrationDirectory {
         .orElseThrow(
             () ->
                 new LodestoneException(
-                        "another process is running the migration in " + path,
-                        "ask that process for its status, the cutover or an abort")
-                    .remediedBy(
-                        MigrationRemedy.STATUS, MigrationRemedy.CUTOVER, MigrationRemedy.ABORT));
+                        "another process is running the migration in " + path, "let it continue")
+                    .remediedBy(MigrationRemedy.STATUS));
   }
 
   private final class LockedDirectory implements Lock {
@@ -153,6 +152,10 @@ public final class MigrationDirectory {
     if (activity.isPresent()) {
       return activity.get().warnings();
     }
+    if (hasInterruptedRollback()) {
+      return List.of(
+          "a rollback did not finish, so both sides may refuse writes, and no process protects the leases; resume the migration now");
+    }
     MigrationReport report = MigrationReport.of(entriesIfBegun());
     boolean unfinished =
         (report.state().opened() && report.state().outcome().isEmpty()) || awaitsReturn();
@@ -160,6 +163,17 @@ public final class MigrationDirectory {
         ? List.of(
             "no process protects the leases of clients that have not moved, or records writes for a rollback; resume the migration now")
         : List.of();
+  }
+
+  /** Whether a rollback began to fence the destination, and no run has completed or undone it. */
+  public boolean hasInterruptedRollback() throws IOException {
+    List<JournalEntry> entries = entriesIfBegun();
+    return MigrationState.of(entries).outcome().isEmpty()
+        && Lists.reverse(entries).stream()
+            .map(JournalEntry::event)
+            .takeWhile(
+                event -> event != JournalEntry.Event.REFUSED && event != JournalEntry.Event.ENTERED)
+            .anyMatch(JournalEntry.Event.FENCING_DESTINATION::equals);
   }
 
   /** Whether the migration was rolled back, and clients may still use the destination. */

@@ -13,6 +13,8 @@ import io.lodestone.api.etcdserverpb.LeaseGrpc;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.migrate.fence.AlarmFence;
+import io.lodestone.migrate.journal.Journal;
+import io.lodestone.migrate.journal.JournalEntry;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.migrate.leases.LeaseCalls;
 import io.lodestone.sandbox.EtcdCluster;
@@ -20,6 +22,7 @@ import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.testkit.FlakyTcpProxy;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -217,6 +220,38 @@ final class RemainingClientsTest {
         move.migration(false).forceFinish();
       }
       run.join();
+    }
+  }
+
+  @Test
+  void reopensDestinationAfterInterruptedRollback() throws Exception {
+    try (Move move = move(1).keepingTheWayBack()) {
+      Migration first = move.migration(true);
+      CompletableFuture<Void> run = cutOver(move, first, Phase.REVERSE_SYNC);
+      first.stop();
+      assertThat(Move.failure(run)).isInstanceOf(StoppedException.class);
+      Move.put(move.fresh(), "a", "1");
+      Move.put(move.fresh(), "a", "2");
+      // The state after a kill in the middle of the replay.
+      MigrationDirectory directory = new MigrationDirectory(move.directory);
+      try (MigrationDirectory.Lock lock = directory.lock();
+          Journal journal = lock.journal()) {
+        journal.record(JournalEntry.Event.FENCING_DESTINATION, Map.of());
+      }
+      new AlarmFence(move.fresh()).raise();
+      new AlarmFence(move.old).lower();
+      Move.put(move.old, "a", "1");
+      assertThat(directory.warnings()).singleElement().asString().contains("did not finish");
+
+      run = move.start(move.migration(false));
+
+      await().atMost(Move.TIMEOUT).until(() -> AlarmFence.alarms(move.fresh()).isEmpty());
+      assertThat(AlarmFence.alarms(move.old)).hasSize(1);
+      long last = Move.put(move.fresh(), "a", "3");
+      move.migration(false).rollback();
+      run.join();
+      assertThat(Move.get(move.old, "a")).isEqualTo("3");
+      assertThat(move.old.revision()).isEqualTo(last);
     }
   }
 

@@ -115,6 +115,9 @@ public final class ClusterTransition implements Transition, Closeable {
     }
     cutoverRevision = state.finalRevision().orElseThrow();
     resumed = destination.isEmpty();
+    if (resumed) {
+      new Rollback(migration, bridge, Optional.empty()).undoIfInterrupted();
+    }
     relayStart = Optional.of(BackgroundTask.start("migrate-relay", startingRelay));
     if (resumed && !state.hasReached(Phase.REVERSE_SYNC)) {
       adopt(DestinationReplay.connect(migration));

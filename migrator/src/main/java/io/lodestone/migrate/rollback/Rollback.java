@@ -111,7 +111,7 @@ public final class Rollback {
         reopenUnchanged();
       }
     } catch (IOException | InterruptedException | RuntimeException e) {
-      stayOnDestination(e);
+      stayOnDestination(String.valueOf(e.getMessage()));
       throw e;
     }
     journal.record(Event.ENDED, Map.of("outcome", MigrationOutcome.ROLLED_BACK.name()));
@@ -330,8 +330,23 @@ public final class Rollback {
     journal.record(Event.UNFENCED, Map.of());
   }
 
+  /**
+   * Reopens the destination if a process has died during a rollback. No client was switched by
+   * then, so they all wait there.
+   */
+  public void undoIfInterrupted() throws IOException, InterruptedException {
+    if (migration.directory().hasInterruptedRollback()) {
+      migration.tracker().waitFor("the destination to be reopened after an interrupted rollback");
+      lifting = true; // The journal learns of that only afterwards.
+      stayOnDestination("its process has ended");
+      LOG.atWarn()
+          .log(
+              "a rollback was interrupted; the destination takes writes again until you repeat it");
+    }
+  }
+
   /** Also undoes what a killed rollback has left. Both sides never take writes at once. */
-  private void stayOnDestination(Exception failure) throws IOException, InterruptedException {
+  private void stayOnDestination(String reason) throws IOException, InterruptedException {
     recording.ifPresent(RollbackRecording::resume);
     boolean interrupted = Thread.interrupted();
     try {
@@ -345,7 +360,7 @@ public final class Rollback {
     } catch (LodestoneException e) {
       throw new LodestoneException(
           "the rollback has failed ("
-              + failure.getMessage()
+              + reason
               + "), and the destination may still be fenced: "
               + e.getMessage(),
           "roll back again once both sides answer; or stop the source, and run etcdctl alarm disarm on the destination",
