@@ -1,6 +1,9 @@
 package io.lodestone.bench.migrate;
 
 import com.google.common.base.Stopwatch;
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
+import com.google.common.math.Quantiles;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.bench.migrate.MovingWriters.Waits;
@@ -13,11 +16,10 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToDoubleFunction;
 
 /** How long writers wait at a cutover, over many moves of clusters of so many members. */
 final class CutoverBench {
@@ -34,17 +36,22 @@ final class CutoverBench {
   /** What a value of this size takes in the database is about 1 MiB for ten. */
   private static final ByteString BALLAST = ByteString.copyFrom(new byte[100 << 10]);
 
-  private final Path lodestone;
+  /** One move: the writers' wait, and the migrator's peak memory. */
+  private record Cost(double millis, long mib) {}
+
+  private final List<Path> launchers;
   private final Path folder;
   private final int members;
   private final List<String> settings;
   private final PrintStream out;
 
   /**
+   * @param launchers the builds that take turns; the first is compared with the others
    * @param settings further lines of each migration's settings
    */
-  CutoverBench(Path lodestone, Path folder, int members, List<String> settings, PrintStream out) {
-    this.lodestone = lodestone;
+  CutoverBench(
+      List<Path> launchers, Path folder, int members, List<String> settings, PrintStream out) {
+    this.launchers = launchers;
     this.folder = folder;
     this.members = members;
     this.settings = settings;
@@ -69,23 +76,44 @@ final class CutoverBench {
         "| MiB | writes/s | predicted ms | writers' wait ms | slowest writer's ms | "
             + STEPS
             + " | writes checked | migrator MiB |");
-    List<Double> waits = new ArrayList<>();
-    for (int round = 0; round < migrations; round++) {
+    ListMultimap<Path, Cost> costs = ArrayListMultimap.create();
+    for (int round = 0; round < migrations * launchers.size(); round++) {
+      Path lodestone = launchers.get(round % launchers.size());
       Path place = folder.resolve("move-" + round);
       Newcomer newcomer =
           kind.equals("store")
               ? Newcomer.store(lodestone, place.resolve("destination"))
               : Newcomer.etcd("3.5", members, place.resolve("destination"));
-      waits.add(
-          move(kind.equals("store") ? "3.5" : kind, mib, newcomer, place, perSecond, metricsPort));
+      costs.put(
+          lodestone,
+          move(
+              lodestone,
+              kind.equals("store") ? "3.5" : kind,
+              mib,
+              newcomer,
+              place,
+              perSecond,
+              metricsPort));
       DurableFiles.deleteTree(place);
     }
-    Collections.sort(waits);
+    launchers.forEach(
+        launcher -> summarize(launcher, costs.get(launcher), costs.get(launchers.get(0))));
+  }
+
+  private void summarize(Path launcher, List<Cost> costs, List<Cost> ofFirst) {
     out.printf(
         Locale.ROOT,
-        "median %.0f ms, worst %.0f ms%n",
-        waits.get(waits.size() / 2),
-        waits.get(waits.size() - 1));
+        "%s: median %.0f ms, worst %.0f ms, %.0f MiB; the first build has %.2f of this wait and %.2f of this memory%n",
+        launcher,
+        median(costs, Cost::millis),
+        costs.stream().mapToDouble(Cost::millis).max().orElseThrow(),
+        median(costs, Cost::mib),
+        median(ofFirst, Cost::millis) / median(costs, Cost::millis),
+        median(ofFirst, Cost::mib) / median(costs, Cost::mib));
+  }
+
+  private static double median(List<Cost> costs, ToDoubleFunction<Cost> figure) {
+    return Quantiles.median().compute(costs.stream().mapToDouble(figure).toArray());
   }
 
   private static int writers(int perSecond) {
@@ -99,8 +127,14 @@ final class CutoverBench {
         .build();
   }
 
-  private double move(
-      String from, int mib, Newcomer newcomer, Path place, int perSecond, int metricsPort)
+  private Cost move(
+      Path lodestone,
+      String from,
+      int mib,
+      Newcomer newcomer,
+      Path place,
+      int perSecond,
+      int metricsPort)
       throws Exception {
     EtcdCluster.Plan plan =
         EtcdCluster.of(EtcdRelease.of(from), place.resolve("source"))
@@ -141,7 +175,7 @@ final class CutoverBench {
             steps(run),
             writers.writes().requireAllAt(newcomer.endpoints().get(0)),
             run.peakBytes() >> 20);
-        return waits.betweenAll();
+        return new Cost(waits.betweenAll(), run.peakBytes() >> 20);
       }
     }
   }

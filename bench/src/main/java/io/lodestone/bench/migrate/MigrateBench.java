@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Measures {@code lodestone migrate}: writers' wait over many moves, a Kubernetes cluster's data,
@@ -19,6 +20,7 @@ import java.util.Map;
  * members=N} gives the clusters so many members instead of three, and for {@code cutovers}, {@code
  * late} seeds late, {@code log} ships the log, {@code rollback} keeps the way back, {@code mib=N}
  * adds so much data, and {@code from=3.4} or {@code to=store} choose other sides than etcd 3.5.
+ * With {@code against=LAUNCHER}, another build takes turns with this one.
  */
 public final class MigrateBench {
   private static final List<String> ALL = List.of("cutovers", "kubernetes", "replay", "backlog");
@@ -48,7 +50,9 @@ public final class MigrateBench {
     int port = FreePorts.take();
     PrintStream out = System.out;
     if (parts.contains("cutovers")) {
-      new CutoverBench(lodestone, folder, members, settings, out)
+      List<Path> launchers =
+          Stream.concat(Stream.of(lodestone), values(words, "against").map(Path::of)).toList();
+      new CutoverBench(launchers, folder, members, settings, out)
           .run(
               value(words, "to", value(words, "from", "3.5")),
               Integer.parseInt(value(words, "mib", "0")),
@@ -69,10 +73,12 @@ public final class MigrateBench {
   }
 
   private static String value(List<String> words, String name, String otherwise) {
+    return values(words, name).findFirst().orElse(otherwise);
+  }
+
+  private static Stream<String> values(List<String> words, String name) {
     return words.stream()
         .filter(word -> word.startsWith(name + "="))
-        .map(word -> word.substring(name.length() + 1))
-        .findFirst()
-        .orElse(otherwise);
+        .map(word -> word.substring(name.length() + 1));
   }
 }
