@@ -7,6 +7,7 @@ import io.lodestone.cli.backup.BackupAgentCommand;
 import io.lodestone.cli.ctl.CtlCommand;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.output.HelpPage;
+import io.lodestone.cli.process.LogStyle;
 import io.lodestone.cli.process.Program;
 import io.lodestone.cli.process.Shutdown;
 import io.lodestone.cli.process.StandardOutput;
@@ -91,6 +92,7 @@ public final class Lodestone implements Program {
 
   public static void main(String[] arguments) {
     BackupAgentCommand.ignoreReloadsUntilStarted(arguments);
+    LogStyle.chooseFor(arguments);
     // The program is not translated, and libraries would write names of files with the language's
     // digits.
     Locale.setDefault(Locale.ROOT);

@@ -10,7 +10,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -69,6 +71,10 @@ public final class ClusterOptions {
           "timeout for each call to a member, in seconds or with a unit (500ms); default: 5s")
   private Optional<Duration> timeout = Optional.empty();
 
+  /** Looked up and logged only once, however often a command asks. */
+  private final Map<EtcdctlVariables, List<String>> endpointsOfVariables =
+      new ConcurrentHashMap<>();
+
   public ClientOptions toClientOptions() throws IOException {
     return toClientOptions(EtcdctlVariables.ofProcess());
   }
@@ -83,7 +89,8 @@ public final class ClusterOptions {
           tls,
           endpoints("--endpoints", endpoints, hasTlsOption() ? tls : TlsOptions.ofPlatform()));
     }
-    List<String> named = variables.endpoints();
+    List<String> named =
+        endpointsOfVariables.computeIfAbsent(variables, EtcdctlVariables::endpoints);
     boolean secured =
         hasTlsOption()
             || variables.text(GlobalFlags.CACERT).isPresent()

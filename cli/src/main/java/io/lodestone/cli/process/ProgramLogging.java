@@ -7,9 +7,11 @@ import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ConfiguratorRank;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -54,8 +56,10 @@ public final class ProgramLogging extends ContextAwareBase implements Configurat
     }
     Logger root = logging.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     root.setLevel(Level.WARN);
-    root.addAppender(standardError(logging));
-    setLevel(logging.getLogger(OURS));
+    String level = Optional.ofNullable(System.getProperty(LEVEL)).orElse(System.getenv(LEVEL));
+    LogStyle style = level == null || level.isBlank() ? LogStyle.current() : LogStyle.TIMESTAMPED;
+    root.addAppender(standardError(logging, style));
+    setLevel(logging.getLogger(OURS), style == LogStyle.WARNINGS ? "WARN" : level);
     // Our own loggers report all that matters, except the reason why Ratis has given up.
     logging.getLogger(RATIS).setLevel(Level.OFF);
     GIVING_UP.forEach(end -> logging.getLogger(RATIS + end).setLevel(Level.ERROR));
@@ -79,8 +83,7 @@ public final class ProgramLogging extends ContextAwareBase implements Configurat
     }
   }
 
-  private static void setLevel(Logger ours) {
-    String level = Optional.ofNullable(System.getProperty(LEVEL)).orElse(System.getenv(LEVEL));
+  private static void setLevel(Logger ours, @Nullable String level) {
     Level known = Level.toLevel(level, null);
     ours.setLevel(known == null ? Level.INFO : known);
     if (known == null && level != null && !level.isBlank()) {
@@ -92,8 +95,10 @@ public final class ProgramLogging extends ContextAwareBase implements Configurat
     }
   }
 
-  private static ConsoleAppender<ILoggingEvent> standardError(LoggerContext logging) {
-    LogLines encoder = new LogLines();
+  private static ConsoleAppender<ILoggingEvent> standardError(
+      LoggerContext logging, LogStyle style) {
+    Encoder<ILoggingEvent> encoder =
+        style == LogStyle.TIMESTAMPED ? new LogLines() : new InteractiveLog();
     encoder.setContext(logging);
     encoder.start();
     ConsoleAppender<ILoggingEvent> stderr = new ConsoleAppender<>();
