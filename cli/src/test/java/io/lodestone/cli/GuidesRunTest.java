@@ -57,7 +57,8 @@ final class GuidesRunTest {
     run(line(backup, "--until-caught-up"));
 
     replacements.put("2026-11-01 11:55", beforeDeletion);
-    restore.blockWith("backup history").commands().forEach(this::run);
+    run(line(restore, "backup history"));
+    run(line(restore, "--data-dir"));
     try (EtcdCluster cluster = restored.start()) {
       assertThat(cluster.etcdctl("get", "/config/web")).contains("hello");
     }

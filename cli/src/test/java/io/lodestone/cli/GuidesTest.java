@@ -160,6 +160,9 @@ final class GuidesTest {
   }
 
   private static String inFolder(String word) {
+    if (word.equals("default")) {
+      return "prod"; // The example settings have this name for the cluster of init.
+    }
     String name = word.replace("/etc/lodestone/", "");
     return name.matches("(agent|migration)\\.yaml") ? folder.resolve(name).toString() : word;
   }
