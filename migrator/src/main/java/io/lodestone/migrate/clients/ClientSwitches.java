@@ -1,6 +1,7 @@
 package io.lodestone.migrate.clients;
 
 import com.google.common.hash.Hashing;
+import io.lodestone.client.ClientOptions;
 import io.lodestone.migrate.ClientSwitch;
 import io.lodestone.migrate.MigrationOptions;
 import java.io.IOException;
@@ -15,7 +16,7 @@ public record ClientSwitches(MigrationOptions options, HookRunner hooks, Optiona
     implements ClientSwitch {
   @Override
   public void toDestination() throws IOException, InterruptedException {
-    proxies().ifPresent(proxies -> proxies.switchTo(options.destination().endpoints()));
+    switchProxiesTo(options.destination());
     if (own.isPresent()) {
       own.get().toDestination();
     } else {
@@ -25,7 +26,7 @@ public record ClientSwitches(MigrationOptions options, HookRunner hooks, Optiona
 
   @Override
   public void toSource() throws IOException, InterruptedException {
-    proxies().ifPresent(proxies -> proxies.switchTo(options.source().endpoints()));
+    switchProxiesTo(options.source());
     if (own.isPresent()) {
       own.get().toSource();
     } else {
@@ -55,6 +56,12 @@ public record ClientSwitches(MigrationOptions options, HookRunner hooks, Optiona
 
   public void releaseWrites() {
     proxies().ifPresent(ProxyControl::releaseWrites);
+  }
+
+  private void switchProxiesTo(ClientOptions cluster) {
+    if (options.proxies().isPresent()) {
+      new ProxyControl(options.proxies().get()).switchTo(cluster.endpoints());
+    }
   }
 
   private Optional<ProxyControl> proxies() {

@@ -38,6 +38,8 @@ final class MigrationStateMachine {
   /** Returns when all clients are on one side, or the operator has given up on the rest. */
   void advance(TransferMethod method) throws IOException, InterruptedException {
     Transition transition = method.transition();
+    boolean switched =
+        journal.state().hasReached(Phase.REVERSE_SYNC) || journal.state().isRolledBack();
     if (!journal.state().opened()) {
       method.seed();
       tracker.enter(Phase.CATCH_UP);
@@ -49,7 +51,7 @@ final class MigrationStateMachine {
         fenceAndProve(steps.get());
       }
     }
-    if (journal.state().hasReached(Phase.REVERSE_SYNC) || journal.state().isRolledBack()) {
+    if (switched) {
       transition.begin();
     } else {
       switchClients(transition);

@@ -65,7 +65,7 @@ final class ReplayedLeases implements AutoCloseable {
   void load() throws InterruptedException {
     keeper.start();
     LeaseBatch.forEach(
-        destination.leases(),
+        listed(),
         lease -> {
           LeaseTimeToLiveResponse found = timeToLive(lease);
           known.add(lease);
@@ -89,7 +89,11 @@ final class ReplayedLeases implements AutoCloseable {
   void reloadIds() throws InterruptedException {
     stopRenewing();
     known.clear();
-    known.addAll(calls.insist(destination::leases));
+    known.addAll(listed());
+  }
+
+  private Set<LeaseId> listed() throws InterruptedException {
+    return calls.insist(destination::leases);
   }
 
   void stopRenewing() {
@@ -205,9 +209,14 @@ final class ReplayedLeases implements AutoCloseable {
 
   /** Makes the destination's leases equal to {@code target}, after everything was replayed. */
   void align(Set<LeaseId> target) throws InterruptedException {
-    requireAll(target, Map.of());
-    Set<LeaseId> surplus = new LinkedHashSet<>(calls.insist(destination::leases));
+    if (!known.containsAll(target)) {
+      requireAll(target, Map.of());
+    }
+    Set<LeaseId> surplus = new LinkedHashSet<>(listed());
     surplus.removeAll(target);
+    if (surplus.isEmpty()) {
+      return;
+    }
     Map<LeaseId, Boolean> revoked = LeaseBatch.map(surplus, this::revokeIfEmpty);
     for (LeaseId lease : surplus) {
       if (!revoked.get(lease)) {
