@@ -26,6 +26,11 @@ final class DemoTest {
       assertThat(undone.path("keys").asLong()).isEqualTo(report.path("keys").asLong());
       assertSameHash(undone);
     }
+    assertThat(report.path("repository").asText()).isEqualTo("s3");
+    assertThat(report.path("migration")).hasSize(1).allSatisfy(DemoTest::assertSameHash);
+    assertThat(report.at("/migration/0/keys").asLong())
+        .isPositive()
+        .isEqualTo(report.at("/migration/0/acknowledgedWrites").asLong());
     assertThat(report.path("heir")).hasSize(1).allSatisfy(DemoTest::assertSameHash);
     assertThat(report.path("disaster").findValuesAsText("repository"))
         .containsExactly("file", "s3");
@@ -46,7 +51,13 @@ final class DemoTest {
     Path nothing = Files.createDirectory(folder.resolve("nothing"));
     Path log = folder.resolve("demo.log");
     Map<String, String> noEtcd =
-        Map.of("PATH", nothing.toString(), "LODESTONE_PEERS", nothing.toString());
+        Map.of(
+            "PATH",
+            nothing.toString(),
+            "LODESTONE_PEERS",
+            nothing.toString(),
+            "ETCDCTL_CACERT",
+            "of-another-cluster.pem");
     try (ChildProcess demo = Cli.start(log, noEtcd, "demo", "--output", "json")) {
       assertThat(demo.waitFor(300)).as(demo.output()).isZero();
       String output = demo.output();

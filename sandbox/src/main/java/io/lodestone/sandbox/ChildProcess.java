@@ -27,10 +27,16 @@ public final class ChildProcess implements AutoCloseable {
   /** Starts {@code command}; its standard output and error are appended to {@code output}. */
   public static ChildProcess start(
       List<String> command, Map<String, String> environment, Path output) throws IOException {
-    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    ProcessBuilder builder = new ProcessBuilder(command);
+    builder.environment().putAll(environment);
+    return start(builder, output);
+  }
+
+  /** Starts a command with the builder's directory and variables. */
+  public static ChildProcess start(ProcessBuilder builder, Path output) throws IOException {
+    builder.redirectErrorStream(true);
     builder.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
     builder.redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
-    builder.environment().putAll(environment);
     return new ChildProcess(builder.start(), output);
   }
 

@@ -8,45 +8,52 @@ import io.lodestone.api.etcdserverpb.DeleteRangeRequest;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.store.ServedStore;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Repository;
 import io.lodestone.repository.objects.ObjectStore;
-import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
-import io.lodestone.sandbox.Workload;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /**
- * Plays the first act of {@link Demo}. An agent backs up a lodestone store while clients write to
- * it. Then somebody deletes all keys. A restore into a new store brings back the last revision
- * before the deletion. If stock etcd is installed, the same revision is also restored into a
- * member's data directory, from which etcd starts.
+ * Plays the first two acts of {@link Demo}. An agent backs up a store on a schedule while clients
+ * write to it. Then somebody deletes all keys. A restore into a new store brings back the last
+ * revision before the deletion. If stock etcd is installed, the same revision is also restored into
+ * a member's data directory, from which etcd starts.
  */
 final class DeletionDemo {
   private static final ByteString ALL = KeyRange.all().start();
-  private static final Duration UNDER_WRITES = Duration.ofSeconds(3);
+  private static final String SETTINGS_FILE = "agent.yaml";
+  private static final String SETTINGS =
+      """
+      clusters:
+        shop:
+          source: {endpoints: %s}
+          repository: '%s'
+          keep: any point for 48 h, daily for 30 d
+          schedules: {base: every 4s}    # in production: daily at 02:30
+      """;
+
+  /** Enough for their deletion to count as a mass deletion. */
+  private static final int MIN_ORDERS = 100;
 
   private final DemoStage stage;
-  private final Path folder;
-  private final String repository;
+  private final DemoRepository repository;
 
   /**
    * The state to compare with: the revision before the accident, and the keyspace at that revision.
    */
   private record Before(long revision, KeyspaceState state) {}
 
-  DeletionDemo(DemoStage stage) throws IOException {
+  DeletionDemo(DemoStage stage, DemoRepository repository) {
     this.stage = stage;
-    this.folder = stage.folder("accident");
-    this.repository = "file:" + folder.resolve("backups");
+    this.repository = repository;
   }
 
   /**
@@ -61,43 +68,38 @@ final class DeletionDemo {
 
   /** Writes to a store that is backed up, and then deletes all its keys. */
   private Before everythingIsDeleted(Report report) throws IOException, InterruptedException {
-    stage.print("Starting a store, clients that write to it, and an agent that backs it up");
-    try (ServedStore store = ServedStore.start(folder.resolve("store"));
-        ChildProcess agent =
-            stage.start(
-                Map.of(),
-                List.of(
-                    "backup",
-                    "run",
-                    "--endpoints",
-                    store.endpoint(),
-                    "--repository",
-                    repository))) {
-      try (Workload writers =
-          Workload.start(1, 2, false, List.of(store.channel(), store.channel()))) {
-        TimeUnit.MILLISECONDS.sleep(UNDER_WRITES.toMillis());
-        stage.print("  " + writers.writes() + " writes so far");
-      }
+    try (ServedStore store = ServedStore.start(stage.resolve("shop"));
+        OrderWriter client = OrderWriter.start(store::channel);
+        ChildProcess agent = startAgent(store);
+        ObjectStore backups = repository.open()) {
+      stage.awaitCaptured(MIN_ORDERS + 1, backups, agent);
+      Repository opened = Repository.open(backups);
+      Lineage lineage = opened.lineages().get(0);
+      stage.await("a scheduled base", agent, () -> opened.describe(lineage).bases().size() > 1);
+      stage.print(
+          "  The agent has stored a first snapshot and a scheduled one, and follows every write");
+      client.finish();
+
+      stage.print("\n2. Restore after a disaster");
       long deleted = deleteEverything(store.channel());
       KeyspaceState state = KeyspaceState.of(store.channel(), deleted - 1);
-      stage.print(
-          String.format(
-              Locale.ROOT,
-              "\nThe accident: someone deletes all %d keys at revision %d",
-              state.keys(),
-              deleted));
-      double captured;
-      try (ObjectStore backups = ObjectStores.open(repository)) {
-        captured = stage.awaitCaptured(deleted, backups, agent).toMillis() / 1000.0;
-      }
-      stage.print(
-          String.format(Locale.ROOT, "  the backup has the deletion %.1f s later", captured));
+      stage.print("  Someone deletes all %s keys, at revision %s".formatted(state.keys(), deleted));
+      Duration captured = stage.awaitCaptured(deleted, backups, agent);
       report
+          .fact("repository", repository.kind())
           .fact("keys", state.keys())
           .fact("deletedAtRevision", deleted)
-          .fact("capturedAfterSeconds", captured);
+          .fact("capturedAfterSeconds", captured.toMillis() / 1000.0);
       return new Before(deleted - 1, state);
     }
+  }
+
+  private ChildProcess startAgent(ServedStore store) throws IOException {
+    stage.write(
+        SETTINGS_FILE,
+        SETTINGS.formatted(store.endpoint(), repository.address().replace("'", "''")));
+    return stage.start(
+        repository.environment(), List.of("backup", "agent", "--config", SETTINGS_FILE));
   }
 
   private static long deleteEverything(Channel store) {
@@ -109,12 +111,9 @@ final class DeletionDemo {
 
   private boolean intoAStore(Before before, Report report)
       throws IOException, InterruptedException {
-    stage.print("\nRestoring the revision before it into a store");
-    Path target = folder.resolve("again");
+    Path target = stage.resolve("restored");
     JsonNode restored =
-        restore(
-            before,
-            List.of("restore", "--repository", repository, "--store-dir", target.toString()));
+        restore(List.of("restore", "--config", SETTINGS_FILE, "--store-dir", target.toString()));
     try (ServedStore store = ServedStore.start(target)) {
       return compare("lodestone store", before, store.channel(), restored, report);
     }
@@ -123,10 +122,10 @@ final class DeletionDemo {
   private boolean intoEtcd(EtcdRelease release, Before before, Report report)
       throws IOException, InterruptedException {
     stage.print(
-        "\nRestoring the same revision into a data directory for stock etcd " + release.version());
-    Path target = folder.resolve("etcd");
+        "  The same backup also gives a data directory for stock etcd " + release.version());
+    Path target = stage.resolve("etcd");
     EtcdCluster.Plan plan = EtcdCluster.of(release, target);
-    JsonNode restored = restore(before, DemoStage.restoreOf(repository, plan, target));
+    JsonNode restored = restore(DemoStage.restoreOf(repository.address(), plan, target));
     try (EtcdCluster etcd = plan.start()) {
       return compare("etcd " + release.version(), before, etcd.channel(0), restored, report);
     }
@@ -135,14 +134,9 @@ final class DeletionDemo {
   private boolean compare(
       String target, Before before, Channel member, JsonNode restored, Report report) {
     KeyspaceState after = KeyspaceState.of(member, before.revision());
-    boolean equal = after.equals(before.state());
-    stage.print(
-        String.format(
-            Locale.ROOT,
-            "  %d keys are back; HashKV was %s and is %s",
-            after.keys(),
-            before.state().hashText(),
-            after.hashText()));
+    boolean equal =
+        after.equals(before.state()) && restored.path("revision").asLong() == before.revision();
+    stage.print(after.comparedWith(before.state()));
     report.row(
         "accident",
         "into",
@@ -162,10 +156,9 @@ final class DeletionDemo {
     return equal;
   }
 
-  private JsonNode restore(Before before, List<String> arguments)
-      throws IOException, InterruptedException {
+  private JsonNode restore(List<String> arguments) throws IOException, InterruptedException {
     List<String> all = new ArrayList<>(arguments);
-    all.addAll(List.of("--to-revision", Long.toString(before.revision())));
-    return stage.run(Map.of(), all);
+    all.addAll(List.of("--at", "before the last mass deletion"));
+    return stage.run(repository.environment(), all);
   }
 }

@@ -23,14 +23,10 @@ import picocli.CommandLine.Spec;
     name = "demo",
     mixinStandardHelpOptions = true,
     description = {
-      "Demonstrates a backup, an accident, a restore and a replica on this machine, in"
-          + " about a minute.",
-      "Starts a busy store, backs it up, deletes everything, and restores the moment"
-          + " before, both into a store and",
-      "into a data directory for stock etcd. Then a replica follows a store and"
-          + " replaces it. If stock",
-      "etcd is installed, a three-member cluster also loses all its disks and is"
-          + " restored from files and from a local S3 server.",
+      "Demonstrates a backup, a restore and a live migration on this machine, in about a minute.",
+      "Backs up a busy store on a schedule: from a checkout to a local S3 server, else to a directory.",
+      "Deletes everything, and restores it. Migrates a store under writes, and fails over to a replica.",
+      "If stock etcd is installed, three members also lose their disks and are restored.",
       "Uses loopback and a temporary folder."
     },
     footerHeading = "%nExamples:%n",
@@ -68,7 +64,11 @@ public final class DemoCommand implements Callable<Integer> {
         return ExitCodes.DONE;
       }
       Report report = Demo.run(program.getClass(), command.commandLine().getErr());
-      output.print(report);
+      if (output.isTable() && report.isTrue("equal")) {
+        output.println(Demo.summary(report));
+      } else {
+        output.print(report);
+      }
       return report.isTrue("equal") ? ExitCodes.DONE : ExitCodes.DAMAGE;
     } finally {
       log.setLevel(before);

@@ -1,7 +1,9 @@
 package io.lodestone.cli.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Stopwatch;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.ShellWords;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.json.JsonMappers;
 import io.lodestone.repository.Lineage;
@@ -14,14 +16,15 @@ import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.JavaProgram;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Provides a temporary folder for {@link Demo}, and runs the commands that the demo shows. Each
@@ -29,8 +32,16 @@ import java.util.stream.Collectors;
  * folder.
  */
 final class DemoStage implements AutoCloseable {
-  private static final Duration TIMEOUT = Duration.ofSeconds(60);
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+
+  private static final int LINE_WIDTH = 100;
+
+  /**
+   * The user's settings for real clusters and buckets, which must not reach the demo's commands.
+   */
+  private static final Pattern FOREIGN_VARIABLE =
+      Pattern.compile("(AWS|ETCD|ETCDCTL|LODESTONE)_.*|(?i)https?_proxy");
 
   private final Class<?> program;
   private final PrintWriter out;
@@ -45,6 +56,10 @@ final class DemoStage implements AutoCloseable {
     this.folder = Files.createTempDirectory("lodestone-demo-");
   }
 
+  Path resolve(String name) {
+    return folder.resolve(name);
+  }
+
   void print(String line) {
     out.println(line);
   }
@@ -54,76 +69,110 @@ final class DemoStage implements AutoCloseable {
     return Files.createDirectory(folder.resolve(name));
   }
 
+  /** Writes a file into the commands' working directory, and shows it. */
+  void write(String name, String content) throws IOException {
+    Files.writeString(folder.resolve(name), content);
+    print("  $ cat " + name);
+    content.lines().forEach(line -> print("    " + line));
+  }
+
+  /** Prints a command as a user would type it in the demo's folder. */
+  private void printCommand(List<String> arguments) {
+    StringBuilder line = new StringBuilder("  $ lodestone");
+    String quoted =
+        arguments.stream()
+            .map(
+                word ->
+                    word.startsWith(folder + "/")
+                        ? folder.relativize(Path.of(word)).toString()
+                        : word)
+            .map(ShellWords::quote)
+            .collect(Collectors.joining(" "));
+    for (String option : quoted.split(" (?=--)", -1)) {
+      if (line.length() + option.length() > LINE_WIDTH) {
+        print(line + " \\");
+        line = new StringBuilder("     ");
+      }
+      line.append(' ').append(option);
+    }
+    print(line.toString());
+  }
+
   /** Shows a command, and starts it. */
   ChildProcess start(Map<String, String> environment, List<String> arguments) throws IOException {
-    print("  $ lodestone " + String.join(" ", arguments));
+    printCommand(arguments);
     return process(environment, arguments);
   }
 
   private ChildProcess process(Map<String, String> environment, List<String> arguments)
       throws IOException {
-    List<String> command =
-        JavaProgram.command(program, List.of("-Xmx112m"), arguments.toArray(String[]::new));
-    return ChildProcess.start(
-        command, environment, Files.createTempFile(folder, "lodestone-", ".log"));
+    ProcessBuilder builder =
+        new ProcessBuilder(
+                JavaProgram.command(program, jvmOptions(), arguments.toArray(String[]::new)))
+            .directory(folder.toFile());
+    builder.environment().keySet().removeIf(FOREIGN_VARIABLE.asMatchPredicate());
+    builder.environment().putAll(environment);
+    return ChildProcess.start(builder, Files.createTempFile(folder, "lodestone-", ".log"));
   }
 
-  /** Shows a command, runs it to its end, and returns what it reports. */
+  /** Commands share this process's class archive, if it has one. */
+  private static List<String> jvmOptions() {
+    return Stream.concat(
+            Stream.of("-Xmx112m", "-Xlog:disable"),
+            ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(option -> option.startsWith("-XX:SharedArchiveFile=")))
+        .toList();
+  }
+
+  /** Shows a command, runs it to its end, and returns what it reports as JSON. */
   JsonNode run(Map<String, String> environment, List<String> arguments)
       throws IOException, InterruptedException {
-    try (ChildProcess process = start(environment, reporting(arguments))) {
-      Optional<JsonNode> report = report(process);
-      if (report.isEmpty()) {
-        throw new LodestoneException(
-            process.output(), "the demo ends here; see the command's message above");
-      }
-      return report.get();
-    }
+    printCommand(arguments);
+    List<String> reporting = Stream.concat(arguments.stream(), Stream.of("--output=json")).toList();
+    return JsonMappers.plain()
+        .readTree(
+            outputOf(environment, reporting)
+                .lines()
+                .dropWhile(line -> !line.startsWith("{"))
+                .collect(Collectors.joining("\n")));
   }
 
-  private static List<String> reporting(List<String> arguments) {
-    List<String> all = new ArrayList<>(arguments);
-    all.addAll(List.of("--output", "json"));
-    return all;
-  }
-
-  private static Optional<JsonNode> report(ChildProcess process)
+  private String outputOf(Map<String, String> environment, List<String> arguments)
       throws IOException, InterruptedException {
-    if (process.waitFor(TIMEOUT.toSeconds()) != ExitCodes.DONE) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        JsonMappers.plain()
-            .readTree(
-                process
-                    .output()
-                    .lines()
-                    .dropWhile(line -> !line.startsWith("{"))
-                    .collect(Collectors.joining("\n"))));
-  }
-
-  /** Runs a command without showing it, and returns whether it succeeds. */
-  boolean succeeds(List<String> arguments) throws IOException, InterruptedException {
-    try (ChildProcess process = process(Map.of(), reporting(arguments))) {
-      return report(process).isPresent();
+    try (ChildProcess process = process(environment, arguments)) {
+      if (process.waitFor(TIMEOUT.toSeconds()) != ExitCodes.DONE) {
+        throw failure("the command has failed", process);
+      }
+      return process.output();
     }
   }
 
-  /**
-   * Waits until an agent has captured {@code revision}, and returns how long that took. If the
-   * agent does not, fails with its output.
-   */
+  private static LodestoneException failure(String what, ChildProcess command) throws IOException {
+    return new LodestoneException(
+        what + ":\n" + command.output(), "the demo ends here; see the command's message above");
+  }
+
+  /** Something that a running command brings about. */
+  interface Condition {
+    boolean holds() throws IOException;
+  }
+
+  /** Waits for a condition, and returns how long that took. Fails if the command ends first. */
+  Duration await(String what, ChildProcess command, Condition condition)
+      throws IOException, InterruptedException {
+    Stopwatch waited = Stopwatch.createStarted();
+    while (!condition.holds()) {
+      if (command.endsWithin(POLL_INTERVAL) || waited.elapsed().compareTo(TIMEOUT) > 0) {
+        throw failure("gave up waiting for " + what, command);
+      }
+    }
+    return waited.elapsed();
+  }
+
+  /** Waits until an agent has captured {@code revision}, and returns how long that took. */
   Duration awaitCaptured(long revision, ObjectStore backups, ChildProcess agent)
       throws IOException, InterruptedException {
-    long start = System.nanoTime();
-    while (captured(backups) < revision) {
-      if (agent.endsWithin(POLL_INTERVAL) || System.nanoTime() - start > TIMEOUT.toNanos()) {
-        throw new LodestoneException(
-            "the agent did not back up revision " + revision + ":\n" + agent.output(),
-            "the demo ends here; see the agent's message above");
-      }
-    }
-    return Duration.ofNanos(System.nanoTime() - start);
+    return await("the backup of revision " + revision, agent, () -> captured(backups) >= revision);
   }
 
   /** The last revision in a repository; 0 if there is no backup yet. */

@@ -4,14 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.Channel;
 import io.lodestone.cli.output.Report;
 import io.lodestone.repository.objects.ObjectStore;
-import io.lodestone.repository.objects.ObjectStoreCredentials;
-import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdMember;
 import io.lodestone.sandbox.EtcdRelease;
-import io.lodestone.sandbox.S3Product;
 import io.lodestone.sandbox.S3Server;
 import io.lodestone.sandbox.Workload;
 import java.io.IOException;
@@ -21,7 +18,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -38,27 +34,6 @@ final class DisasterDemo {
   private final EtcdRelease release;
   private final Path folder;
 
-  /** A repository, and its keys if it is in a bucket. */
-  private record Store(String kind, String address, Optional<ObjectStoreCredentials> keys) {
-    ObjectStore open() {
-      return keys.isPresent() ? ObjectStores.open(address, keys.get()) : ObjectStores.open(address);
-    }
-
-    /** The variables for commands that use the repository. */
-    Map<String, String> environment() {
-      return keys.map(
-              known ->
-                  Map.of(
-                      "AWS_ACCESS_KEY_ID",
-                      known.accessKey(),
-                      "AWS_SECRET_ACCESS_KEY",
-                      known.secretKey(),
-                      "AWS_REGION",
-                      "us-east-1"))
-          .orElse(Map.of());
-    }
-  }
-
   DisasterDemo(DemoStage stage, EtcdRelease release) throws IOException {
     this.stage = stage;
     this.release = release;
@@ -68,48 +43,28 @@ final class DisasterDemo {
   /**
    * Plays the act, and adds a row to the report for each restore. Returns whether all hashes agree.
    */
-  boolean play(Report report) throws IOException, InterruptedException {
-    if (!S3Product.hasS3Proxy()) {
-      return play(List.of(files()), report);
-    }
-    try (S3Server s3 = S3Server.start(stage.folder("s3"))) {
-      return play(List.of(files(), objects(s3)), report);
-    }
-  }
-
-  private boolean play(List<Store> stores, Report report) throws IOException, InterruptedException {
+  boolean play(Optional<S3Server> s3, Report report) throws IOException, InterruptedException {
+    List<DemoRepository> stores =
+        new ArrayList<>(List.of(DemoRepository.inDirectory(folder.resolve("backups"))));
+    s3.ifPresent(server -> stores.add(DemoRepository.inBucket(server, "etcd")));
     ClusterStateLog before = strike(stores);
     boolean equal = true;
-    for (Store store : stores) {
+    for (DemoRepository store : stores) {
       equal &= restore(store, before, report);
     }
     return equal;
-  }
-
-  private Store files() {
-    return new Store("file", "file:" + folder.resolve("backups"), Optional.empty());
-  }
-
-  private static Store objects(S3Server s3) {
-    return new Store(
-        "s3",
-        String.format(
-            Locale.ROOT,
-            "s3://%s/demo?endpoint=%s&path-style=true&region=us-east-1",
-            s3.bucket(),
-            s3.endpoint()),
-        Optional.of(new ObjectStoreCredentials(s3.accessKey(), s3.secretKey())));
   }
 
   /**
    * Runs a cluster that is written to and backed up, and destroys it. Returns the states that were
    * recorded before.
    */
-  private ClusterStateLog strike(List<Store> stores) throws IOException, InterruptedException {
+  private ClusterStateLog strike(List<DemoRepository> stores)
+      throws IOException, InterruptedException {
     stage.print(
         String.format(
             Locale.ROOT,
-            "\nStarting a three-member cluster of stock etcd %s, clients that write to it, and %s",
+            "\n5. Lose a whole cluster: three busy members of stock etcd %s, and %s",
             release.version(),
             stores.size() == 1 ? "an agent" : "two agents"));
     ClusterStateLog states = new ClusterStateLog();
@@ -119,7 +74,7 @@ final class DisasterDemo {
         Workload writers =
             Workload.start(1, 2, false, List.of(cluster.channel(0), cluster.channel(1)))) {
       String endpoints = String.join(",", cluster.endpoints());
-      for (Store store : stores) {
+      for (DemoRepository store : stores) {
         agents.add(
             stage.start(
                 store.environment(),
@@ -135,7 +90,7 @@ final class DisasterDemo {
       stage.print(
           String.format(
               Locale.ROOT,
-              "\nThe disaster: after %d writes, every member is killed and its disk is wiped",
+              "  After %d writes, every member is killed and its disk is wiped",
               writers.writes()));
       for (EtcdMember member : cluster.members()) {
         member.kill();
@@ -161,7 +116,7 @@ final class DisasterDemo {
    * Restores the newest captured state and compares it with the state that was recorded before the
    * disaster.
    */
-  private boolean restore(Store store, ClusterStateLog before, Report report)
+  private boolean restore(DemoRepository store, ClusterStateLog before, Report report)
       throws IOException, InterruptedException {
     JsonNode described =
         stage.run(
@@ -178,6 +133,7 @@ final class DisasterDemo {
     try (EtcdCluster cluster = plan.start()) {
       is = KeyspaceState.of(cluster.channel(0), compared);
     }
+    stage.print(is.comparedWith(was));
     Duration lost =
         Duration.between(Instant.parse(newest.path("toTime").asText()), before.disasterAt());
     report.row(

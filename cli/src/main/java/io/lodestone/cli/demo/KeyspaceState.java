@@ -58,4 +58,10 @@ record KeyspaceState(int hash, long keys) {
   String hashText() {
     return Integer.toUnsignedString(hash);
   }
+
+  /** The line with which the demo shows a comparison. */
+  String comparedWith(KeyspaceState before) {
+    return "  %s: %s keys; HashKV was %s and is %s"
+        .formatted(equals(before) ? "Equal" : "DIFFERENT", keys, before.hashText(), hashText());
+  }
 }

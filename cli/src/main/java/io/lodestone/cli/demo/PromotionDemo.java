@@ -1,7 +1,8 @@
 package io.lodestone.cli.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.lodestone.api.LodestoneException;
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.store.ServedStore;
 import io.lodestone.sandbox.ChildProcess;
@@ -11,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
@@ -21,8 +21,7 @@ import java.util.concurrent.TimeUnit;
  * place.
  */
 final class PromotionDemo {
-  private static final Duration UNDER_WRITES = Duration.ofSeconds(2);
-  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration UNDER_WRITES = Duration.ofSeconds(1);
 
   private final DemoStage stage;
   private final Path copy;
@@ -33,19 +32,18 @@ final class PromotionDemo {
   /** The state of the source at its last revision. */
   private record Last(String endpoint, long revision, KeyspaceState state) {}
 
-  PromotionDemo(DemoStage stage) throws IOException {
+  PromotionDemo(DemoStage stage) {
     this.stage = stage;
-    Path folder = stage.folder("heir");
-    this.source = folder.resolve("store");
-    this.copy = folder.resolve("replica");
-    this.heir = folder.resolve("promoted");
+    this.source = stage.resolve("primary");
+    this.copy = stage.resolve("replica");
+    this.heir = stage.resolve("promoted");
   }
 
   /** Plays the act, and adds a row to the report. Returns whether the hashes agree. */
   boolean play(Report report) throws IOException, InterruptedException {
-    stage.print("\nStarting a replica of a busy store");
+    stage.print("\n4. Keep a replica, and fail over to it");
     Last last = follow();
-    stage.print("\nThe store is gone; its replica takes its place");
+    stage.print("  The store is gone; its replica takes its place");
     stage.run(
         Map.of(),
         List.of(
@@ -79,45 +77,36 @@ final class PromotionDemo {
                     copy.toString(),
                     "--listen-client-urls",
                     "http://" + replica))) {
-      awaitStart(store, following);
+      stage.await("the replica", following, this::isServing);
       try (Workload writers =
           Workload.start(2, 2, false, List.of(store.channel(), store.channel()))) {
         TimeUnit.MILLISECONDS.sleep(UNDER_WRITES.toMillis());
         stage.print("  " + writers.writes() + " writes so far");
       }
-      JsonNode proof = stage.run(Map.of(), startReplica(store, "verify"));
+      JsonNode proof =
+          stage.run(
+              Map.of(),
+              List.of("replica", "verify", "--replica", replica, "--endpoints", store.endpoint()));
       long revision = proof.path("revision").asLong();
-      stage.print("  both are equal at revision " + revision);
+      stage.print("  Both are equal at revision " + revision);
       return new Last(store.endpoint(), revision, KeyspaceState.of(store.channel(), revision));
     }
   }
 
-  private void awaitStart(ServedStore store, ChildProcess following)
-      throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    while (!stage.succeeds(startReplica(store, "status"))) {
-      if (!following.isAlive() || System.nanoTime() - deadline > 0) {
-        throw new LodestoneException(
-            "the replica did not start:\n" + following.output(),
-            "the demo ends here; see the replica's message above");
-      }
+  private boolean isServing() {
+    ManagedChannel channel = ServedStore.channel(replica);
+    try {
+      return KeyspaceState.newestRevision(channel) > 0;
+    } catch (StatusRuntimeException e) {
+      return false; // it is still starting, and the caller reports a failure
+    } finally {
+      channel.shutdownNow();
     }
-  }
-
-  private List<String> startReplica(ServedStore store, String command) {
-    return List.of("replica", command, "--replica", replica, "--endpoints", store.endpoint());
   }
 
   private boolean compare(Last last, KeyspaceState after, Report report) {
     boolean equal = after.equals(last.state());
-    stage.print(
-        String.format(
-            Locale.ROOT,
-            "  %d keys at revision %d; HashKV was %s and is %s",
-            after.keys(),
-            last.revision(),
-            last.state().hashText(),
-            after.hashText()));
+    stage.print(after.comparedWith(last.state()));
     report.row(
         "heir",
         "revision",

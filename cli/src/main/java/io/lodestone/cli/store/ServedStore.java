@@ -21,8 +21,8 @@ public final class ServedStore implements AutoCloseable {
   }
 
   /** Serves the store in {@code dataDir}, or creates one there. */
-  public static ServedStore start(Path dataDir) throws IOException {
-    EmbeddedStore store = EmbeddedStore.builder().dataDir(dataDir).start();
+  public static ServedStore start(Path dataDir, String... flags) throws IOException {
+    EmbeddedStore store = EmbeddedStore.builder().dataDir(dataDir).flags(flags).start();
     return new ServedStore(store, channel(store.target()));
   }
 
