@@ -3,7 +3,6 @@ package io.lodestone.cli.inspect;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.api.StoreException;
 import io.lodestone.backup.SourceHashPolicy;
 import io.lodestone.cli.hint.Hints;
 import io.lodestone.cli.option.ClusterOptions;
@@ -15,11 +14,8 @@ import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.cli.process.Program;
 import io.lodestone.client.ClientOptions;
-import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.client.UnavailableException;
 import io.lodestone.inspect.AlarmInspection;
-import io.lodestone.inspect.BackupInspection;
 import io.lodestone.inspect.ConsistencyInspection;
 import io.lodestone.inspect.HealthInspection;
 import io.lodestone.inspect.Inspection;
@@ -27,34 +23,23 @@ import io.lodestone.inspect.InspectionFinding;
 import io.lodestone.inspect.InspectionFinding.Verdict;
 import io.lodestone.inspect.InspectionRun;
 import io.lodestone.inspect.InspectionRunner;
-import io.lodestone.inspect.KeyspaceInspection;
 import io.lodestone.inspect.LeaseInspection;
 import io.lodestone.inspect.LiveKeyspaceInspection;
 import io.lodestone.inspect.LiveWriteInspection;
 import io.lodestone.inspect.ProxyTrafficInspection;
-import io.lodestone.inspect.WriteInspection;
-import io.lodestone.repository.ConfiguredCluster;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.LogTail;
+import io.lodestone.inspect.RepositoryInspections;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.function.BinaryOperator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -86,7 +71,7 @@ public final class InspectCommand implements Callable<Integer> {
   private static final List<String> OF_CLUSTERS =
       List.of("health", "alarms", "consistency", "leases");
 
-  private static final List<String> OF_BACKUPS = List.of("backup", "requests", "keys");
+  private static final List<String> OF_BACKUPS = RepositoryInspections.NAMES;
   private static final List<String> LIVE_OPTIONS =
       List.of("--scan-time", "--watch-time", "--prefix");
 
@@ -280,83 +265,18 @@ public final class InspectCommand implements Callable<Integer> {
   /** A backup that cannot be read is a finding in the report, with all the others. */
   private void addBackups(InspectionRunner findings, EtcdConnection connection, Path work)
       throws IOException, InterruptedException {
-    if (!wanted.isEmpty() && Collections.disjoint(wanted, OF_BACKUPS)) {
+    List<String> names =
+        OF_BACKUPS.stream().filter(name -> wanted.isEmpty() || wanted.contains(name)).toList();
+    if (names.isEmpty()) {
       return;
     }
-    String first =
-        OF_BACKUPS.stream().filter(wanted::contains).findFirst().orElse(OF_BACKUPS.get(0));
     ObjectStore store =
         ObjectStores.open(repository.get(), Program.of(command).credentialsFor(repository.get()));
     try (Repository opened = Repository.open(store, keyset.cipher())) {
-      List<Lineage> newest = newestLineages(opened, connection);
-      for (Lineage lineage : newest) {
-        addBackup(findings, opened, lineage, work);
-      }
-      if (newest.isEmpty()) {
-        findings.add(
-            first,
-            new InspectionFinding(
-                Verdict.PROBLEM,
-                clusterId(connection)
-                    .map(id -> "cluster " + Long.toHexString(id))
-                    .orElse("cluster"),
-                "the repository has no backup of it",
-                "run: lodestone backup run"));
-      }
+      new RepositoryInspections(names, maxBackupAge, maxProofAge, revisions, work)
+          .run(opened, connection, findings);
     } catch (LodestoneException | IOException e) {
-      findings.add(first, InspectionFinding.unseen("repository", e));
+      findings.add(names.get(0), InspectionFinding.unseen("repository", e));
     }
-  }
-
-  /**
-   * The newest lineage of the cluster; if no member returns its cluster id, those of all clusters.
-   */
-  private static List<Lineage> newestLineages(Repository opened, EtcdConnection connection)
-      throws IOException {
-    Optional<Long> cluster = clusterId(connection);
-    if (cluster.isPresent()) {
-      ConfiguredCluster running = ConfiguredCluster.here(Optional.empty(), connection.endpoints());
-      return opened.newestOwnedBy(cluster.get(), running, connection::range).stream().toList();
-    }
-    Map<Long, Lineage> newest = new TreeMap<>();
-    for (Lineage lineage : opened.lineages()) {
-      newest.merge(lineage.clusterId(), lineage, BinaryOperator.maxBy(Comparator.naturalOrder()));
-    }
-    return List.copyOf(newest.values());
-  }
-
-  /** Every response has the cluster id, also from a member without a leader. */
-  private static Optional<Long> clusterId(EtcdConnection connection) {
-    for (Endpoint member : connection.endpoints()) {
-      try {
-        return Optional.of(connection.status(member).getHeader().getClusterId());
-      } catch (StoreException e) {
-        return Optional.of(connection.clusterId());
-      } catch (UnavailableException e) {
-        log()
-            .atDebug()
-            .setCause(e)
-            .log("a member did not return its cluster ID; trying the next one");
-      }
-    }
-    return Optional.empty();
-  }
-
-  private void addBackup(InspectionRunner findings, Repository opened, Lineage lineage, Path work)
-      throws IOException, InterruptedException {
-    runIfWanted(
-        findings,
-        new BackupInspection(opened, lineage, maxBackupAge, maxProofAge, Clock.systemUTC()));
-    Optional<LogTail> end = opened.tail(lineage);
-    if (end.isPresent()) {
-      runIfWanted(
-          findings, new WriteInspection(opened.source(lineage), end.get().revision(), revisions));
-      runIfWanted(findings, new KeyspaceInspection(opened.contents(lineage, work)));
-    }
-  }
-
-  /** Not a field, since {@code --help} loads this class and should not start the logging. */
-  private static Logger log() {
-    return LoggerFactory.getLogger(InspectCommand.class);
   }
 }
