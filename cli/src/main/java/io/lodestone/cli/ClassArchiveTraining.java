@@ -6,13 +6,13 @@ import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.lodestone.api.DnsCacheSettings;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.cli.ctl.CtlBackups;
 import io.lodestone.cli.ctl.CtlCommand;
 import io.lodestone.cli.hint.Hints;
 import io.lodestone.cli.process.Shutdown;
-import io.lodestone.cli.process.StartUp;
 import io.lodestone.cli.store.ServedStore;
 import io.lodestone.client.ProcessEventLoop;
 import io.lodestone.concurrent.Threads;
@@ -81,7 +81,7 @@ public final class ClassArchiveTraining {
   private ClassArchiveTraining() {}
 
   public static void main(String[] arguments) throws IOException, InterruptedException {
-    StartUp.begin();
+    DnsCacheSettings.keepShortly();
     new Shutdown().listen();
     Path folder = Path.of(arguments[0]);
     Path snapshot = folder.resolve(SNAPSHOT);

@@ -1,6 +1,7 @@
 package io.lodestone.cli;
 
 import io.lodestone.api.BuildInfo;
+import io.lodestone.api.DnsCacheSettings;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.config.SettingsLocation;
 import io.lodestone.cli.backup.BackupAgentCommand;
@@ -11,7 +12,6 @@ import io.lodestone.cli.process.LogStyle;
 import io.lodestone.cli.process.Program;
 import io.lodestone.cli.process.Shutdown;
 import io.lodestone.cli.process.StandardOutput;
-import io.lodestone.cli.process.StartUp;
 import io.lodestone.cli.setup.SettingsDefaults;
 import io.lodestone.client.ProcessEventLoop;
 import io.lodestone.repository.ConfiguredCluster;
@@ -96,14 +96,7 @@ public final class Lodestone implements Program {
     // The program is not translated, and libraries would write names of files with the language's
     // digits.
     Locale.setDefault(Locale.ROOT);
-    // picocli would search every jar for Groovy, and for Jansi, which only Windows needs.
-    System.setProperty("picocli.disable.closures", "true");
-    System.setProperty("org.fusesource.jansi.Ansi.disable", "true");
-    // It would also load these types for its converters. Times and durations have ours.
-    System.setProperty("picocli.converters.excludes", "java.sql.*,java.time.*");
-    if (!onlyAsksForHelp(arguments)) {
-      StartUp.begin();
-    }
+    DnsCacheSettings.keepShortly();
     if (isShortLivedClient(arguments)) {
       ProcessEventLoop.useForAllChannels();
       // That loop needs no native library, which gRPC would unpack all the same.
@@ -129,17 +122,6 @@ public final class Lodestone implements Program {
     for (String command : SHORT_LIVED_CLIENTS) {
       if (line.startsWith(command + " ")) {
         return true;
-      }
-    }
-    return false;
-  }
-
-  /** Whether the arguments are the name of a command and {@code --help} or {@code --version}. */
-  private static boolean onlyAsksForHelp(String... arguments) {
-    for (int i = 0; i < arguments.length; i++) {
-      if (arguments[i].startsWith("-")) {
-        return i == arguments.length - 1
-            && List.of("--help", "-h", "--version").contains(arguments[i]);
       }
     }
     return false;
@@ -227,7 +209,7 @@ public final class Lodestone implements Program {
     line.setParameterExceptionHandler(new UsageErrorMessages());
     line.setExecutionExceptionHandler(new FailureMessages());
     line.setExecutionStrategy(parsed -> runAndPrint(parsed, out, err));
-    StartUp.await();
+
     try {
       return line.execute(program.defaults.complete(line, err, arguments));
     } catch (LodestoneException e) {

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.lodestone.backup.config.SettingsLocation;
 import io.lodestone.cli.hint.Hints;
 import io.lodestone.cli.process.ProgramLogging;
-import io.lodestone.cli.process.StartUp;
 import io.lodestone.cli.setup.SettingsDefaults;
 import io.lodestone.ctl.Ctl;
 import io.lodestone.ctl.ProcessHost;
@@ -68,7 +67,7 @@ public final class CtlCommand implements Callable<Integer> {
               bytes.addAll(ProcessHost.bytesOf(arguments));
             },
             host);
-    StartUp.await();
+
     return refused != 0
         ? refused
         : Ctl.run(bytes, host, new CtlBackups(settings::credentialsFor, settings::clusterFor));
