@@ -3,6 +3,7 @@ package io.lodestone.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lodestone.sandbox.ChildProcess;
+import io.lodestone.sandbox.ProgramRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,6 +70,25 @@ final class LauncherTest {
     }
     assertThat(flags("", "--version")).contains("-XX:+UseSerialGC");
     assertThat(home).isDirectoryContaining("glob:**/classes-*.jsa");
+  }
+
+  @Test
+  void prefersOwnRuntimeAndIgnoresClassArchiveOfAnotherPath() throws Exception {
+    Path runtime = launcher.resolveSibling("runtime");
+    Files.createSymbolicLink(runtime, Path.of(System.getProperty("java.home")));
+    Files.writeString(
+        launcher.resolveSibling("classes-" + Runtime.version() + ".jsa"), "made in /opt/lodestone");
+
+    String flags =
+        ProgramRunner.run(
+            List.of(
+                "env",
+                "JAVA_HOME=" + folder,
+                "LODESTONE_JAVA_OPTS=-XX:+PrintCommandLineFlags -version",
+                launcher.toString(),
+                "restore"));
+
+    assertThat(flags).contains("-XX:+UseSerialGC").doesNotContain("SharedArchiveFile");
   }
 
   private static String maxHeap(long mebibytes) {
