@@ -21,13 +21,13 @@ Includes a Java runtime. Start with "lodestone demo" or "lodestone init".
 %install
 cp -al "%{lodestone_root}/." "%{buildroot}"
 
-%pre -f packaging/hooks/preinst
+%pre -f %{lodestone_hooks}/preinst
 
-%post -f packaging/hooks/postinst
+%post -f %{lodestone_hooks}/postinst
 
-%preun -f packaging/hooks/prerm
+%preun -f %{lodestone_hooks}/prerm
 
-%postun -f packaging/hooks/postrm
+%postun -f %{lodestone_hooks}/postrm
 
 %files
 /opt/lodestone
