@@ -45,7 +45,7 @@ public final class FileReferences {
   public static List<Reference> in(KeptFile file) {
     String text =
         file.content()
-            .filter(any -> SETTINGS.matcher(file.path()).matches())
+            .filter(any -> isSettings(file.path()))
             .map(ByteString::toStringUtf8)
             .orElse("");
     boolean manifest = file.path().startsWith(StaticPod.MANIFESTS);
@@ -65,6 +65,10 @@ public final class FileReferences {
         .toList();
   }
 
+  static boolean isSettings(String path) {
+    return SETTINGS.matcher(path).matches();
+  }
+
   private static boolean isPath(String text) {
     try {
       return Path.of(text).isAbsolute();
@@ -73,7 +77,7 @@ public final class FileReferences {
     }
   }
 
-  private static YamlNode parse(String path, String text) {
+  static YamlNode parse(String path, String text) {
     try {
       return new YamlNode(new YamlFile(Path.of(path)).valuesOf(text));
     } catch (InvalidConfigException e) {

@@ -42,8 +42,14 @@ public final class FileRestore {
    *
    * @param replaced those that differ, and are replaced
    * @param differing those that differ, and stay as they are
+   * @param rewritten those that are adapted to new names and addresses
    */
-  public record Changes(List<String> missing, List<String> replaced, List<String> differing) {}
+  public record Changes(
+      List<String> missing, List<String> replaced, List<String> differing, List<String> rewritten) {
+    public Changes(List<String> missing, List<String> replaced, List<String> differing) {
+      this(missing, replaced, differing, List.of());
+    }
+  }
 
   public Changes changes() throws IOException {
     Changes changes = new Changes(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());

@@ -80,6 +80,7 @@ public record Installation(
 
   /** Stops the dependents, then the member. */
   public void stop(Machine machine) throws IOException, InterruptedException {
+    StaticPod.stopAll(machine, dependentPods());
     for (Service service : Lists.reverse(services())) {
       service.stop(machine);
     }
@@ -88,6 +89,7 @@ public record Installation(
   /** Starts the dependents, and waits this long for the API server if there is one. */
   public void startDependents(Machine machine, Duration timeout)
       throws IOException, InterruptedException {
+    StaticPod.startAll(machine, dependentPods());
     for (Service dependent : dependents) {
       dependent.start(machine);
     }
@@ -95,5 +97,13 @@ public record Installation(
     if (server.isPresent()) {
       server.get().awaitReady(machine, timeout);
     }
+  }
+
+  /** The kubelet takes seconds to react, so these are stopped and started together. */
+  private List<StaticPod> dependentPods() {
+    return dependents.stream()
+        .filter(StaticPod.class::isInstance)
+        .map(StaticPod.class::cast)
+        .toList();
   }
 }

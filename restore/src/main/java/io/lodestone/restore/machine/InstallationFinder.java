@@ -69,8 +69,7 @@ public final class InstallationFinder {
             named.map(name -> name + " runs no etcd on ").orElse("no etcd is set up on ")
                 + machine.hostName(),
             "supported setups are kubeadm's static pod, and systemd units that run etcd,"
-                + " k3s, rke2, k0s with embedded etcd, or a store. A fresh machine needs its old host name, its"
-                + " programs, and a backup that includes its files")
+                + " k3s, rke2, k0s with embedded etcd, or a store. A fresh machine needs its programs, and a backup that includes its files")
         .remediedBy(RecoveryRemedy.RESTORE_BY_HAND);
   }
 

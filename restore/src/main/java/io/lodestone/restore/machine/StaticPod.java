@@ -1,6 +1,7 @@
 package io.lodestone.restore.machine;
 
 import com.google.common.base.Stopwatch;
+import com.google.common.collect.Lists;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.revisions.files.DurableFiles;
 import java.io.IOException;
@@ -28,7 +29,7 @@ public record StaticPod(String program, List<String> arguments, boolean wanted) 
   static final String MANIFESTS = "/etc/kubernetes/manifests/";
   private static final String STOPPED = "/etc/kubernetes/lodestone-stopped/";
   private static final Duration STOP_TIMEOUT = Duration.ofMinutes(2);
-  private static final long POLL_MILLIS = 100;
+  private static final long POLL_MILLIS = 250;
   private static final int LOG_BYTES = 3000;
 
   /** How long the kubelet gets to act on a manifest that was moved. */
@@ -61,8 +62,22 @@ public record StaticPod(String program, List<String> arguments, boolean wanted) 
   /** A kubelet that has reached no API server since its start stops no pod, so this signals it. */
   @Override
   public void stop(Machine machine) throws IOException, InterruptedException {
-    move(machine.resolve(manifestOf(program)), machine.resolve(stoppedManifest()));
+    stopAll(machine, List.of(this));
+  }
+
+  static void stopAll(Machine machine, List<StaticPod> pods)
+      throws IOException, InterruptedException {
+    for (StaticPod pod : pods) {
+      move(machine.resolve(manifestOf(pod.program)), machine.resolve(pod.stoppedManifest()));
+    }
     Stopwatch waited = Stopwatch.createStarted();
+    for (StaticPod pod : Lists.reverse(pods)) {
+      pod.awaitEnd(machine, waited);
+    }
+  }
+
+  private void awaitEnd(Machine machine, Stopwatch waited)
+      throws IOException, InterruptedException {
     Set<ProcessHandle> signalled = new HashSet<>();
     while (machine.runs(program, arguments)) {
       if (waited.elapsed().compareTo(KILL_AFTER) > 0) {
@@ -117,15 +132,21 @@ public record StaticPod(String program, List<String> arguments, boolean wanted) 
    */
   @Override
   public void start(Machine machine) throws IOException, InterruptedException {
-    if (Files.notExists(machine.resolve(stoppedManifest()))) {
-      return;
+    startAll(machine, List.of(this));
+  }
+
+  static void startAll(Machine machine, List<StaticPod> pods)
+      throws IOException, InterruptedException {
+    List<StaticPod> stopped =
+        pods.stream().filter(pod -> Files.exists(machine.resolve(pod.stoppedManifest()))).toList();
+    for (StaticPod pod : stopped) {
+      move(machine.resolve(pod.stoppedManifest()), machine.resolve(manifestOf(pod.program)));
     }
-    move(machine.resolve(stoppedManifest()), machine.resolve(manifestOf(program)));
-    if (UnitFile.read(machine, "kubelet.service").isEmpty()) {
+    if (stopped.isEmpty() || UnitFile.read(machine, "kubelet.service").isEmpty()) {
       return;
     }
     Stopwatch waited = Stopwatch.createStarted();
-    while (!machine.runs(program, arguments)) {
+    while (!allRun(machine, stopped)) {
       if (waited.elapsed().compareTo(KUBELET_DELAY) > 0) {
         // If this fails, the pod may still start. The caller waits for it, and reports if it does
         // not.
@@ -135,6 +156,15 @@ public record StaticPod(String program, List<String> arguments, boolean wanted) 
       }
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
+  }
+
+  private static boolean allRun(Machine machine, List<StaticPod> pods) throws IOException {
+    for (StaticPod pod : pods) {
+      if (!machine.runs(pod.program, pod.arguments)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   @Override
@@ -165,7 +195,11 @@ public record StaticPod(String program, List<String> arguments, boolean wanted) 
     Path newest = Collections.max(logs, Comparator.comparing(log -> log.toFile().lastModified()));
     try (InputStream in = Files.newInputStream(newest)) {
       in.skipNBytes(Math.max(0, Files.size(newest) - LOG_BYTES));
-      return new String(in.readNBytes(LOG_BYTES), StandardCharsets.UTF_8).strip();
+      // Leaves out a line that is cut off, and the prefixes of the container runtime.
+      return new String(in.readNBytes(LOG_BYTES), StandardCharsets.UTF_8)
+          .replaceFirst(Files.size(newest) > LOG_BYTES ? "^.*\n(?=.)" : "", "")
+          .replaceAll("(?m)^\\S+ std(out|err) [FP] ", "")
+          .strip();
     }
   }
 

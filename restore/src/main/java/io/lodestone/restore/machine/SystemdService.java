@@ -88,4 +88,13 @@ public record SystemdService(String unit, Optional<String> afterStop, boolean wa
   public List<String> command(Machine machine) throws IOException {
     return UnitFile.read(machine, unit).map(UnitFile::command).orElse(List.of());
   }
+
+  /** Restarts a unit if it runs, so that it reads its changed files. */
+  public static void restartIfActive(Machine machine, String unit)
+      throws IOException, InterruptedException {
+    if (found(machine, unit, Optional.empty()).wanted()) {
+      machine.run(SYSTEMCTL, "daemon-reload").requireSuccess();
+      machine.run(SYSTEMCTL, "restart", "--", unit).requireSuccess();
+    }
+  }
 }

@@ -1,10 +1,13 @@
 package io.lodestone.restore.machine;
 
 import io.lodestone.settings.YamlFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** A part of a YAML document that another program defines. What is absent is empty. Immutable. */
 record YamlNode(Object value) {
@@ -39,5 +42,19 @@ record YamlNode(Object value) {
           });
     }
     return texts;
+  }
+
+  /** The text of a value in Base64, as a kubeconfig embeds it. */
+  String decoded() {
+    return new String(Base64.getMimeDecoder().decode(text()), StandardCharsets.UTF_8);
+  }
+
+  /** The fields of this name, in this mapping and in those below it. */
+  Stream<YamlNode> findAll(String name) {
+    return value instanceof Map<?, ?> map
+        ? map.keySet().stream()
+            .map(String::valueOf)
+            .flatMap(key -> key.equals(name) ? Stream.of(get(key)) : get(key).findAll(name))
+        : Stream.empty();
   }
 }

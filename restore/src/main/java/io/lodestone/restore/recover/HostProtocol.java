@@ -116,9 +116,8 @@ final class HostProtocol {
     private LodestoneException ended() {
       return new LodestoneException(
               "the connection to " + host + " was closed; see the messages above",
-              "check that it is reachable over ssh, and runs this release of Lodestone as"
-                  + " root; then run the same command to resume")
-          .remediedBy(RecoveryRemedy.NAME_REMOTE_COMMAND);
+              "check that ssh reaches it, and that it runs this build of Lodestone as root")
+          .remediedBy(RecoveryRemedy.COPY_PROGRAM);
     }
   }
 

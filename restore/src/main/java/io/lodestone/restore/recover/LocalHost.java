@@ -8,6 +8,8 @@ import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreSource;
 import io.lodestone.restore.RestoreTarget;
 import io.lodestone.restore.RevisionBump;
+import io.lodestone.restore.machine.AgentFiles;
+import io.lodestone.restore.machine.AgentUnit;
 import io.lodestone.restore.machine.FileRestore;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
@@ -108,7 +110,7 @@ final class LocalHost implements RecoveryHost {
             unfinished.map(Journal::installation).or(() -> rejoining),
             scratch.path());
     surveyed = Optional.of(new Surveyed(found, found.probe(setup.login())));
-    return new Survey(found.installation(), found.files().changes());
+    return new Survey(found.installation(), found.changes());
   }
 
   @Override
@@ -326,8 +328,16 @@ final class LocalHost implements RecoveryHost {
   @Override
   public void startDependents(Duration timeout) throws IOException, InterruptedException {
     if (!reached(Stage.DONE)) {
-      installation().startDependents(machine, timeout);
+      surveyed
+          .orElseThrow()
+          .setup()
+          .startDependents(machine, state.replacedFiles(journal().aside()), timeout);
     }
+  }
+
+  @Override
+  public void startAgent() throws IOException, InterruptedException {
+    AgentUnit.of(machine, Path.of(AgentFiles.SETTINGS)).install();
   }
 
   @Override

@@ -67,9 +67,8 @@ final class MemberMatch {
                 + members.stream()
                     .map(it -> describe(it.name(), it.peerUrls()))
                     .collect(Collectors.joining(", ")),
-            "check that the backup belongs to this cluster; if its members have changed,"
-                + " list all members or all machines")
-        .remediedBy(RecoveryRemedy.NAME_MEMBERS, RecoveryRemedy.NAME_HOSTS);
+            "if the backup belongs to this cluster and its members have changed, recover all machines at once")
+        .remediedBy(RecoveryRemedy.NAME_HOSTS);
   }
 
   private static String describe(String name, List<String> urls) {

@@ -73,7 +73,7 @@ final class MemberProbe {
             login.keyFile().or(access::keyFile).map(this::file),
             Optional.empty(),
             access.selfSigned());
-    ClientOptions options = ClientOptions.of(endpoint).withTimeouts(QUICK, timeout);
+    ClientOptions options = ClientOptions.of(endpoint).withTimeouts(timeout, timeout);
     ClientOptions secured = options.endpoints().get(0).tls() ? options.withTls(tls) : options;
     return login.user().map(user -> secured.withUser(user, login.password())).orElse(secured);
   }
@@ -86,9 +86,7 @@ final class MemberProbe {
   List<PeerStatus> findRunning(List<MemberList.Entry> others)
       throws IOException, InterruptedException {
     PeerProbe peers = new PeerProbe(this, access.endpoint());
-    return Stream.concat(
-            peers.askClientPort(access.endpoint()).stream(), peers.probe(others).stream())
-        .toList();
+    return Stream.concat(peers.askOwnMember().stream(), peers.probe(others).stream()).toList();
   }
 
   static boolean needsLogin(LodestoneException failure) {
@@ -133,7 +131,7 @@ final class MemberProbe {
                     + endpoint
                     + " does not serve what was restored: its HashKV is "
                     + found,
-                "check that it uses the data directory in the plan; the recovery can be undone")
+                "check that it uses the data directory in the plan")
             .remediedBy(RecoveryRemedy.UNDO);
       }
       return new HashProof(Optional.of(Integer.toUnsignedLong(found.hash())), "");

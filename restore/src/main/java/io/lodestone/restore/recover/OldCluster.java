@@ -8,9 +8,11 @@ import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import java.io.IOException;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -42,16 +44,27 @@ record OldCluster(RecordedMembers recorded, List<PeerStatus> running, boolean he
                                     own.installation().peerUrls(), member.peerUrls())))
             .distinct()
             .toList();
+    RecoveryHosts.Host first = surveys.keySet().iterator().next();
+    Map<RecoveryHosts.Host, List<PeerStatus>> answers =
+        RecoveryHosts.inParallel(
+            surveys.keySet(),
+            host -> host.steps().findRunning(host.equals(first) ? others : List.of()));
     boolean ownHaveLeader = true;
     for (Map.Entry<RecoveryHosts.Host, RecoveryHost.Survey> survey : surveys.entrySet()) {
       RecoveryHosts.Host host = survey.getKey();
-      host.steps()
-          .findRunning(others)
+      answers
+          .getOrDefault(host, List.of())
           .forEach(status -> running.put(host.name() + " " + status.endpoint(), status));
-      PeerStatus own =
-          running.get(host.name() + " " + survey.getValue().installation().access().endpoint());
+      Installation installation = survey.getValue().installation();
+      String ownKey = host.name() + " " + installation.access().endpoint();
+      PeerStatus own = running.get(ownKey);
+      if (own != null
+          && own.state() == PeerStatus.State.RUNNING
+          && installation.peerUrls().isEmpty()
+          && !recorded.members().isEmpty()) {
+        running.remove(ownKey); // It is also probed as one of the others, and must count once.
+      }
       ownHaveLeader &= own != null && own.state() == PeerStatus.State.HAS_LEADER;
-      others = List.of();
     }
     long clusters =
         running.values().stream()
@@ -112,14 +125,18 @@ record OldCluster(RecordedMembers recorded, List<PeerStatus> running, boolean he
         && running.stream().anyMatch(status -> status.state() == PeerStatus.State.NO_LEADER);
   }
 
-  /** Fails if a member has a leader, or if those that cannot be asked are enough to elect one. */
-  void requireLost() {
-    for (PeerStatus status : running) {
-      if (status.state() == PeerStatus.State.HAS_LEADER) {
-        throw refusal(
-            "the cluster still has a quorum: "
-                + new RecoveryHost.Quorum(status.endpoint(), status.revision()).describe());
-      }
+  /**
+   * Fails if a member has a leader, or if those that cannot be asked are enough to elect one.
+   *
+   * @param backedUp the revision that the recovery would restore
+   */
+  void requireLost(long backedUp) {
+    Optional<PeerStatus> newest =
+        running.stream()
+            .filter(status -> status.state() == PeerStatus.State.HAS_LEADER)
+            .max(Comparator.comparing(PeerStatus::revision));
+    if (newest.isPresent()) {
+      throw refusal(newest.get(), backedUp);
     }
     List<String> unasked =
         running.stream()
@@ -129,19 +146,31 @@ record OldCluster(RecordedMembers recorded, List<PeerStatus> running, boolean he
     // Without a reliable list, any nameless member may be a voter.
     int voters = members().reliable() ? members().namedVoters().size() : recorded.members().size();
     if (unasked.size() > voters / 2) {
-      throw refusal(
-          "the cluster may still have a quorum: members are running at "
-              + String.join(", ", unasked)
-              + ", and their client ports cannot be reached from here");
+      throw new LodestoneException(
+              "the cluster may still have a quorum: members are running at "
+                  + String.join(", ", unasked)
+                  + ", and do not answer this machine's requests",
+              "go on only if you are sure that they take no writes")
+          .remediedBy(RecoveryRemedy.REPLACE_RUNNING);
     }
   }
 
-  private LodestoneException refusal(String message) {
+  private LodestoneException refusal(PeerStatus newest, long backedUp) {
+    String message =
+        "the cluster still has a quorum: "
+            + new RecoveryHost.Quorum(newest.endpoint(), newest.revision()).describe();
+    if (newest.revision() > 0
+        && highestRevision() < backedUp
+        && running.stream().allMatch(status -> status.revision() > 0)) {
+      return new LodestoneException(
+              message, "the backup has revision " + backedUp + ", so the cluster has lost its data")
+          .remediedBy(RecoveryRemedy.REPLACE_RUNNING);
+    }
     return healthy
         ? new LodestoneException(
                 message, "restore only what was deleted, which loses no later write")
-            .remediedBy(RecoveryRemedy.RESTORE_DELETED, RecoveryRemedy.REPLACE_RUNNING)
+            .remediedBy(RecoveryRemedy.RESTORE_DELETED)
         : new LodestoneException(message, "replace only the lost member, which loses no write")
-            .remediedBy(RecoveryRemedy.REJOIN, RecoveryRemedy.REPLACE_RUNNING);
+            .remediedBy(RecoveryRemedy.REJOIN);
   }
 }

@@ -13,6 +13,7 @@ import io.lodestone.etcdfile.db.MemberJson;
 import io.lodestone.json.JsonMappers;
 import io.lodestone.repository.MemberList;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -29,20 +30,16 @@ import java.util.stream.Stream;
  * its peer port: some serve clients only on loopback, and a stale row has no client URL. Immutable.
  */
 final class PeerProbe {
-  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  /** Allows for a busy member, and for three lost packets. A closed port answers at once. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
   private static final Pattern LOCAL =
       Pattern.compile("(?i).*//(localhost|127\\.|\\[::1?]|0\\.0\\.0\\.0).*|unix.*");
 
   private final MemberProbe access;
   private final String ownEndpoint;
-  private final Duration callTimeout;
 
   PeerProbe(MemberProbe access, String ownEndpoint) {
-    this(access, ownEndpoint, TIMEOUT);
-  }
-
-  PeerProbe(MemberProbe access, String ownEndpoint, Duration callTimeout) {
-    this.callTimeout = callTimeout;
     this.access = access;
     this.ownEndpoint = ownEndpoint;
   }
@@ -95,9 +92,26 @@ final class PeerProbe {
     return LOCAL.matcher(url).matches();
   }
 
+  /**
+   * Returns the status of this machine's member. It counts as running if its port is open, even if
+   * it does not answer.
+   */
+  Optional<PeerStatus> askOwnMember() {
+    return askClientPort(ownEndpoint)
+        .or(
+            () ->
+                isOpen(ownEndpoint)
+                    ? Optional.of(
+                        new PeerStatus(ownEndpoint, PeerStatus.State.RUNNING, "", 0, List.of()))
+                    : Optional.empty());
+  }
+
   /** Returns the status of the member at a client URL; empty if it does not respond. */
   Optional<PeerStatus> askClientPort(String url) {
-    try (EtcdConnection member = EtcdConnection.open(access.options(url, callTimeout))) {
+    if (!Endpoint.isSocket(url) && !isOpen(url)) {
+      return Optional.empty();
+    }
+    try (EtcdConnection member = EtcdConnection.open(access.options(url, TIMEOUT))) {
       StatusResponse status = member.status(member.endpoints().get(0));
       return Optional.of(
           new PeerStatus(
@@ -123,22 +137,40 @@ final class PeerProbe {
   }
 
   private Optional<PeerStatus> askPeerPort(String url) {
-    try (Socket socket = new Socket()) {
-      Endpoint peer = ClientOptions.of(url).endpoints().get(0);
-      if (peer.socket().isPresent()) {
-        return Optional.empty();
-      }
-      socket.connect(new InetSocketAddress(peer.host(), peer.port()), (int) TIMEOUT.toMillis());
-    } catch (IOException | LodestoneException e) {
-      return Optional.empty(); // Nothing listens there.
+    return isOpen(url)
+        ? Optional.of(new PeerStatus(url, PeerStatus.State.RUNNING, "", 0, membersAtPeerPort(url)))
+        : Optional.empty();
+  }
+
+  /**
+   * Returns whether a TCP port accepts connections, as the kernel does even for a process that is
+   * stalled.
+   */
+  private static boolean isOpen(String url) {
+    if (Endpoint.isSocket(url)) {
+      return false;
     }
-    return Optional.of(
-        new PeerStatus(url, PeerStatus.State.RUNNING, "", 0, membersAtPeerPort(url)));
+    try {
+      Endpoint endpoint = Endpoint.parse(url);
+      return Stream.of(InetAddress.getAllByName(endpoint.host()))
+          .anyMatch(address -> accepts(new InetSocketAddress(address, endpoint.port())));
+    } catch (IOException | LodestoneException e) {
+      return false; // The name of a lost machine may no longer resolve.
+    }
+  }
+
+  private static boolean accepts(InetSocketAddress address) {
+    try (Socket socket = new Socket()) {
+      socket.connect(address, (int) TIMEOUT.toMillis());
+      return true;
+    } catch (IOException e) {
+      return false; // Nothing listens there.
+    }
   }
 
   private List<MemberList.Entry> membersAtPeerPort(String url) {
     try {
-      ClientOptions options = access.options(url, callTimeout);
+      ClientOptions options = access.options(url, TIMEOUT);
       String page = new MetricsScraper(options).page(options.endpoints().get(0), "/members");
       List<MemberList.Entry> members = new ArrayList<>();
       for (JsonNode row : JsonMappers.withOptionalsAndTimes().build().readTree(page)) {

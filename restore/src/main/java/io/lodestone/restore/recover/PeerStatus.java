@@ -16,7 +16,7 @@ record PeerStatus(
   enum State {
     HAS_LEADER,
     NO_LEADER,
-    /** Only its peer port responds, which does not tell whether it has a leader. */
+    /** One of its ports is open, but it does not tell whether it has a leader. */
     RUNNING
   }
 }

@@ -7,8 +7,8 @@ import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.MemberList;
 import io.lodestone.repository.RecoveryMoment;
 import io.lodestone.repository.RecoveryTarget;
-import io.lodestone.repository.files.KeptFile;
 import io.lodestone.restore.RestoreTarget;
+import io.lodestone.restore.machine.HostMap;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.revisions.leases.HolderChanges;
@@ -58,6 +58,9 @@ public final class Recovery implements AutoCloseable {
   private boolean replacesRunning;
   private boolean dropsLeasedKeys;
   private boolean replacesFiles;
+  private HostMap map = HostMap.NONE;
+  private boolean restoresAgent = true;
+  private Optional<Path> agentKeyset = Optional.empty();
   private RecoveryListener listener = new RecoveryListener() {};
 
   private Optional<RecoveryHosts> connected = Optional.empty();
@@ -177,6 +180,43 @@ public final class Recovery implements AutoCloseable {
     return this;
   }
 
+  /**
+   * Recovers onto machines with other names or addresses. Rewrites their kept settings, and issues
+   * certificates from the kept CAs.
+   */
+  @CanIgnoreReturnValue
+  public Recovery mappingHosts(HostMap chosen) {
+    map = chosen;
+    return this;
+  }
+
+  /**
+   * Sets the keyset file for the backup agents that come back on replaced machines. The backup has
+   * only their other files.
+   */
+  @CanIgnoreReturnValue
+  public Recovery withAgentKeyset(Path file) {
+    agentKeyset = Optional.of(file);
+    return this;
+  }
+
+  /**
+   * Does not bring backup agents back, as for a copy of a cluster that must not write to the
+   * original's repository.
+   */
+  @CanIgnoreReturnValue
+  public Recovery withoutAgents() {
+    restoresAgent = false;
+    return this;
+  }
+
+  private HostOptions hostOptions() {
+    return new HostOptions(
+        new RecoveryHost.Setup(installation, List.of(), login, replacesFiles, map),
+        restoresAgent,
+        agentKeyset);
+  }
+
   /** Sends progress and warnings to this listener. Without one, warnings are logged. */
   @CanIgnoreReturnValue
   public Recovery reportingTo(RecoveryListener chosen) {
@@ -234,25 +274,19 @@ public final class Recovery implements AutoCloseable {
   public Rejoin rejoin(List<String> clientUrls) throws IOException, InterruptedException {
     Preconditions.checkState(remoteCommands.isEmpty(), "a rejoin runs on its member's machine");
     source.reportTo(listener);
-    List<KeptFile> files = List.of();
+    RecoveryHost.Setup setup = hostOptions().setup();
     List<MemberList.Entry> known = new ArrayList<>();
     try {
       Optional<RecoveryPlan.Point> newest = source.newestPoint();
       if (newest.isPresent()) {
-        files = source.files(machine.hostName(), Instant.MAX);
+        setup = hostOptions().setupOf(machine.hostName(), source, Instant.MAX);
         known.addAll(source.members(newest.get()).members());
       }
     } catch (IOException | UncheckedIOException | LodestoneException e) {
       listener.warning("continuing without the backup: " + e.getMessage());
     }
     return Rejoin.open(
-        machine,
-        new Rejoin.Request(
-            new RecoveryHost.Setup(installation, files, login, replacesFiles),
-            clientUrls,
-            known,
-            quorumTimeout),
-        listener);
+        machine, new Rejoin.Request(setup, clientUrls, known, quorumTimeout), listener);
   }
 
   /** Returns what {@link #run} will do. Fails if the cluster still has a quorum. */
@@ -356,7 +390,7 @@ public final class Recovery implements AutoCloseable {
 
   private RecoveryHosts hosts() throws IOException, InterruptedException {
     if (connected.isEmpty()) {
-      RecoveryHosts hosts = new RecoveryHosts(installation, login, temporary, replacesFiles);
+      RecoveryHosts hosts = new RecoveryHosts(hostOptions(), temporary);
       connected = Optional.of(hosts);
       if (remoteCommands.isEmpty()) {
         hosts.add(LocalHost.open(machine, storeFormat, clock));

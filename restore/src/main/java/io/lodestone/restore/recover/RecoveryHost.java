@@ -5,6 +5,7 @@ import io.lodestone.repository.MemberList;
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.machine.FileRestore;
+import io.lodestone.restore.machine.HostMap;
 import io.lodestone.restore.machine.Installation;
 import java.io.IOException;
 import java.time.Duration;
@@ -25,13 +26,18 @@ interface RecoveryHost extends AutoCloseable {
       Optional<String> installation,
       List<KeptFile> files,
       MemberLogin login,
-      boolean replacesFiles) {
+      boolean replacesFiles,
+      HostMap map) {
     public Setup(Optional<String> installation, List<KeptFile> files, MemberLogin login) {
-      this(installation, files, login, false);
+      this(installation, files, login, false, HostMap.NONE);
     }
 
     Setup replacingFiles() {
-      return new Setup(installation, files, login, true);
+      return new Setup(installation, files, login, true, map);
+    }
+
+    Setup with(List<KeptFile> kept) {
+      return new Setup(installation, kept, login, replacesFiles, map);
     }
   }
 
@@ -126,6 +132,9 @@ interface RecoveryHost extends AutoCloseable {
 
   /** Starts what depends on the member, and waits this long for the API server if there is one. */
   void startDependents(Duration timeout) throws IOException, InterruptedException;
+
+  /** Installs and starts the backup agent, whose settings are back. */
+  void startAgent() throws IOException, InterruptedException;
 
   /** Returns whether a backup agent runs on the machine. */
   boolean runsAgent() throws IOException;

@@ -1,9 +1,13 @@
 package io.lodestone.restore.recover;
 
 import com.google.common.io.Closer;
-import io.lodestone.repository.files.KeptFile;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.concurrent.BackgroundTask;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreTarget;
+import io.lodestone.restore.machine.HostMap;
+import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.Closeable;
 import java.io.IOException;
@@ -11,8 +15,12 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The machines of a recovery: this one, or others by ssh. Confined to one thread. */
@@ -28,10 +36,8 @@ final class RecoveryHosts implements AutoCloseable {
     }
   }
 
-  private final Optional<String> installation;
-  private final MemberLogin login;
+  private final HostOptions options;
   private final Path temporary;
-  private final boolean replacesFiles;
   private final Closer closer = Closer.create();
   private final List<Host> all = new ArrayList<>();
   private Optional<Path> scratch = Optional.empty();
@@ -39,11 +45,8 @@ final class RecoveryHosts implements AutoCloseable {
   /**
    * @param temporary where snapshots wait on their way to other machines
    */
-  RecoveryHosts(
-      Optional<String> installation, MemberLogin login, Path temporary, boolean replacesFiles) {
-    this.replacesFiles = replacesFiles;
-    this.installation = installation;
-    this.login = login;
+  RecoveryHosts(HostOptions options, Path temporary) {
+    this.options = options;
     this.temporary = temporary;
   }
 
@@ -63,9 +66,55 @@ final class RecoveryHosts implements AutoCloseable {
     return all.get(0).steps() instanceof LocalHost local ? Optional.of(local) : Optional.empty();
   }
 
-  RecoveryHost.Survey survey(Host host, List<KeptFile> files)
+  /** Work on one machine. */
+  interface Call<T> {
+    T on(Host host) throws IOException, InterruptedException;
+  }
+
+  /** Gives each machine a thread for a call, and returns when all of them have ended. */
+  @CanIgnoreReturnValue
+  static <T> Map<Host, T> inParallel(Collection<Host> hosts, Call<T> call)
       throws IOException, InterruptedException {
-    return host.steps().survey(new RecoveryHost.Setup(installation, files, login, replacesFiles));
+    Map<Host, BackgroundTask<T>> tasks = new LinkedHashMap<>();
+    try {
+      hosts.forEach(
+          host -> tasks.put(host, BackgroundTask.start("recover-host", () -> call.on(host))));
+      Map<Host, T> results = new LinkedHashMap<>();
+      for (Map.Entry<Host, BackgroundTask<T>> task : tasks.entrySet()) {
+        results.put(task.getKey(), task.getValue().result());
+      }
+      return results;
+    } finally {
+      tasks.values().forEach(BackgroundTask::close);
+    }
+  }
+
+  HostMap map() {
+    return options.setup().map();
+  }
+
+  /** Finds each machine's member, with the files that were kept at that time. */
+  Map<Host, RecoveryHost.Survey> survey(RecoverySource source, Instant at)
+      throws IOException, InterruptedException {
+    Map<Host, RecoveryHost.Survey> found = new LinkedHashMap<>();
+    for (Host host : all) {
+      RecoveryHost.Setup setup = options.setupOf(host.name(), source, at);
+      try {
+        found.put(host, host.steps().survey(setup));
+      } catch (LodestoneException e) {
+        if (e.remedies().contains(RecoveryRemedy.RESTORE_BY_HAND)
+            && setup.files().isEmpty()
+            && source.hasFiles()) {
+          throw new LodestoneException(
+                  String.valueOf(e.getMessage()),
+                  "if it replaces a machine with another name, map that name to " + host.name(),
+                  e)
+              .remediedBy(RecoveryRemedy.MAP_HOSTS);
+        }
+        throw e;
+      }
+    }
+    return found;
   }
 
   /** Returns a local file with the snapshot that a machine has exported. */

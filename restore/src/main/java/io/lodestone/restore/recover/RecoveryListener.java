@@ -33,4 +33,10 @@ public interface RecoveryListener extends RestoreListener {
 
   /** Reports that a step of a {@link Rejoin} begins. */
   default void rejoinStep(Rejoin.Step step) {}
+
+  /** Reports that the backup agent was installed again on this host, and started. */
+  default void agentStarted(String host) {}
+
+  /** Reports that such an agent has backed up the recovered cluster. */
+  default void backupResumed(long revision) {}
 }

@@ -1,5 +1,6 @@
 package io.lodestone.restore.recover;
 
+import io.lodestone.restore.machine.AgentUnit;
 import io.lodestone.restore.machine.FileRestore;
 import io.lodestone.restore.machine.Installation;
 import java.util.List;
@@ -42,6 +43,11 @@ public record RecoveryOverview(
       String name, String member, Installation installation, FileRestore.Changes files) {
     public Host(String name, String member, Installation installation, List<String> missingFiles) {
       this(name, member, installation, new FileRestore.Changes(missingFiles, List.of(), List.of()));
+    }
+
+    /** Returns whether the backup agent is installed again. */
+    public boolean restoresAgent() {
+      return files.missing().contains(AgentUnit.PATH);
     }
 
     /** Returns the kept files that the machine lacks. */

@@ -17,7 +17,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -99,7 +98,8 @@ final class RecoveryPlanner {
       }
     }
     if (journals.size() == hosts.all().size()
-        && journals.stream().allMatch(it -> hasJustFinished(it, journals.get(0).plan(), askedAs))) {
+        && journals.stream().allMatch(it -> hasJustFinished(it, journals.get(0).plan(), askedAs))
+        && stillHasRecoveredData(journals.get(0).plan())) {
       return Optional.of(new Chosen(journals.get(0).plan(), Origin.FINISHED));
     }
     return joinable(askedAs).map(plan -> new Chosen(plan, Origin.JOINED));
@@ -126,6 +126,19 @@ final class RecoveryPlanner {
         && journal.changedAt().plus(JUST_FINISHED).isAfter(clock.instant());
   }
 
+  /** A second accident may follow within minutes, and must not be reported as repaired. */
+  private boolean stillHasRecoveredData(RecoveryPlan plan)
+      throws IOException, InterruptedException {
+    for (RecoveryHosts.Host host : hosts.survey(source, plan.point().stateAt()).keySet()) {
+      if (host.steps().storedRevision() < plan.newRevision()
+          && host.steps().findRunning(List.of()).stream()
+              .noneMatch(own -> own.revision() == 0 || own.revision() >= plan.newRevision())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   private Optional<RecoveryPlan> joinable(String askedAs) throws IOException {
     Optional<RecoveryRecords> records =
         hosts.local().isPresent() ? source.records() : Optional.empty();
@@ -150,28 +163,21 @@ final class RecoveryPlanner {
   /** Refuses a healthy cluster before the search for a point, which can take minutes. */
   void requireUnhealthy() throws IOException, InterruptedException {
     OldCluster old;
+    long backedUp;
     try {
       Optional<RecoveryPlan.Point> newest = source.newestPoint();
       if (newest.isEmpty()) {
         return;
       }
-      old = probe(survey(newest.get()), newest.get(), List.of());
+      backedUp = newest.get().revision();
+      old = probe(hosts.survey(source, newest.get().stateAt()), newest.get(), List.of());
     } catch (LodestoneException e) {
       return; // An earlier point may be intact. Its plan repeats this check, and reports what
       // fails.
     }
     if (old.healthy()) {
-      old.requireLost();
+      old.requireLost(backedUp);
     }
-  }
-
-  private Map<RecoveryHosts.Host, RecoveryHost.Survey> survey(RecoveryPlan.Point point)
-      throws IOException, InterruptedException {
-    Map<RecoveryHosts.Host, RecoveryHost.Survey> found = new LinkedHashMap<>();
-    for (RecoveryHosts.Host host : hosts.all()) {
-      found.put(host, hosts.survey(host, source.files(host.name(), point.stateAt())));
-    }
-    return found;
   }
 
   /** Fails if the old cluster still has a quorum, unless the request replaces it. */
@@ -185,7 +191,7 @@ final class RecoveryPlanner {
     RecoveryPlan.Point point =
         existing.map(it -> it.plan().point()).orElseGet(() -> offer.orElseThrow().point());
 
-    Map<RecoveryHosts.Host, RecoveryHost.Survey> surveys = survey(point);
+    Map<RecoveryHosts.Host, RecoveryHost.Survey> surveys = hosts.survey(source, point.stateAt());
     return existing.isPresent()
         ? resume(request, existing.get(), surveys)
         : propose(request, offer.orElseThrow(), surveys);
@@ -198,13 +204,15 @@ final class RecoveryPlanner {
     if (request.dropsLeasedKeys() && !plan.dropsLeasedKeys()) {
       throw new LodestoneException(
               "the recovery that began at " + plan.madeAt() + " keeps leased keys",
-              "follow it as it is, or undo it on every machine and recover again")
+              "to drop them, take it back on every machine first")
           .remediedBy(RecoveryRemedy.UNDO);
     }
     RecoveryOverview overview = overview(plan, existing.origin(), surveys);
     if (!request.replacesRunning()
         && hosts.all().stream().noneMatch(host -> host.reached(plan, Journal.Stage.STOPPING))) {
-      probe(surveys, plan.point(), plan.members()).withoutRecovered(overview).requireLost();
+      probe(surveys, plan.point(), plan.members())
+          .withoutRecovered(overview)
+          .requireLost(plan.point().revision());
     }
     return overview;
   }
@@ -218,7 +226,8 @@ final class RecoveryPlanner {
     Optional<List<MemberSpec>> named = request.members();
     OldCluster old = probe(surveys, point, named.orElse(List.of()));
     if (!request.replacesRunning() && named.isEmpty() && !old.members().reliable()) {
-      old.requireLost(); // A living cluster matters more than the members that cannot be named.
+      // A living cluster matters more than the members that cannot be named.
+      old.requireLost(point.revision());
     }
     List<MemberSpec> members = named.orElseGet(() -> members(surveys, old.members()));
     long highest = offer.highestRevision();
@@ -237,7 +246,7 @@ final class RecoveryPlanner {
             Origin.NEW,
             surveys);
     if (!request.replacesRunning()) {
-      old.withoutRecovered(overview).requireLost();
+      old.withoutRecovered(overview).requireLost(point.revision());
     }
     if (point.lostRevisions() == 0) {
       reportNewerSurvivor(old.withoutRecovered(overview), point);
@@ -343,7 +352,8 @@ final class RecoveryPlanner {
   private List<MemberSpec> members(
       Map<RecoveryHosts.Host, RecoveryHost.Survey> surveys, RecordedMembers recorded) {
     List<MemberSpec> known =
-        hosts.local().isPresent() ? recorded.voters(listener::warning) : recorded.namedVoters();
+        (hosts.local().isPresent() ? recorded.voters(listener::warning) : recorded.namedVoters())
+            .stream().map(hosts.map()::rewrite).toList();
     List<MemberSpec> members = new ArrayList<>();
     List<MemberSpec> others = new ArrayList<>(known);
     surveys.forEach(

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 
 /**
  * Says where a {@link Recovery} gets its data. Opens them when they are first needed, and is closed
@@ -67,7 +68,15 @@ public abstract class RecoverySource implements AutoCloseable {
 
   /** The member with the newest Raft log among the machines of the recovery. */
   public static RecoverySource survivor() {
-    return new SurvivorRecoverySource();
+    return new SurvivorRecoverySource(Optional.empty());
+  }
+
+  /**
+   * The same, with the kept files of a backup for machines that were replaced. The backup may be
+   * unreachable.
+   */
+  public static RecoverySource survivor(RecoverySource backup) {
+    return new SurvivorRecoverySource(Optional.of(backup));
   }
 
   /** Sets who receives warnings. */
@@ -100,6 +109,19 @@ public abstract class RecoverySource implements AutoCloseable {
   /** The files that were kept of a machine at that time. */
   List<KeptFile> files(String host, Instant at) throws IOException {
     return List.of();
+  }
+
+  /** Whether the files of any machine are kept. */
+  boolean hasFiles() throws IOException {
+    return false;
+  }
+
+  /**
+   * The highest revision that a lineage with such a cluster id has received since that time; 0 if
+   * there is none.
+   */
+  long backedUpSince(Instant time, LongPredicate clusterId) throws IOException {
+    return 0;
   }
 
   /** The newest point of a backup that goes on while its cluster runs; empty for other sources. */

@@ -5,6 +5,8 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.MemberList;
+import io.lodestone.restore.machine.AgentFiles;
+import io.lodestone.restore.machine.AgentUnit;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
@@ -139,8 +141,7 @@ public final class Rejoin implements AutoCloseable {
     Installation installation = setup.installation();
     requireSupported(installation);
     PeerProbe peers =
-        new PeerProbe(
-            setup.probe(request.setup().login()), installation.access().endpoint(), CALL_TIMEOUT);
+        new PeerProbe(setup.probe(request.setup().login()), installation.access().endpoint());
 
     RemainingCluster cluster = findCluster(setup, peers, last);
     // Not asked earlier, since the first connection of a process can time out on a busy machine.
@@ -160,10 +161,7 @@ public final class Rejoin implements AutoCloseable {
             .orElse(RecoveryOverview.Origin.NEW);
     RecoveryOverview.Host host =
         new RecoveryOverview.Host(
-            machine.hostName(),
-            installation.name().orElseThrow(),
-            installation,
-            setup.files().changes());
+            machine.hostName(), installation.name().orElseThrow(), installation, setup.changes());
     return new Prepared(
         new Plan(origin, host, cluster.id(), cluster.voters(), journal.oldId()), setup, journal);
   }
@@ -200,11 +198,11 @@ public final class Rejoin implements AutoCloseable {
             ? last.map(RejoinJournal::voters).orElse(List.of())
             : request.clientUrls();
     try {
-      return RemainingCluster.find(setup.installation(), peers, urls, known);
+      return RemainingCluster.find(setup.installation(), peers, urls, known, request.setup().map());
     } catch (LodestoneException e) {
       // If the lost member was the leader, the others may be electing. Any other cause fails again.
       TimeUnit.MILLISECONDS.sleep(RecoveryPlanner.ELECTION.toMillis());
-      return RemainingCluster.find(setup.installation(), peers, urls, known);
+      return RemainingCluster.find(setup.installation(), peers, urls, known, request.setup().map());
     }
   }
 
@@ -282,6 +280,7 @@ public final class Rejoin implements AutoCloseable {
   @CanIgnoreReturnValue
   public Result run() throws IOException, InterruptedException {
     List<String> others = plan().voters();
+    boolean restoresAgent = plan().host().restoresAgent();
     MemberSetup setup = prepared.orElseThrow().setup();
     RejoinJournal journal = prepared.get().journal();
     prepared = Optional.empty();
@@ -304,6 +303,14 @@ public final class Rejoin implements AutoCloseable {
                     listener,
                     clock)
                 .run(setup, all, scratch.path(), request.timeout());
+      }
+    }
+    if (restoresAgent) {
+      try {
+        AgentUnit.of(machine, Path.of(AgentFiles.SETTINGS)).install();
+        listener.agentStarted(machine.hostName());
+      } catch (IOException | LodestoneException e) {
+        listener.warning("cannot start the backup agent: " + e.getMessage());
       }
     }
     return new Result(

@@ -93,7 +93,10 @@ final class RejoinRun {
     }
     changes.retry("reading from the new voter", () -> Optional.of(all.revision(own)));
     listener.rejoinStep(Step.FINISH);
-    installation.startDependents(machine, Comparators.min(timeout, RecoveryRun.START_TIMEOUT));
+    setup.startDependents(
+        machine,
+        state.replacedFiles(journal.aside()),
+        Comparators.min(timeout, RecoveryRun.START_TIMEOUT));
     advance(Stage.DONE);
     return journal;
   }

@@ -2,6 +2,7 @@ package io.lodestone.restore.recover;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.MemberList;
+import io.lodestone.restore.machine.HostMap;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import java.io.IOException;
@@ -30,10 +31,11 @@ record RemainingCluster(String id, Optional<MemberList.Entry> own, List<String> 
       Installation installation,
       PeerProbe probe,
       List<String> clientUrls,
-      List<MemberList.Entry> known)
+      List<MemberList.Entry> known,
+      HostMap map)
       throws IOException, InterruptedException {
     PeerStatus contact = contact(installation, probe, clientUrls, known);
-    Optional<MemberList.Entry> own = ownEntry(installation, probe, contact.members());
+    Optional<MemberList.Entry> own = ownEntry(installation, probe, contact.members(), map);
     List<String> voters = new ArrayList<>();
     for (MemberList.Entry member : contact.members()) {
       if (!own.equals(Optional.of(member))) {
@@ -83,7 +85,10 @@ record RemainingCluster(String id, Optional<MemberList.Entry> own, List<String> 
                   ? "found no other member that has a leader"
                   : found.get(0).endpoint() + " does not list its members",
               "a rejoin needs a cluster with a quorum, and a root login if authentication is on")
-          .remediedBy(RecoveryRemedy.NAME_HEALTHY_MEMBER, RecoveryRemedy.RECOVER_CLUSTER);
+          .remediedBy(
+              clientUrls.isEmpty() && known.stream().allMatch(member -> isAt(installation, member))
+                  ? RecoveryRemedy.NAME_HEALTHY_MEMBER
+                  : RecoveryRemedy.RECOVER_CLUSTER);
     }
     if (listing.stream().map(PeerStatus::clusterId).distinct().count() > 1) {
       throw new LodestoneException(
@@ -104,13 +109,13 @@ record RemainingCluster(String id, Optional<MemberList.Entry> own, List<String> 
 
   /** Matches by peer URL. A machine with a new address replaces the stopped member of its name. */
   private static Optional<MemberList.Entry> ownEntry(
-      Installation installation, PeerProbe probe, List<MemberList.Entry> members)
+      Installation installation, PeerProbe probe, List<MemberList.Entry> members, HostMap map)
       throws IOException, InterruptedException {
     Optional<MemberList.Entry> byUrl =
         members.stream().filter(member -> isAt(installation, member)).findFirst();
     List<MemberList.Entry> byName =
         members.stream()
-            .filter(member -> installation.name().equals(Optional.of(member.name())))
+            .filter(member -> installation.name().equals(Optional.of(map.newOf(member.name()))))
             .toList();
     if (byUrl.isPresent() || byName.size() != 1) {
       return byUrl;

@@ -2,6 +2,7 @@ package io.lodestone.restore.recover;
 
 import com.google.common.collect.Comparators;
 import io.lodestone.api.CorruptDataException;
+import io.lodestone.api.LodestoneException;
 import io.lodestone.api.RedactedAddresses;
 import io.lodestone.api.TruncatedDataException;
 import io.lodestone.repository.ClusterStart;
@@ -30,6 +31,7 @@ import io.lodestone.restore.BackupRepository;
 import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreSource;
+import io.lodestone.restore.machine.AgentFiles;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.BaseStart;
@@ -44,6 +46,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongPredicate;
 
 /** A repository, as the source of a recovery. Confined to one thread. */
 final class RepositoryRecoverySource extends RecoverySource {
@@ -244,7 +247,7 @@ final class RepositoryRecoverySource extends RecoverySource {
                 + ", only from "
                 + String.join(", ", sets.hosts()));
       }
-      return kept.map(FileSet::files).orElse(List.of());
+      return kept.map(set -> withNewestAgent(set.files(), sets, host)).orElse(List.of());
     } catch (CorruptDataException | TruncatedDataException e) {
       listener.warning(
           "the backed-up files of "
@@ -253,6 +256,42 @@ final class RepositoryRecoverySource extends RecoverySource {
               + e.getMessage());
       return List.of();
     }
+  }
+
+  private List<KeptFile> withNewestAgent(List<KeptFile> files, FileSets sets, String host) {
+    try {
+      return AgentFiles.updated(files, sets.at(host, Instant.MAX).orElseThrow().files());
+    } catch (IOException | LodestoneException e) {
+      listener.warning(
+          "cannot read the newest files of "
+              + host
+              + ", so its agent is not restored: "
+              + e.getMessage());
+      return AgentFiles.without(files);
+    }
+  }
+
+  @Override
+  boolean hasFiles() throws IOException {
+    return !repository().fileSets().hosts().isEmpty();
+  }
+
+  @Override
+  long backedUpSince(Instant time, LongPredicate clusterId) throws IOException {
+    long highest = 0;
+    for (Lineage one : repository().lineages()) {
+      if (clusterId.test(one.clusterId())) {
+        highest =
+            Math.max(
+                highest,
+                repository()
+                    .tail(one)
+                    .filter(tail -> tail.at().isAfter(time))
+                    .map(LogTail::revision)
+                    .orElse(0L));
+      }
+    }
+    return highest;
   }
 
   @Override

@@ -2,16 +2,20 @@ package io.lodestone.restore.recover;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.files.KeptFile;
 import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.RestoreSource;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 
 /** The member with the newest Raft log, as the source of a recovery. Confined to one thread. */
 final class SurvivorRecoverySource extends RecoverySource {
@@ -19,6 +23,43 @@ final class SurvivorRecoverySource extends RecoverySource {
 
   private Optional<RecoveryHosts> attached = Optional.empty();
   private RecordedMembers members = new RecordedMembers(List.of(), true);
+
+  private final Optional<RecoverySource> backup;
+  private boolean backupFailed;
+  private RecoveryListener listener = new RecoveryListener() {};
+
+  SurvivorRecoverySource(Optional<RecoverySource> backup) {
+    this.backup = backup;
+  }
+
+  @Override
+  void reportTo(RecoveryListener told) {
+    listener = told;
+    backup.ifPresent(source -> source.reportTo(told));
+  }
+
+  @Override
+  List<KeptFile> files(String host, Instant at) {
+    try {
+      return backup.isEmpty() || backupFailed ? List.of() : backup.get().files(host, Instant.MAX);
+    } catch (IOException | UncheckedIOException | LodestoneException e) {
+      backupFailed = true;
+      listener.warning("continuing without the backup's files: " + e.getMessage());
+      return List.of();
+    }
+  }
+
+  @Override
+  long backedUpSince(Instant time, LongPredicate clusterId) throws IOException {
+    return backup.isEmpty() ? 0 : backup.get().backedUpSince(time, clusterId);
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (backup.isPresent()) {
+      backup.get().close();
+    }
+  }
 
   @Override
   void attach(RecoveryHosts hosts) {
@@ -44,14 +85,12 @@ final class SurvivorRecoverySource extends RecoverySource {
   }
 
   /** As in an election, the last term counts before the length of the log. */
-  private static RecoveryHosts.Host newest(RecoveryHosts hosts)
-      throws IOException, InterruptedException {
+  private RecoveryHosts.Host newest(RecoveryHosts hosts) throws IOException, InterruptedException {
     NavigableMap<RecoveryHost.LogEnd, RecoveryHosts.Host> byLog =
         new TreeMap<>(
             Comparator.comparing(RecoveryHost.LogEnd::term)
                 .thenComparing(RecoveryHost.LogEnd::index));
-    for (RecoveryHosts.Host host : hosts.all()) {
-      RecoveryHost.Survey unused = hosts.survey(host, List.of());
+    for (RecoveryHosts.Host host : hosts.survey(this, Instant.MAX).keySet()) {
       if (host.steps().findRunning(List.of()).stream()
           .anyMatch(own -> own.state() == PeerStatus.State.HAS_LEADER)) {
         throw new LodestoneException(
@@ -92,8 +131,8 @@ final class SurvivorRecoverySource extends RecoverySource {
                 () ->
                     new LodestoneException(
                             "the recovery in progress reads " + point.source(),
-                            "include that machine, or undo the recovery")
-                        .remediedBy(RecoveryRemedy.UNDO));
+                            "include that machine")
+                        .remediedBy(RecoveryRemedy.NAME_HOSTS));
     return Restore.from(RestoreSource.snapshotFile(hosts.fetchExport(owner))).at(point.revision());
   }
 

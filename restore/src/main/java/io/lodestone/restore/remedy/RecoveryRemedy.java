@@ -24,5 +24,9 @@ public enum RecoveryRemedy implements Remedy {
   /** Write deleted keys or objects back into the running cluster. */
   RESTORE_DELETED,
   /** Restore the whole cluster. */
-  RECOVER_CLUSTER
+  RECOVER_CLUSTER,
+  /** Map old names and addresses to new ones. */
+  MAP_HOSTS,
+  /** Copy this build to the other machines. */
+  COPY_PROGRAM
 }

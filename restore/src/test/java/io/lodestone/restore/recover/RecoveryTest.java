@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.collect.Lists;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.CorruptDataException;
+import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.files.FileSet;
@@ -15,12 +16,15 @@ import io.lodestone.repository.keys.Keyset;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.restore.archive.SnapshotArchive;
 import io.lodestone.restore.archive.SnapshotImport;
+import io.lodestone.restore.machine.AgentFiles;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.recover.RecoveryListener.Step;
+import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.sandbox.FreePorts;
 import io.lodestone.sandbox.ProgramRunner;
+import io.lodestone.testkit.FlakyTcpProxy;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -471,5 +475,93 @@ final class RecoveryTest {
     }
     run(fromBackup());
     awaitKeys("early", "late");
+  }
+
+  @Test
+  void refusesStalledMemberThatMayStillHaveQuorum() throws Exception {
+    String pid = Files.readString(machine.resolve("/pid")).strip();
+    ProgramRunner.run(List.of("sh", "-c", "kill -STOP " + pid));
+    assertThatThrownBy(() -> run(fromBackup())).hasMessageContaining("may still have a quorum");
+    ProgramRunner.run(List.of("sh", "-c", "kill -CONT " + pid));
+    awaitKeys("early", "late");
+  }
+
+  @Test
+  void waitsForSlowMemberToReportItsQuorum() throws Exception {
+    try (FlakyTcpProxy slow = FlakyTcpProxy.to("127.0.0.1:" + ports.get(0))) {
+      slow.setRoundTrip(Duration.ofMillis(2500));
+      write(
+          SETTINGS,
+          Files.readString(machine.resolve(SETTINGS)).replace(client, "http://" + slow.endpoint()));
+      assertThatThrownBy(() -> run(fromBackup())).hasMessageContaining("still has a quorum");
+    }
+  }
+
+  @Test
+  void restoresNewestAgentSettingsWithGivenKeyset() throws Exception {
+    String newest = "clusters: {a: {repository: {keyset: /etc/lodestone/a.json}}}";
+    try (Repository repository = openBackup()) {
+      repository
+          .fileSets()
+          .add(
+              "host",
+              new FileSet(
+                  Instant.now().minusSeconds(3600),
+                  List.of(kept(AgentFiles.SETTINGS, "outdated"))));
+      repository
+          .fileSets()
+          .add(
+              "host",
+              new FileSet(
+                  Instant.now().plusSeconds(3600),
+                  List.of(
+                      kept(AgentFiles.SETTINGS, newest),
+                      kept("/etc/lodestone/secret", "revoked"))));
+    }
+    write("/etc/lodestone/secret", "rotated");
+    systemctl("stop");
+    try (Recovery copy = fromBackup().withoutAgents()) {
+      assertThat(copy.plan().hosts().get(0).missingFiles()).isEmpty();
+    }
+
+    List<String> warnings = new ArrayList<>();
+    run(
+        fromBackup()
+            .replacingFiles()
+            .withAgentKeyset(Files.writeString(folder.resolve("keyset"), KEYSET.toJson()))
+            .reportingTo(collecting(warnings)));
+
+    assertThat(machine.resolve(AgentFiles.SETTINGS)).hasContent(newest);
+    assertThat(machine.resolve("/etc/lodestone/a.json")).hasContent(KEYSET.toJson());
+    assertThat(machine.resolve("/etc/lodestone/secret")).hasContent("rotated");
+    assertThat(warnings)
+        .as("this machine has no systemd")
+        .anyMatch(text -> text.startsWith("cannot start the backup agent"));
+  }
+
+  @Test
+  void advisesReplacingClusterThatRestartedEmpty() throws Exception {
+    systemctl("stop");
+    DurableFiles.deleteTree(machine.resolve("/var/lib/etcd"));
+    DurableFiles.deleteTree(machine.resolve("/wal"));
+    systemctl("start");
+    awaitKeys();
+    assertThatThrownBy(() -> run(fromBackup()))
+        .isInstanceOfSatisfying(
+            LodestoneException.class,
+            refusal ->
+                assertThat(refusal.remedies()).containsExactly(RecoveryRemedy.REPLACE_RUNNING));
+  }
+
+  @Test
+  void recoversAgainIfDataAreLostRightAfterRecovery() throws Exception {
+    run(fromBackup().replacingRunningCluster());
+    systemctl("stop");
+    try (Recovery repeated = fromBackup()) {
+      assertThat(repeated.plan().origin()).isEqualTo(RecoveryOverview.Origin.FINISHED);
+    }
+    DurableFiles.deleteTree(machine.resolve("/var/lib/etcd/member"));
+    run(fromBackup());
+    awaitKeys("early");
   }
 }

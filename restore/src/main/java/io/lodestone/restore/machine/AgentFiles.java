@@ -1,0 +1,69 @@
+package io.lodestone.restore.machine;
+
+import io.lodestone.repository.files.KeptFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Finds the backup agent's own settings and secrets among a machine's kept files. Stateless. */
+public final class AgentFiles {
+  public static final String SETTINGS = "/etc/lodestone/agent.yaml";
+
+  /** The name of the file with the unit's variables, beside the settings. */
+  public static final String ENVIRONMENT = "agent.env";
+
+  private AgentFiles() {}
+
+  public static boolean includes(String path) {
+    return Path.of(path).normalize().startsWith("/etc/lodestone");
+  }
+
+  public static Optional<KeptFile> settingsIn(List<KeptFile> files) {
+    return files.stream().filter(file -> file.path().equals(SETTINGS)).findFirst();
+  }
+
+  public static List<KeptFile> without(List<KeptFile> files) {
+    return files.stream().filter(file -> !includes(file.path())).toList();
+  }
+
+  /**
+   * Takes the agent's files from the newest set: earlier ones may have revoked credentials, or a
+   * shorter retention.
+   */
+  public static List<KeptFile> updated(List<KeptFile> files, List<KeptFile> newest) {
+    return Stream.concat(
+            without(files).stream(), newest.stream().filter(file -> includes(file.path())))
+        .toList();
+  }
+
+  /**
+   * Adds the keyset, which the backup does not keep, if the settings expect exactly one beside
+   * them.
+   */
+  public static List<KeptFile> withKeyset(List<KeptFile> files, Path keyset) throws IOException {
+    Optional<KeptFile> settings = settingsIn(files);
+    List<String> named =
+        settings.flatMap(KeptFile::content).stream()
+            .flatMap(text -> FileReferences.parse(SETTINGS, text.toStringUtf8()).findAll("keyset"))
+            .map(address -> address.text().replaceFirst("^file:", ""))
+            .distinct()
+            .toList();
+    if (named.size() != 1 || !includes(named.get(0))) {
+      return files;
+    }
+    String path = Path.of(named.get(0)).normalize().toString();
+    KeptFile added =
+        new KeptFile(
+            path,
+            settings.orElseThrow().owner(),
+            settings.get().group(),
+            0600,
+            Optional.of(Base64.getEncoder().encodeToString(Files.readAllBytes(keyset))));
+    return Stream.concat(files.stream().filter(file -> !file.path().equals(path)), Stream.of(added))
+        .toList();
+  }
+}

@@ -1,0 +1,104 @@
+package io.lodestone.restore.machine;
+
+import io.lodestone.revisions.files.DurableFiles;
+import io.lodestone.settings.InvalidConfigException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
+
+/**
+ * The backup agent as a unit of systemd. It runs as root, since the certificates and files of etcd
+ * are only root's to read. Immutable.
+ *
+ * @param launcher the program {@code lodestone}
+ */
+public record AgentUnit(Machine machine, Path launcher, Path settings) {
+  public static final String UNIT = "lodestone-agent.service";
+  public static final String PATH = "/etc/systemd/system/" + UNIT;
+
+  /** Describes a unit that runs this program. Fails with a hint if no launcher has started it. */
+  public static AgentUnit of(Machine machine, Path settings) {
+    return new AgentUnit(
+        machine,
+        RemoteProgram.ownLauncher()
+            .orElseThrow(
+                () ->
+                    new InvalidConfigException(
+                        "the agent's unit needs the launcher script", "run this as 'lodestone'")),
+        settings);
+  }
+
+  /** Fails with a hint if the unit could not be installed, or if another one is in its place. */
+  public void requireInstallable() throws IOException {
+    if (!Files.isDirectory(machine.resolve("/run/systemd/system"))) {
+      throw new InvalidConfigException(
+          "systemd is not running on this machine",
+          "start the agent with this machine's service manager");
+    }
+    if (!Files.isWritable(DurableFiles.parent(file()))) {
+      throw new InvalidConfigException("only root can install a service", "run this as root");
+    }
+    if (Files.exists(file()) && !Files.readString(file()).equals(text())) {
+      throw new InvalidConfigException(
+          "a different " + file() + " already exists", "remove it, or start that one yourself");
+    }
+  }
+
+  /** Starts the agent now, and with each start of the machine. */
+  public void install() throws IOException, InterruptedException {
+    requireInstallable();
+    DurableFiles.replace(file(), text());
+    Files.setPosixFilePermissions(file(), PosixFilePermissions.fromString("rw-r--r--"));
+    new SystemdService(UNIT, Optional.empty(), true).enableAndStart(machine);
+  }
+
+  /** The file with the unit's variables. */
+  public Path environmentFile() {
+    return settings.resolveSibling(AgentFiles.ENVIRONMENT);
+  }
+
+  /** Returns whether the machine neither runs an agent nor is set up to. */
+  public static boolean isMissingOn(Machine machine) throws IOException {
+    return machine.find(PATH).isEmpty()
+        && machine.find("/etc/systemd/system/multi-user.target.wants/" + UNIT).isEmpty()
+        && !machine.runsBackupAgent();
+  }
+
+  private Path file() {
+    return machine.resolve(PATH);
+  }
+
+  private String text() {
+    return String.join(
+        "\n",
+        "[Unit]",
+        "Description=Lodestone backup agent",
+        "Wants=network-online.target",
+        "After=network-online.target",
+        "",
+        "[Service]",
+        "Type=exec",
+        "Environment=" + quoted("JAVA_HOME=" + System.getProperty("java.home")),
+        "EnvironmentFile=-" + environmentFile().toString().replace("%", "%%"),
+        "ExecStart=" + argument(launcher) + " backup agent --config " + argument(settings),
+        "ExecReload=/bin/sh -c 'kill -HUP $MAINPID'",
+        "NoNewPrivileges=true",
+        "Restart=always",
+        "RestartSec=2",
+        "TimeoutStopSec=60",
+        "",
+        "[Install]",
+        "WantedBy=multi-user.target",
+        "");
+  }
+
+  private static String argument(Path path) {
+    return quoted(path.toAbsolutePath().toString().replace("$", "$$"));
+  }
+
+  private static String quoted(String word) {
+    return "\"" + word.replace("\\", "\\\\").replace("\"", "\\\"").replace("%", "%%") + "\"";
+  }
+}

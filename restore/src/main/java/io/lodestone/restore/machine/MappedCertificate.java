@@ -1,0 +1,109 @@
+package io.lodestone.restore.machine;
+
+import java.io.IOException;
+import java.io.StringWriter;
+import java.math.BigInteger;
+import java.net.InetAddress;
+import java.security.PrivateKey;
+import java.security.SecureRandom;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Date;
+import java.util.List;
+import java.util.Optional;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.ASN1OctetString;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.cert.X509CertificateHolder;
+import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
+import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+
+/** A certificate whose alternative names have to follow a {@link HostMap}. Immutable. */
+record MappedCertificate(X509Certificate old, HostMap map) {
+  /** The clocks of new machines may be a little behind. */
+  private static final Duration BACKDATING = Duration.ofMinutes(5);
+
+  private List<GeneralName> names() throws IOException {
+    byte[] extension = old.getExtensionValue(Extension.subjectAlternativeName.getId());
+    return extension == null
+        ? List.of()
+        : List.of(
+            GeneralNames.getInstance(JcaX509ExtensionUtils.parseExtensionValue(extension))
+                .getNames());
+  }
+
+  private static Optional<String> host(GeneralName name) throws IOException {
+    return switch (name.getTagNo()) {
+      case GeneralName.dNSName -> Optional.of(name.getName().toString());
+      case GeneralName.iPAddress ->
+          Optional.of(
+              InetAddress.getByAddress(ASN1OctetString.getInstance(name.getName()).getOctets())
+                  .getHostAddress());
+      default -> Optional.empty();
+    };
+  }
+
+  private List<String> oldHosts() throws IOException {
+    List<String> hosts = new ArrayList<>();
+    for (GeneralName name : names()) {
+      host(name).map(HostMap::canonical).ifPresent(hosts::add);
+    }
+    return hosts;
+  }
+
+  List<String> newHosts() throws IOException {
+    return oldHosts().stream().map(map::newOf).map(HostMap::canonical).distinct().toList();
+  }
+
+  boolean lacksNewHost() throws IOException {
+    return !oldHosts().containsAll(newHosts());
+  }
+
+  /**
+   * Returns the certificate in PEM, with the new hosts and its old lifetime counted from now. Its
+   * key, usages and subject stay, since etcd takes the subject as a user.
+   */
+  String issue(PrivateKey caKey, Instant now) throws IOException {
+    List<GeneralName> names = new ArrayList<>();
+    for (GeneralName name : names()) {
+      names.add(
+          host(name).map(host -> new GeneralName(name.getTagNo(), map.newOf(host))).orElse(name));
+    }
+    Duration lifetime =
+        Duration.between(old.getNotBefore().toInstant(), old.getNotAfter().toInstant());
+    StringWriter text = new StringWriter();
+    try (JcaPEMWriter writer = new JcaPEMWriter(text)) {
+      X509CertificateHolder template = new X509CertificateHolder(old.getEncoded());
+      X509v3CertificateBuilder builder =
+          new X509v3CertificateBuilder(
+              template.getIssuer(),
+              new BigInteger(127, new SecureRandom()),
+              Date.from(now.minus(BACKDATING)),
+              Date.from(now.plus(lifetime)),
+              template.getSubject(),
+              template.getSubjectPublicKeyInfo());
+      for (ASN1ObjectIdentifier id : template.getExtensions().getExtensionOIDs()) {
+        Extension extension = template.getExtension(id);
+        builder.addExtension(
+            id.equals(Extension.subjectAlternativeName)
+                ? Extension.create(
+                    id, extension.isCritical(), new GeneralNames(names.toArray(GeneralName[]::new)))
+                : extension);
+      }
+      writer.writeObject(
+          builder.build(
+              new JcaContentSignerBuilder(PemContents.signatureAlgorithm(caKey)).build(caKey)));
+    } catch (CertificateException | OperatorCreationException e) {
+      throw new IOException("cannot sign a certificate for " + old.getSubjectX500Principal(), e);
+    }
+    return text.toString();
+  }
+}

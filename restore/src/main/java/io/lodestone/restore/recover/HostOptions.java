@@ -1,0 +1,30 @@
+package io.lodestone.restore.recover;
+
+import io.lodestone.repository.files.KeptFile;
+import io.lodestone.restore.machine.AgentFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a person has chosen for all machines of a recovery or rejoin. Immutable.
+ *
+ * @param setup without files
+ * @param agentKeyset the file to give an agent that comes back
+ */
+record HostOptions(RecoveryHost.Setup setup, boolean restoresAgent, Optional<Path> agentKeyset) {
+  /**
+   * Returns the setup of one machine, with the files that it or the machine that it replaces had at
+   * that time.
+   */
+  RecoveryHost.Setup setupOf(String host, RecoverySource source, Instant at) throws IOException {
+    List<KeptFile> files = source.files(setup.map().oldOf(host), at);
+    if (!restoresAgent) {
+      return setup.with(AgentFiles.without(files));
+    }
+    return setup.with(
+        agentKeyset.isPresent() ? AgentFiles.withKeyset(files, agentKeyset.get()) : files);
+  }
+}
