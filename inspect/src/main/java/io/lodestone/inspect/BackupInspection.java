@@ -110,7 +110,7 @@ public final class BackupInspection implements Inspection {
   private InspectionFinding proof(Optional<BackupVerdict.Proof> proof) {
     if (proof.isEmpty()) {
       return InspectionFinding.warning(
-              lineage.toString(), "never proved by a drill", "run a restore drill")
+              lineage.toString(), "never proved by a drill", "test that it can be restored")
           .remediedBy(List.of(RepositoryRemedy.RUN_DRILL));
     }
     String seen =
@@ -118,7 +118,7 @@ public final class BackupInspection implements Inspection {
     return age(proof.get().stateAt().orElse(proof.get().at())).compareTo(longestUnproved) <= 0
         ? InspectionFinding.fine(lineage.toString(), seen)
         : InspectionFinding.warning(
-                lineage.toString(), seen + ": too long ago", "run a restore drill")
+                lineage.toString(), seen + ": too long ago", "test that it can be restored")
             .remediedBy(List.of(RepositoryRemedy.RUN_DRILL));
   }
 

@@ -78,7 +78,11 @@ final class ClusterSettingsReader {
     FileSelection files =
         group.list("keep-files", FileSelection::parse).stream()
             .reduce(FileSelection.NONE, FileSelection::and);
-    if (!files.isEmpty() && repository.filter(it -> it.cipher().newest().isEmpty()).isPresent()) {
+    // A keyset that cannot be read is reported as such.
+    boolean namesKeyset = !group.isText("repository") && group.group("repository").has("keyset");
+    if (!files.isEmpty()
+        && !namesKeyset
+        && repository.filter(it -> it.cipher().newest().isEmpty()).isPresent()) {
       group.mistake(
           "keep-files",
           "files can be kept only in an encrypted backup, because they contain private keys",

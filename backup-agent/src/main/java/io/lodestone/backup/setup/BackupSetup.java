@@ -4,12 +4,14 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.Member;
+import io.lodestone.backup.AgentListener;
 import io.lodestone.backup.Backup;
 import io.lodestone.backup.BackupReport;
 import io.lodestone.backup.config.AgentConfig;
 import io.lodestone.backup.config.AgentConfigFile;
 import io.lodestone.backup.config.ClusterSettings;
 import io.lodestone.backup.config.NotifySettings;
+import io.lodestone.backup.files.FileSelection;
 import io.lodestone.backup.notify.Receivers;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
@@ -22,13 +24,16 @@ import io.lodestone.repository.keys.Keyset;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.remedy.RepositoryRemedy;
 import io.lodestone.restore.drill.DrillReport;
 import io.lodestone.restore.drill.RepositoryDrill;
 import io.lodestone.restore.drill.StockEtcd;
+import io.lodestone.restore.machine.AgentFiles;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.revisions.files.PrivateFiles;
 import io.lodestone.settings.FilePaths;
 import io.lodestone.settings.InvalidConfigException;
+import io.lodestone.settings.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -44,6 +49,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,7 +71,7 @@ public final class BackupSetup {
       "any point for 48 h, hourly for 7 d, daily for 30 d, weekly for a year";
 
   private static final Logger LOG = LoggerFactory.getLogger(BackupSetup.class);
-  private static final FileAttribute<?> OWNER_ONLY =
+  static final FileAttribute<?> OWNER_ONLY =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
   private final ClientOptions cluster;
@@ -77,6 +83,8 @@ public final class BackupSetup {
   private Optional<String> keyset = Optional.empty();
   private boolean encrypts = true;
   private boolean keepsFiles;
+  private boolean forService;
+  private LongConsumer progress = rows -> {};
   private Optional<Path> etcdBinary = Optional.empty();
   private boolean searchesForEtcd = true;
   private RetentionPolicy keep = RetentionPolicy.parse(DEFAULT_KEEP);
@@ -113,11 +121,14 @@ public final class BackupSetup {
    */
   public static BackupSetup of(ClientOptions cluster, String repository, Path settings) {
     ObjectStores.check(repository);
-    String address =
-        ObjectStores.folder(repository)
-            .map(folder -> folder.toAbsolutePath().normalize().toString())
-            .orElse(repository.strip());
-    return new BackupSetup(cluster, address, settings.toAbsolutePath());
+    return new BackupSetup(cluster, addressInSettings(repository), settings.toAbsolutePath());
+  }
+
+  /** Returns a repository's address as a setup writes it. */
+  public static String addressInSettings(String repository) {
+    return ObjectStores.folder(repository)
+        .map(folder -> folder.toAbsolutePath().normalize().toString())
+        .orElse(repository.strip());
   }
 
   /** Sets the cluster's name in the settings, logs and messages. */
@@ -156,6 +167,23 @@ public final class BackupSetup {
     return this;
   }
 
+  /**
+   * Makes the settings' folder complete for a service: copies a keyset that is named by its path
+   * there, and keeps the other files in the backup.
+   */
+  @CanIgnoreReturnValue
+  public BackupSetup forService() {
+    forService = true;
+    return this;
+  }
+
+  /** Receives the number of rows that the first backup, and then the drill, has copied so far. */
+  @CanIgnoreReturnValue
+  public BackupSetup countingRows(LongConsumer listener) {
+    progress = listener;
+    return this;
+  }
+
   /** Has drills start this etcd on the restored data. By default, the setup looks for one. */
   @CanIgnoreReturnValue
   public BackupSetup drillingWith(Path etcd) {
@@ -191,7 +219,7 @@ public final class BackupSetup {
     return this;
   }
 
-  /** Receives a sentence for each step that has worked. Without this, they are logged. */
+  /** Receives a sentence for each step. Without this, they are logged. */
   @CanIgnoreReturnValue
   public BackupSetup reportingTo(Consumer<String> listener) {
     steps = listener;
@@ -205,6 +233,42 @@ public final class BackupSetup {
     Optional<Path> etcd = etcdForDrills();
     PrivateFiles.createDirectories(DurableFiles.parent(file));
     Optional<String> keys = keysFor(hasBackups());
+    Optional<Path> outside =
+        keys.filter(address -> forService && address.startsWith("/"))
+            .map(Path::of)
+            .filter(path -> !DurableFiles.parent(path).equals(file.getParent()));
+    if (outside.isEmpty()) {
+      return write(source, keys, etcd);
+    }
+    Path copy = SettingsDraft.secretFile(file, name, "keyset.json");
+    boolean existed = Files.exists(copy);
+    try {
+      copyKeyset(outside.get(), copy);
+      return write(source, Optional.of(copy.toString()), etcd);
+    } finally { // The keyset may have been the wrong one, and must not block the next attempt.
+      if (!existed && Files.notExists(file)) {
+        Files.deleteIfExists(copy);
+      }
+    }
+  }
+
+  private void copyKeyset(Path original, Path copy) throws IOException {
+    String text = TextFile.read(original);
+    if (Files.notExists(copy)) {
+      DurableFiles.replace(copy, text, OWNER_ONLY);
+      steps.accept("copied the keyset to " + copy + ", where the agent reads it");
+    } else if (!TextFile.read(copy).strip().equals(text.strip())) {
+      throw new InvalidConfigException(
+          copy + " already contains another keyset", "move it to a safe place, and run this again");
+    }
+  }
+
+  private Result write(ClientOptions source, Optional<String> keys, Optional<Path> etcd)
+      throws IOException, InterruptedException {
+    Path variables = file.resolveSibling(AgentFiles.ENVIRONMENT);
+    if (forService && Files.notExists(variables)) {
+      DurableFiles.replace(variables, "", OWNER_ONLY);
+    }
     SettingsDraft draft =
         new SettingsDraft(
             file,
@@ -214,6 +278,8 @@ public final class BackupSetup {
             credentials,
             keys,
             keepsFiles && keys.isPresent(),
+            // A keyset in a variable would be kept along with the unit's other variables.
+            forService && keys.filter(address -> address.startsWith("env:")).isEmpty(),
             keep,
             urls,
             command,
@@ -325,8 +391,9 @@ public final class BackupSetup {
     if (Files.notExists(keys)) {
       if (usedRepository) {
         throw new InvalidConfigException(
-            "the repository has backups that a new key could not read",
-            "provide their keyset, specify that they are not encrypted, or use another repository");
+                "the repository has backups that a new key could not read",
+                "use the keyset that they were written with")
+            .remediedBy(RepositoryRemedy.NAME_KEYSET);
       }
       DurableFiles.replace(keys, Keyset.generate().toJson() + "\n", OWNER_ONLY);
       steps.accept("created a key: " + keys);
@@ -341,18 +408,28 @@ public final class BackupSetup {
     try (EtcdConnection connection = EtcdConnection.open(settings.source());
         ObjectStore store = settings.repository().open()) {
       Repository opened = Repository.open(store, settings.repository().cipher());
+      steps.accept("taking the first backup");
       BackupReport backup =
           Backup.of(connection, opened)
               .named(name)
+              .listener(
+                  new AgentListener() {
+                    @Override
+                    public void captured(long records) {
+                      progress.accept(records);
+                    }
+                  })
               .untilCaughtUp()
               .withoutRetries()
-              .keepFiles(settings.files())
+              // The agent's own files are not complete yet. It adds them when it starts.
+              .keepFiles(new FileSelection(settings.files().known(), List.of()))
               .spoolDirectory(config.spoolDirectory())
               .run();
       steps.accept("backed up revision " + backup.durable());
       reportMembers(opened, backup.lineage());
+      steps.accept("testing a restore");
       DrillReport drill =
-          new RepositoryDrill(opened, config.spoolDirectory(), Optional.empty(), rows -> {})
+          new RepositoryDrill(opened, config.spoolDirectory(), Optional.empty(), progress)
               .withEtcd(settings.etcdBinary())
               .run(backup.lineage())
               .report();

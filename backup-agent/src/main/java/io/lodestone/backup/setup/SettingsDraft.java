@@ -5,6 +5,7 @@ import io.lodestone.client.TlsOptions;
 import io.lodestone.json.JsonMappers;
 import io.lodestone.repository.RetentionPolicy;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
+import io.lodestone.restore.machine.AgentFiles;
 import io.lodestone.settings.Durations;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,12 +15,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * New settings of an agent for one cluster, with the files of their secrets. Immutable.
  *
  * @param name the cluster's name
  * @param keyset the address of the keys; empty for a backup that is not encrypted
+ * @param keepsAgent whether the kept files include these settings and their secrets
  * @param urls of the receivers of notifications, by their names in the settings
  * @param command the program that gets notifications
  * @param etcdBinary the stock etcd for drills
@@ -32,6 +35,7 @@ record SettingsDraft(
     Optional<ObjectStoreCredentials> credentials,
     Optional<String> keyset,
     boolean keepsFiles,
+    boolean keepsAgent,
     RetentionPolicy keep,
     Map<String, String> urls,
     Optional<Path> command,
@@ -77,7 +81,15 @@ record SettingsDraft(
     }
     keyset.ifPresent(address -> lines.add(setting("keyset", address)));
     lines.add("    create-repository: false    # a missing one is an alarm");
-    if (keepsFiles) {
+    if (keepsFiles && keepsAgent) {
+      lines.add(
+          "    keep-files:    # with the agent's own, so that a recovery brings it back; never list the keyset");
+      lines.add("      - auto");
+      Stream.concat(
+              Stream.of(file, file.resolveSibling(AgentFiles.ENVIRONMENT)),
+              secrets().keySet().stream())
+          .forEach(own -> lines.add("      - " + quoted(own.toString())));
+    } else if (keepsFiles) {
       lines.add("    keep-files: auto");
     }
     lines.add("    keep: " + keep.text());

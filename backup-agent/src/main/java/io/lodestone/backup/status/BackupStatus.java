@@ -13,6 +13,7 @@ import io.lodestone.repository.LineageChoiceException;
 import io.lodestone.repository.LineageOwner;
 import io.lodestone.repository.Mark;
 import io.lodestone.repository.PredecessorRetention;
+import io.lodestone.repository.RehearsalRecord;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryDescription.LineageDescription;
 import io.lodestone.repository.RepositoryDescription.Range;
@@ -43,6 +44,7 @@ import java.util.OptionalLong;
  * @param coverage the ranges and gaps of the current lineage
  * @param earlier the lineages from before a restore, a migration or a loss, the newest first
  * @param requests empty for a folder, and while the log is too short
+ * @param rehearsal the last one of the current lineage
  */
 public record BackupStatus(
     BackupVerdict verdict,
@@ -53,7 +55,8 @@ public record BackupStatus(
     List<Remark> warnings,
     Coverage coverage,
     List<Earlier> earlier,
-    Optional<RequestEstimate> requests) {
+    Optional<RequestEstimate> requests,
+    Optional<RehearsalRecord> rehearsal) {
   private static final Duration OLD_PROOF = Duration.ofDays(7);
   private static final Duration SHORTEST_FOR_GROWTH = Duration.ofHours(1);
 
@@ -178,7 +181,8 @@ public record BackupStatus(
         coverage,
         earlier(repository, lineage, clock),
         RequestEstimate.of(stored, repository.isUpgraded())
-            .filter(any -> ObjectStores.isRemote(repository.location())));
+            .filter(any -> ObjectStores.isRemote(repository.location())),
+        repository.lastRehearsal(lineage));
   }
 
   /** No agent audits a lineage that has ended, so this does. */

@@ -20,6 +20,7 @@ import io.lodestone.client.ClientOptions;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.restore.RecordedMembers;
+import io.lodestone.restore.machine.AgentUnit;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
@@ -155,7 +156,10 @@ final class UnattendedAgentTest {
               .run();
       AgentService unit =
           new AgentService(
-              new Machine(folder, "host", Optional.empty()), folder.resolve("lodestone"), settings);
+              new AgentUnit(
+                  new Machine(folder, "host", Optional.empty()),
+                  folder.resolve("lodestone"),
+                  settings));
       assertThatThrownBy(() -> unit.awaitWriting(setup, Duration.ZERO))
           .hasMessageContaining("has written nothing");
     }

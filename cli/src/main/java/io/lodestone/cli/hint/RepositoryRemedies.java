@@ -15,7 +15,7 @@ final class RepositoryRemedies {
     return switch (remedy) {
       case START_BACKUP -> "'lodestone backup run' starts one";
       case TAKE_BASE -> "'lodestone backup snapshot' takes a base";
-      case RUN_DRILL -> "'lodestone restore drill' runs a drill";
+      case RUN_DRILL -> "run 'lodestone restore drill'";
       case DESCRIBE -> "'lodestone backup describe' shows what can be restored";
       case VERIFY -> "'lodestone backup verify' lists all damage";
       case LIST_LINEAGES -> "'lodestone backup list' shows the lineages";

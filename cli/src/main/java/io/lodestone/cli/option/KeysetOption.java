@@ -3,8 +3,11 @@ package io.lodestone.cli.option;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.keys.Keysets;
+import io.lodestone.settings.FilePaths;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
@@ -31,6 +34,15 @@ public final class KeysetOption {
   /** The address that the option names; empty if it is left to the environment. */
   public Optional<String> address() {
     return address;
+  }
+
+  /** The keyset's file; empty if it comes from elsewhere, or if there is none. */
+  public Optional<Path> file() {
+    return address
+        .or(() -> Optional.ofNullable(System.getenv(VARIABLE)))
+        .filter(text -> !text.isBlank())
+        .map(text -> FilePaths.parse(text.replaceFirst("^file:", "")))
+        .filter(Files::isRegularFile);
   }
 
   public ContentCipher cipher() throws IOException {

@@ -1,6 +1,7 @@
 package io.lodestone.cli.option;
 
 import com.google.common.base.Splitter;
+import io.lodestone.restore.machine.RemoteProgram;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -25,8 +26,12 @@ public final class SshOptions {
 
   /** The command that runs this program on {@code host}, with arguments that its shell splits. */
   public List<String> command(String host, String arguments) {
+    return programOn(host).command(arguments);
+  }
+
+  RemoteProgram programOn(String host) {
     List<String> command = new ArrayList<>(Splitter.on(' ').omitEmptyStrings().splitToList(ssh));
-    command.addAll(List.of("--", host.strip(), remoteCommand + " " + arguments));
-    return command;
+    command.addAll(List.of("--", host.strip()));
+    return new RemoteProgram(host.strip(), command, remoteCommand);
   }
 }

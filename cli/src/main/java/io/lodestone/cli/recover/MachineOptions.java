@@ -1,19 +1,21 @@
 package io.lodestone.cli.recover;
 
 import io.lodestone.cli.option.CommaList;
-import io.lodestone.cli.option.SshOptions;
+import io.lodestone.cli.option.RemoteProgramOptions;
+import io.lodestone.cli.option.UsageErrors;
 import io.lodestone.restore.InitialCluster;
+import io.lodestone.restore.machine.HostMap;
 import io.lodestone.restore.recover.MemberLogin;
 import io.lodestone.restore.recover.Recovery;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.tls.ReloadingSecret;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /** The options for which machines and members {@code recover} works on, and how it reaches them. */
@@ -30,7 +32,22 @@ final class MachineOptions {
               + " cluster, and need no credentials")
   private List<String> hosts = List.of();
 
-  @Mixin private final SshOptions ssh = new SshOptions();
+  @Mixin private final RemoteProgramOptions remote = new RemoteProgramOptions();
+
+  @Option(
+      names = "--map",
+      split = ",",
+      preprocessor = CommaList.class,
+      paramLabel = "OLD=NEW",
+      description =
+          "a host name or IP address that has changed; settings are rewritten, and certificates are issued from the kept CA")
+  private List<String> map = List.of();
+
+  @Option(
+      names = "--no-agent",
+      description =
+          "do not bring the backup agent back on replaced machines; use it for a copy of a cluster")
+  private boolean noAgent;
 
   @Option(
       names = "--installation",
@@ -79,17 +96,18 @@ final class MachineOptions {
   @Option(names = "--key", paramLabel = "FILE", description = "its private key")
   private Optional<Path> key = Optional.empty();
 
-  Recovery applyTo(Recovery recovery) {
-    Map<String, List<String>> commands = new LinkedHashMap<>();
-    for (String host : hosts) {
-      commands.put(host.strip(), ssh.command(host, "recover --serve"));
+  Recovery applyTo(Recovery recovery, CommandSpec command)
+      throws IOException, InterruptedException {
+    recovery.mappingHosts(UsageErrors.in("--map", () -> HostMap.parse(map)));
+    if (noAgent) {
+      recovery.withoutAgents();
     }
     installation.ifPresent(recovery::ofInstallation);
     quorumTimeout.ifPresent(recovery::awaitingQuorum);
     if (!members.isEmpty()) {
       recovery.withMembers(InitialCluster.parse(String.join(",", members)).members());
     }
-    return recovery.onHosts(commands).withLogin(login());
+    return recovery.withLogin(login()).onHosts(remote.prepare(command, hosts, "recover --serve"));
   }
 
   private MemberLogin login() {

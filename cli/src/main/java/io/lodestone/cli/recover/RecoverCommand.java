@@ -36,7 +36,6 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -65,6 +64,8 @@ import picocli.CommandLine.Spec;
       "  lodestone recover --repository s3://backups/prod",
       "  # roll back a running cluster, all machines from here over ssh",
       "  lodestone recover --repository s3://backups/prod --at '10 minutes ago' --replace-running --hosts root@cp1,root@cp2,root@cp3",
+      "  # onto a new machine with another name and address, which has no Lodestone yet",
+      "  lodestone recover --repository s3://backups/prod --hosts root@cp4 --copy-program --map cp1=cp4,10.0.0.1=10.0.0.4",
       "  # from a snapshot, or from the surviving member",
       "  lodestone recover --from-snapshot-file last-night.zip",
       "  lodestone recover --hosts root@cp1,root@cp2,root@cp3",
@@ -90,7 +91,8 @@ public final class RecoverCommand implements Callable<Integer> {
 
   @Option(
       names = "--from-survivor",
-      description = "use the surviving member's data; the default if no repository is configured")
+      description =
+          "use the surviving member's data, and the repository only for missing files; the default if no repository is configured")
   private boolean survivor;
 
   @Option(
@@ -176,8 +178,8 @@ public final class RecoverCommand implements Callable<Integer> {
         new Questions(
             in, err, !yes && ProgressDisplay.isShown() && !snapshot.equals(Optional.of("-")));
     try (RecoveryDisplay display = new RecoveryDisplay(command);
-        Recovery recovery =
-            machines.applyTo(Recovery.from(rejoin || undo ? optionalSource(display) : source()))) {
+        Recovery recovery = machines.applyTo(Recovery.from(source(display)), command)) {
+      keyset.file().ifPresent(recovery::withAgentKeyset);
       recovery
           .withStoreFormat(DataDirectorySink::new)
           .spoolingIn(archives.unpackDirectory())
@@ -222,7 +224,7 @@ public final class RecoverCommand implements Callable<Integer> {
       refuse(
           "cannot be used with --rehearse, which tests a repository's newest point",
           ofFullRecovery);
-      refuse("cannot be used with --rehearse", "--rejoin", "--dry-run");
+      refuse("cannot be used with --rehearse", "--rejoin", "--dry-run", "--map");
     } else {
       refuse("needs --rehearse", "--apiserver-binary");
     }
@@ -243,10 +245,15 @@ public final class RecoverCommand implements Callable<Integer> {
     }
   }
 
-  /** An undo and a rejoin must also work when the key cannot be read. */
-  private RecoverySource optionalSource(RecoveryDisplay display) {
+  /** An undo, a rejoin and a survivor must also work when the key cannot be read. */
+  private RecoverySource source(RecoveryDisplay display) throws IOException {
+    if (!rejoin && !undo && !survivor) {
+      return namedSource();
+    }
     try {
-      return source();
+      return survivor && repository.isPresent()
+          ? RecoverySource.survivor(namedSource())
+          : namedSource();
     } catch (IOException | LodestoneException e) {
       display.warning("continuing without the backup: " + e.getMessage());
       return RecoverySource.survivor();
@@ -277,14 +284,10 @@ public final class RecoverCommand implements Callable<Integer> {
     }
   }
 
-  private RecoverySource source() throws IOException {
-    if (Stream.of(repository.isPresent(), snapshot.isPresent(), survivor)
-            .filter(given -> given)
-            .count()
-        > 1) {
-      throw new ParameterException(
-          command.commandLine(),
-          "--repository, --from-snapshot-file and --from-survivor cannot be used together");
+  private RecoverySource namedSource() throws IOException {
+    if (repository.isPresent() || survivor) {
+      refuse(
+          "cannot be used together with --repository or --from-survivor", "--from-snapshot-file");
     }
     Optional<String> misuse = asOf.misuse(repository);
     if (misuse.isPresent()) {

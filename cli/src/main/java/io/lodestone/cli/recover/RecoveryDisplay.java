@@ -6,15 +6,19 @@ import io.lodestone.api.Quantities;
 import io.lodestone.api.ShellWords;
 import io.lodestone.cli.restore.RestoreDisplay;
 import io.lodestone.restore.BackupPoint;
+import io.lodestone.restore.machine.AgentFiles;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Service;
+import io.lodestone.restore.machine.StaticPod;
 import io.lodestone.restore.recover.RecoveredMember;
 import io.lodestone.restore.recover.RecoveryListener;
 import io.lodestone.restore.recover.RecoveryListener.Step;
 import io.lodestone.restore.recover.RecoveryOverview;
 import io.lodestone.restore.recover.RecoveryPlan;
 import io.lodestone.restore.recover.Rejoin;
+import io.lodestone.revisions.files.DurableFiles;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -28,6 +32,7 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
   private final PrintWriter err;
   private List<String> elsewhere = List.of();
   private boolean hasControlPlane;
+  private boolean startedAgent;
 
   RecoveryDisplay(CommandSpec command) {
     super(command);
@@ -111,6 +116,7 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
               + ", in "
               + String.join(", ", folders(host.missingFiles())));
     }
+    host.files().rewritten().forEach(file -> line("adapt", file));
     host.files()
         .replaced()
         .forEach(
@@ -130,17 +136,40 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
       hasControlPlane = true;
       line("then start", names(installation.dependents()));
     }
+    if (host.restoresAgent()) {
+      line(
+          "install",
+          "the backup agent, with its last settings; for a copy of a cluster, use --no-agent");
+    }
   }
 
   private static List<String> folders(List<String> files) {
-    return files.stream()
-        .map(file -> file.substring(0, Math.max(1, file.lastIndexOf('/'))))
-        .distinct()
+    List<Path> all =
+        files.stream().map(file -> DurableFiles.parent(Path.of(file))).distinct().sorted().toList();
+    return all.stream()
+        .filter(folder -> all.stream().filter(folder::startsWith).count() == 1)
+        .map(Path::toString)
         .toList();
   }
 
   private static String names(List<Service> services) {
+    if (services.size() > 1 && services.stream().allMatch(StaticPod.class::isInstance)) {
+      return services.stream()
+          .map(pod -> ((StaticPod) pod).program())
+          .collect(Collectors.joining(", ", "static pods ", ""));
+    }
     return services.stream().map(Service::describe).collect(Collectors.joining(", "));
+  }
+
+  @Override
+  public void agentStarted(String host) {
+    startedAgent = true;
+    err.println(KeyText.visible(host + ": started the backup agent"));
+  }
+
+  @Override
+  public void backupResumed(long revision) {
+    err.println("the agent has backed up revision " + revision);
   }
 
   void rejoinPlan(Rejoin.Plan plan) {
@@ -182,7 +211,7 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
   public void newerSurvivor(String where, long revisionsAhead) {
     RecoveryListener.super.newerSurvivor(where, revisionsAhead);
     err.println(
-        "hint:  to keep those writes, use --from-survivor instead of the backup, on that machine or with --hosts");
+        "hint:  to keep those writes, add --from-survivor, on that machine or with --hosts");
   }
 
   void undoPlan(RecoveryPlan plan) {
@@ -240,11 +269,15 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
                           + " has a quorum, but could not be verified: "
                           + proof.remark()));
     }
-    if (overview.plan().point().lineage().isEmpty()) {
-      err.println("next:  start a continuous backup: lodestone backup run --help");
-    } else if (withoutAgent.size() < members.size()) {
+    if (startedAgent || withoutAgent.size() < members.size()) {
+      err.println("next:  check the backup with 'lodestone status'");
+    } else if (overview.plan().point().lineage().isEmpty()) {
+      err.println("next:  set up backups: lodestone init --help");
+    } else if (overview.hosts().stream().anyMatch(RecoveryOverview.Host::restoresAgent)) {
       err.println(
-          "next:  'backup agent' continues in a new lineage. Check with 'lodestone status'");
+          "next:  check the repository in "
+              + AgentFiles.SETTINGS
+              + ", then start the agents with 'lodestone init --hosts'");
     } else {
       warning(
           "no backup agent runs on "

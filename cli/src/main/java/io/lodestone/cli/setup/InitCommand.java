@@ -6,14 +6,19 @@ import static io.lodestone.backup.setup.BackupSetup.UrlReceiver.WEBHOOK;
 
 import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.ShellWords;
+import io.lodestone.backup.config.AgentConfigFile;
+import io.lodestone.backup.config.NamedCluster;
 import io.lodestone.backup.config.RepositorySettings;
 import io.lodestone.backup.config.SettingsLocation;
+import io.lodestone.backup.setup.AgentDelivery;
 import io.lodestone.backup.setup.AgentService;
 import io.lodestone.backup.setup.BackupSetup;
 import io.lodestone.backup.setup.LocalCluster;
-import io.lodestone.backup.setup.ServiceEnvironment;
 import io.lodestone.cli.option.ClusterOptions;
+import io.lodestone.cli.option.CommaList;
 import io.lodestone.cli.option.Converters;
+import io.lodestone.cli.option.RemoteProgramOptions;
 import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.option.UsageErrors;
 import io.lodestone.cli.output.OutputOption;
@@ -25,6 +30,7 @@ import io.lodestone.client.ClientOptions;
 import io.lodestone.repository.RetentionPolicy;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.restore.machine.AgentUnit;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.BufferedReader;
@@ -32,9 +38,10 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -60,6 +67,7 @@ import picocli.CommandLine.Spec;
     footerHeading = "%nExamples:%n",
     footer = {
       "  sudo -E lodestone init s3://backups/prod --service --slack \"$SLACK_URL\"",
+      "  lodestone init s3://backups/prod --hosts root@cp2,root@cp3 --copy-program",
       "  lodestone init /mnt/backups --cluster test --endpoints 10.0.0.1:2379 --keep 'any point for 7 d'"
     })
 public final class InitCommand implements Callable<Integer> {
@@ -97,7 +105,8 @@ public final class InitCommand implements Callable<Integer> {
   @Option(
       names = "--keyset",
       paramLabel = "ADDRESS",
-      description = "encrypt with this keyset; default: a new one")
+      description =
+          "encrypt with this keyset; with --service, a path is copied beside the settings and file:PATH is not; default: LODESTONE_KEYSET, else a new one")
   private Optional<String> keyset = Optional.empty();
 
   @Option(names = "--no-encryption", description = "do not encrypt the backup")
@@ -149,47 +158,105 @@ public final class InitCommand implements Callable<Integer> {
       description = "which member, if this machine has several")
   private Optional<String> installation = Optional.empty();
 
+  @Option(
+      names = "--hosts",
+      split = ",",
+      preprocessor = CommaList.class,
+      paramLabel = "[USER@]HOST",
+      description =
+          "also start the agent on these machines, over ssh; implies --service. If this machine has settings already, they get those")
+  private List<String> hosts = List.of();
+
+  @Option(names = "--serve", hidden = true, description = "receive the settings sent by --hosts")
+  private boolean serve;
+
+  private Optional<ProgressDisplay> bar = Optional.empty();
+
+  @Mixin private final RemoteProgramOptions remote = new RemoteProgramOptions();
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
   @Mixin private final OutputOption output = new OutputOption();
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (serve) {
+      AgentDelivery.receive(
+          Machine.local(), installation, System.in, command.commandLine().getOut());
+      return ExitCodes.DONE;
+    }
     if (plain && keyset.isPresent()) {
       throw misuse("--keyset and --no-encryption cannot be used together");
     }
     SettingsLocation location = Program.of(command).settingsLocation();
     Path file = config.orElseGet(location::forNewSettings).toAbsolutePath();
+    service |= !hosts.isEmpty();
+    if (!hosts.isEmpty() && hasSettingsForRepository(file, location)) {
+      say("using " + file + " as it is; options that describe the backup are ignored");
+      startOnHosts(file, location);
+      output.print(new Report().fact("settings", file).fact("hosts", hosts));
+      return ExitCodes.DONE;
+    }
     BackupSetup.requireNoSettings(file);
     if (!yes && ProgressDisplay.isShown()) {
       ask();
     }
-    Optional<AgentService> unit = service ? Optional.of(unit(file)) : Optional.empty();
+    Optional<AgentUnit> unit =
+        service ? Optional.of(AgentUnit.of(Machine.local(), file)) : Optional.empty();
     if (unit.isPresent()) {
       unit.get().requireInstallable();
     }
-    BackupSetup.Result result = describe(file, location).run();
-    if (unit.isPresent()) {
-      start(unit.get(), result, location);
+    BackupSetup.Result result;
+    try {
+      result = describe(file, location).run();
+    } finally {
+      endBar();
+    }
+    try {
+      if (unit.isPresent()) {
+        new AgentService(unit.get()).start(result, location.environment(), this::say);
+      }
+      startOnHosts(file, location);
+    } catch (LodestoneException e) {
+      remindOfKeyset(result);
+      throw e;
     }
     print(file, result, location.find().map(Path::toAbsolutePath).equals(Optional.of(file)));
     return ExitCodes.DONE;
   }
 
-  private void start(AgentService unit, BackupSetup.Result result, SettingsLocation location)
+  private boolean hasSettingsForRepository(Path file, SettingsLocation location) {
+    return Files.exists(file)
+        && repository
+            .map(
+                address ->
+                    BackupSetup.addressInSettings(address)
+                        .equals(
+                            NamedCluster.read(file, Optional.of(name), location.environment())
+                                .repositoryAddress()))
+            .orElse(true);
+  }
+
+  private void startOnHosts(Path file, SettingsLocation location)
       throws IOException, InterruptedException {
-    List<String> saved =
-        ServiceEnvironment.save(unit.environmentFile(), location.environment(), result.keyset());
-    if (!saved.isEmpty()) {
-      say("saved " + String.join(", ", saved) + " in " + unit.environmentFile());
+    String arguments =
+        "init --serve"
+            + installation.map(unit -> " --installation=" + ShellWords.quote(unit)).orElse("");
+    for (Map.Entry<String, List<String>> host :
+        remote.prepare(command, hosts, arguments).entrySet()) {
+      String hostName = AgentDelivery.send(file, host.getKey(), host.getValue());
+      AgentDelivery.awaitKeptFiles(
+          new AgentConfigFile(file, location.environment()).read(), hostName);
+      say(host.getKey() + ": started " + AgentUnit.UNIT);
     }
-    try {
-      unit.install();
-      unit.awaitWriting(result, Duration.ofSeconds(90));
-    } catch (LodestoneException e) {
-      remindOfKeyset(result);
-      throw e;
-    }
-    say("started " + AgentService.UNIT + ", which now writes the backup");
+  }
+
+  private void showRows(long rows) {
+    bar = bar.or(() -> Optional.of(ProgressDisplay.of("copied", " rows", 1)));
+    bar.orElseThrow().at(rows);
+  }
+
+  private void endBar() {
+    bar.ifPresent(ProgressDisplay::close);
+    bar = Optional.empty();
   }
 
   private void remindOfKeyset(BackupSetup.Result result) {
@@ -226,14 +293,6 @@ public final class InitCommand implements Callable<Integer> {
     return Optional.ofNullable(in.readLine()).map(String::strip).filter(line -> !line.isEmpty());
   }
 
-  private AgentService unit(Path file) {
-    String launcher =
-        Optional.ofNullable(System.getProperty("lodestone.launcher"))
-            .orElseThrow(
-                () -> misuse("--service needs the launcher script: run this as 'lodestone'"));
-    return new AgentService(Machine.local(), Path.of(launcher), file);
-  }
-
   private BackupSetup describe(Path file, SettingsLocation location)
       throws IOException, InterruptedException {
     String address = repository.orElseThrow(() -> misuse("specify the REPOSITORY for the backups"));
@@ -244,7 +303,13 @@ public final class InitCommand implements Callable<Integer> {
             : cluster.toClientOptions();
     BackupSetup setup = BackupSetup.of(source, address, file).named(name).reportingTo(this::say);
     local.ifPresent(any -> setup.keepingFiles());
-    keyset.ifPresent(setup::withKeyset);
+    setup.countingRows(this::showRows);
+    if (service) {
+      setup.forService();
+    }
+    keyset
+        .or(() -> location.variable("LODESTONE_KEYSET").filter(any -> !plain))
+        .ifPresent(setup::withKeyset);
     if (etcdBinary.equals(Optional.of(Path.of("none")))) {
       setup.withoutEtcdSearch();
     } else {
@@ -338,6 +403,7 @@ public final class InitCommand implements Callable<Integer> {
   }
 
   private void say(String sentence) {
+    endBar();
     PrintWriter err = command.commandLine().getErr();
     err.println(KeyText.visible(sentence));
     err.flush();

@@ -21,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -39,6 +40,7 @@ public final class SettingsDefaults {
   private static final String CONFIG = "--config";
   private static final String REPOSITORY = "--repository";
   private static final String OF_STANDBY = "--from-repository";
+  private static final String SURVIVOR = "--from-survivor";
   private static final String ENDPOINTS = "--endpoints";
   private static final String CLUSTER_HELP =
       "use the endpoints, certificates, repository and key of this cluster in the"
@@ -137,8 +139,9 @@ public final class SettingsDefaults {
     try {
       return fromSettings(command, given, err);
     } catch (LodestoneException e) {
-      // These two need no backup, so unusable settings must not stop them.
-      if (!given.containsKey("--undo") && !given.containsKey("--rejoin")) {
+      // These need no backup, so unusable settings must not stop them.
+      if (Stream.of("--undo", "--rejoin", SURVIVOR).noneMatch(given::containsKey)
+          && !isPlainInspection(command, given)) {
         throw e;
       }
       err.println(
@@ -161,7 +164,10 @@ public final class SettingsDefaults {
     if (!explicit && needsRepository && address.isPresent()) {
       return List.of(REPOSITORY + "=" + address.get());
     }
-    if (!explicit && !byVariable && !(needsRepository && location.find().isPresent())) {
+    if (!explicit
+        && !byVariable
+        && !((needsRepository || isPlainInspection(command, given))
+            && location.find().isPresent())) {
       return List.of();
     }
     Path file =
@@ -198,6 +204,14 @@ public final class SettingsDefaults {
     return options.entrySet().stream().map(one -> one.getKey() + "=" + one.getValue()).toList();
   }
 
+  /** Whether the line inspects a cluster, and nothing says which. */
+  private boolean isPlainInspection(CommandSpec command, Map<String, String> given) {
+    return command.name().equals("inspect")
+        && Set.of("--output").containsAll(given.keySet())
+        && location.variable("ETCDCTL_ENDPOINTS").isEmpty()
+        && location.variable(CLUSTER_VARIABLE).isEmpty();
+  }
+
   /** Whether the line names no source, and the command cannot do without one. */
   private static boolean needsRepository(CommandSpec command, Map<String, String> given) {
     return has(command, REPOSITORY)
@@ -208,7 +222,8 @@ public final class SettingsDefaults {
 
   private static boolean hasOtherSource(CommandSpec command, Map<String, String> given) {
     return !command.findOption(REPOSITORY).required()
-        && given.keySet().stream().anyMatch(option -> option.startsWith("--from-"));
+        && given.keySet().stream()
+            .anyMatch(option -> option.startsWith("--from-") && !option.equals(SURVIVOR));
   }
 
   private static void addSource(

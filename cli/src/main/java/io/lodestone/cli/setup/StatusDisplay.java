@@ -12,6 +12,7 @@ import io.lodestone.cli.hint.Hints;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.repository.BackupVerdict;
+import io.lodestone.repository.RehearsalRecord;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,11 +60,31 @@ final class StatusDisplay {
     addRemarks(json, "problem", status.problems());
     addRemarks(json, "warning", status.warnings());
     addCoverage(json, new CoverageDisplay(status.coverage(), now), "  ");
+    status.rehearsal().ifPresent(rehearsal -> addRehearsal(json, rehearsal, now));
     status.requests().ifPresent(requests -> addRequests(json, requests));
     ArrayNode predecessors = json.putArray("predecessors");
     status.earlier().forEach(one -> addEarlier(predecessors.addObject(), one, now));
     if (status.earlier().stream().anyMatch(one -> one.keptBecause().isEmpty())) {
       lines.add("  " + thinning.get());
+    }
+  }
+
+  /** A failed one is among the warnings. */
+  private void addRehearsal(ObjectNode json, RehearsalRecord rehearsal, Instant now) {
+    boolean passed = rehearsal.failed().isEmpty();
+    ArrayNode skipped =
+        json.putObject("rehearsal")
+            .put("at", rehearsal.at().toString())
+            .put("passed", passed)
+            .putArray("skipped");
+    rehearsal.skipped().forEach(skipped::add);
+    if (passed) {
+      lines.add(
+          "  rehearsal: passed "
+              + Quantities.age(rehearsal.at(), now)
+              + (skipped.isEmpty()
+                  ? ""
+                  : ", but skipped: " + String.join(", ", rehearsal.skipped())));
     }
   }
 

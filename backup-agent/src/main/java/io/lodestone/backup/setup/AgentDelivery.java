@@ -1,0 +1,231 @@
+package io.lodestone.backup.setup;
+
+import com.google.common.base.Stopwatch;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.backup.config.AgentConfig;
+import io.lodestone.backup.config.ClusterSettings;
+import io.lodestone.backup.config.NamedCluster;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.TlsOptions;
+import io.lodestone.json.JsonMappers;
+import io.lodestone.repository.files.FileSets;
+import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.restore.machine.AgentFiles;
+import io.lodestone.restore.machine.AgentUnit;
+import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.SystemdService;
+import io.lodestone.restore.remedy.RecoveryRemedy;
+import io.lodestone.revisions.files.DurableFiles;
+import io.lodestone.revisions.files.PrivateFiles;
+import io.lodestone.settings.InvalidConfigException;
+import io.lodestone.settings.TextFile;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Sets up the agent of this machine on other machines. The settings and their secrets travel as
+ * JSON on the standard input of a command such as ssh. It replaces no file, and may be repeated.
+ * Stateless.
+ */
+public final class AgentDelivery {
+  /** Begins the receiver's line, since a login shell may print others. */
+  private static final String STARTED = "lodestone-agent/1 started on ";
+
+  /**
+   * What a machine receives.
+   *
+   * @param beside the content of the files beside the settings, by name
+   */
+  private record Bundle(String path, String settings, Map<String, String> beside) {}
+
+  private AgentDelivery() {}
+
+  /**
+   * Runs {@code command}, which calls {@link #receive} on {@code host}. Its errors go to ours.
+   * Returns the name that the machine has for itself.
+   */
+  public static String send(Path settings, String host, List<String> command)
+      throws IOException, InterruptedException {
+    byte[] bundle = JsonMappers.plain().writeValueAsBytes(read(settings));
+    Process process =
+        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+    try {
+      try (OutputStream out = process.getOutputStream()) {
+        out.write(bundle);
+      } catch (IOException e) {
+        throw failure(
+            host, process.waitFor()); // A broken pipe: the command has ended, and has said why.
+      }
+      List<String> answers =
+          process
+              .inputReader(StandardCharsets.UTF_8)
+              .lines()
+              .filter(line -> line.startsWith(STARTED))
+              .toList();
+      if (process.waitFor() != 0 || answers.isEmpty()) {
+        throw failure(host, process.exitValue());
+      }
+      return answers.get(0).substring(STARTED.length());
+    } finally {
+      process.destroy();
+    }
+  }
+
+  private static LodestoneException failure(String host, int exitCode) {
+    String message = "the agent could not be set up on " + host + "; see the messages above";
+    int commandNotFound = 127;
+    return exitCode == commandNotFound
+        ? new LodestoneException(message, "it needs Lodestone")
+            .remediedBy(RecoveryRemedy.COPY_PROGRAM)
+        : new LodestoneException(message, "fix the cause, then run the same command to resume");
+  }
+
+  private static Bundle read(Path settings) throws IOException {
+    String text = TextFile.read(settings);
+    Map<String, String> beside = new TreeMap<>();
+    try (DirectoryStream<Path> files =
+        Files.newDirectoryStream(DurableFiles.parent(settings), Files::isRegularFile)) {
+      for (Path file : files) {
+        if (!file.equals(settings)
+            && (file.endsWith(AgentFiles.ENVIRONMENT) || text.contains(file.toString()))) {
+          beside.put(file.getFileName().toString(), TextFile.read(file));
+        }
+      }
+    }
+    return new Bundle(settings.toString(), text, beside);
+  }
+
+  /**
+   * Waits until that machine's agent has stored its files, which shows that it has the key and can
+   * write. Returns at once if it keeps none.
+   */
+  public static void awaitKeptFiles(AgentConfig config, String hostName)
+      throws IOException, InterruptedException {
+    for (ClusterSettings cluster :
+        config.clusters().stream().filter(one -> !one.files().isEmpty()).toList()) {
+      try (ObjectStore store = cluster.repository().open()) {
+        FileSets sets = new FileSets(store, cluster.repository().cipher());
+        Stopwatch waited = Stopwatch.createStarted();
+        while (sets.at(hostName, Instant.MAX).isEmpty()) {
+          if (waited.elapsed().compareTo(AgentService.START_TIMEOUT) > 0) {
+            throw new LodestoneException(
+                "the agent on "
+                    + hostName
+                    + " is installed, but has written nothing within "
+                    + AgentService.START_TIMEOUT.toSeconds()
+                    + " s",
+                "'journalctl -u " + AgentUnit.UNIT + "' there says why");
+          }
+          TimeUnit.SECONDS.sleep(1);
+        }
+      }
+    }
+  }
+
+  /**
+   * Takes what {@link #send} offers, checks that the cluster answers, and starts the agent.
+   *
+   * @param installation which member, if the machine has several
+   */
+  public static void receive(
+      Machine machine, Optional<String> installation, InputStream in, PrintWriter out)
+      throws IOException, InterruptedException {
+    Bundle bundle = JsonMappers.plain().readValue(in, Bundle.class);
+    Path settings = machine.resolve(bundle.path());
+    AgentUnit unit = AgentUnit.of(machine, settings);
+    boolean installed = Files.exists(settings) && machine.find(AgentUnit.PATH).isPresent();
+    if (!installed) {
+      unit.requireInstallable();
+    }
+    PrivateFiles.createDirectories(DurableFiles.parent(settings));
+    Path untried = settings.resolveSibling(settings.getFileName() + ".untried");
+    try {
+      DurableFiles.replace(untried, bundle.settings(), BackupSetup.OWNER_ONLY);
+      String own = withOwnCertificates(untried, machine, installation);
+      DurableFiles.replace(untried, own, BackupSetup.OWNER_ONLY);
+      for (Map.Entry<String, String> file : bundle.beside().entrySet()) {
+        create(settings.resolveSibling(Path.of(file.getKey()).getFileName()), file.getValue());
+      }
+      clusters(untried).forEach(AgentDelivery::requireReachable);
+      create(settings, own);
+    } finally {
+      Files.deleteIfExists(untried);
+    }
+    if (installed) {
+      new SystemdService(AgentUnit.UNIT, Optional.empty(), true).enableAndStart(machine);
+    } else {
+      unit.install();
+    }
+    out.println(STARTED + machine.hostName());
+  }
+
+  private static List<NamedCluster> clusters(Path settings) {
+    return NamedCluster.names(settings).stream()
+        .map(name -> NamedCluster.read(settings, Optional.of(name), System.getenv()))
+        .toList();
+  }
+
+  /** Some installers name each member's certificate after its machine. */
+  private static String withOwnCertificates(
+      Path settings, Machine machine, Optional<String> installation)
+      throws IOException, InterruptedException {
+    String text = Files.readString(settings);
+    for (NamedCluster cluster : clusters(settings)) {
+      for (String setting : List.of("cert", "key")) {
+        Optional<String> absent =
+            cluster
+                .source(setting)
+                .filter(
+                    path ->
+                        machine.find(path).isEmpty()
+                            && !Path.of(path).startsWith(DurableFiles.parent(settings)));
+        if (absent.isPresent()) {
+          TlsOptions own = LocalCluster.find(machine, installation).member().tls();
+          String path =
+              (setting.equals("cert") ? own.certificateFile() : own.keyFile())
+                  .map(Path::toString)
+                  .orElse(absent.get());
+          text =
+              text.replaceAll(
+                  Pattern.quote(absent.get()) + "(?![\\w./-])", Matcher.quoteReplacement(path));
+        }
+      }
+    }
+    return text;
+  }
+
+  private static void requireReachable(NamedCluster cluster) {
+    if (ObjectStores.folder(cluster.repositoryAddress()).filter(Files::notExists).isPresent()) {
+      throw new InvalidConfigException(
+          "this machine has no " + cluster.repositoryAddress(),
+          "mount the repository's folder on every machine");
+    }
+    try (EtcdConnection connection = EtcdConnection.open(cluster.source())) {
+      long unused = connection.revision();
+    }
+  }
+
+  private static void create(Path file, String text) throws IOException {
+    if (Files.notExists(file)) {
+      DurableFiles.replace(file, text, BackupSetup.OWNER_ONLY);
+    } else if (!TextFile.read(file).equals(text)) {
+      throw new InvalidConfigException(
+          "a different " + file + " already exists", "move it to a safe place");
+    }
+  }
+}
