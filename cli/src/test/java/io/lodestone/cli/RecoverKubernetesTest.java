@@ -12,9 +12,13 @@ import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.restore.drill.Rehearsal;
 import io.lodestone.restore.drill.RehearsalCheck;
 import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.sandbox.ProgramRunner;
 import io.lodestone.testkit.CertificateAuthority;
 import io.lodestone.testkit.Kubernetes;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,6 +57,7 @@ final class RecoverKubernetesTest {
   @TempDir static Path folder;
   private static SystemdMachine machine;
   private static Path apiServer;
+  private static ServerSocketChannel webhook;
   private static List<KeptFile> kept;
 
   static boolean isPossible() throws InterruptedException {
@@ -90,6 +95,7 @@ final class RecoverKubernetesTest {
             () ->
                 kubectl("create secret generic precious --from-literal=answer=forty-two")
                     .contains("created"));
+    registerWebhook();
     Files.writeString(folder.resolve("keyset.json"), KEYSET.toJson());
     machine.run(
         "lodestone backup snapshot --endpoints=127.0.0.1:2379 --keep-files=auto"
@@ -108,6 +114,56 @@ final class RecoverKubernetesTest {
   @AfterAll
   static void stop() throws IOException {
     machine.close();
+    webhook.close();
+  }
+
+  /** It listens where the rehearsals run. Every API server writes a lease when it starts. */
+  private static void registerWebhook() throws Exception {
+    webhook =
+        ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    webhook.configureBlocking(false);
+    Path manifest =
+        Files.writeString(
+            folder.resolve("webhook.yaml"),
+            """
+   apiVersion: admissionregistration.k8s.io/v1
+   kind: ValidatingWebhookConfiguration
+   metadata: {name: live}
+   webhooks:
+     - name: live.example.com
+       clientConfig: {url: "https://127.0.0.1:%s/"}
+       rules: [{apiGroups: ["*"], apiVersions: ["*"], operations: ["*"], resources: [leases]}]
+       failurePolicy: Ignore
+       sideEffects: None
+       admissionReviewVersions: [v1]
+   """
+                .formatted(webhook.socket().getLocalPort()));
+    assertThat(kubectl("create --validate=false -f " + manifest)).contains("created");
+  }
+
+  @Test
+  void keepsRehearsalFromReachingWebhooks() throws Exception {
+    Path bin = Files.createDirectory(folder.resolve("bin"));
+    Path log = bin.resolve("log");
+    // The real programs, with a log that outlives the rehearsal. kubectl fails until the server has
+    // tried the webhook.
+    Files.writeString(
+        bin.resolve("kube-apiserver"),
+        "#!/bin/sh\nexec %s \"$@\" 2>%s\n".formatted(apiServer, log));
+    Files.writeString(
+        bin.resolve("kubectl"),
+        "#!/bin/sh\ngrep -q live.example.com %s && exec %s \"$@\"\n"
+            .formatted(log, apiServer.resolveSibling("kubectl")));
+    ProgramRunner.run(List.of("chmod", "-R", "+x", bin.toString()));
+
+    run("recover --rehearse --etcd-binary="
+            + EtcdRelease.of("3.5").etcd()
+            + " --apiserver-binary="
+            + bin.resolve("kube-apiserver"))
+        .succeeded();
+
+    assertThat(log).content().containsPattern("live.example.com.*connection refused");
+    assertThat(webhook.accept()).isNull();
   }
 
   private static String encryption(String letter) {
@@ -207,7 +263,9 @@ final class RecoverKubernetesTest {
     assertThat(outcome.succeeded().out())
         .contains("1 secret")
         .doesNotContain("skipped", "forty-two");
-    assertThat(status()).contains("Proved").doesNotContain("rehearsal", "not kept");
+    assertThat(status())
+        .contains("Proved", "rehearsal: passed")
+        .doesNotContain("failed its checks", "not kept");
   }
 
   @Test
