@@ -28,12 +28,15 @@ public final class MappedFiles {
   private static final Pattern FIRST_CERTIFICATE =
       Pattern.compile("-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----\\s*");
 
-  /** The kubelet makes or requests these again if they are missing. */
+  /**
+   * The kubelet makes or requests these again if they are missing, unless its settings name them.
+   */
   private static final Pattern KUBELET_SERVING =
       Pattern.compile("/var/lib/kubelet/pki/kubelet(\\.crt|\\.key|-server-.*)");
 
   private final Machine machine;
   private final List<KeptFile> kept;
+  private final List<String> inUse;
   private final HostMap map;
   private final KubeadmIssuer kubeadm;
 
@@ -45,8 +48,18 @@ public final class MappedFiles {
 
   private MappedFiles(Machine machine, List<KeptFile> kept, HostMap map, Path scratch) {
     this.machine = machine;
+    this.inUse =
+        kept.stream()
+            .flatMap(file -> FileReferences.in(file).stream())
+            .map(FileReferences.Reference::path)
+            .distinct()
+            .toList();
     this.kept =
-        kept.stream().filter(file -> !KUBELET_SERVING.matcher(file.path()).matches()).toList();
+        kept.stream()
+            .filter(
+                file ->
+                    inUse.contains(file.path()) || !KUBELET_SERVING.matcher(file.path()).matches())
+            .toList();
     this.map = map;
     this.kubeadm = new KubeadmIssuer(machine, map, scratch);
   }
@@ -125,15 +138,14 @@ public final class MappedFiles {
   }
 
   private void issueCertificates() throws IOException, InterruptedException {
-    for (String path :
-        kept.stream()
-            .flatMap(file -> FileReferences.in(file).stream())
-            .map(FileReferences.Reference::path)
-            .distinct()
-            .toList()) {
+    for (String path : inUse) {
+      PemContents pem = PemContents.of(text(path), path);
       Optional<MappedCertificate> certificate =
-          PemContents.of(text(path), path).leaf().map(leaf -> new MappedCertificate(leaf, map));
-      if (certificate.isEmpty() || !certificate.get().lacksNewHost()) {
+          pem.leaf().map(leaf -> new MappedCertificate(leaf, map));
+      // The kubelet discards the key of the CA that it makes for itself, and nobody trusts that CA.
+      boolean madeByKubelet =
+          KUBELET_SERVING.matcher(path).matches() && pem.leaf().flatMap(pem::issuerOf).isPresent();
+      if (certificate.isEmpty() || madeByKubelet || !certificate.get().lacksNewHost()) {
         continue;
       }
       if (kubeadm.issues(path)) {

@@ -14,8 +14,11 @@ import java.util.stream.Stream;
 public record PemContents(List<X509Certificate> certificates, List<PrivateKey> keys) {
   public static final PemContents NONE = new PemContents(List.of(), List.of());
 
+  /** Does not match within a quoted string of YAML or JSON, whose line breaks are escaped. */
+  private static final Pattern CERTIFICATE = Pattern.compile("-----BEGIN CERTIFICATE-----(?!\\\\)");
+
   private static final Pattern PLAIN_KEY =
-      Pattern.compile("-----BEGIN (RSA |EC )?PRIVATE KEY-----(?!\\s*Proc-Type)");
+      Pattern.compile("-----BEGIN (RSA |EC )?PRIVATE KEY-----(?!\\s*Proc-Type|\\\\)");
 
   /**
    * Reads any text. Fails with a hint that names {@code origin} if a certificate or key in it is
@@ -23,9 +26,7 @@ public record PemContents(List<X509Certificate> certificates, List<PrivateKey> k
    */
   public static PemContents of(String text, String origin) {
     return new PemContents(
-        text.contains("-----BEGIN CERTIFICATE-----")
-            ? PemFiles.certificates(text, origin)
-            : List.of(),
+        CERTIFICATE.matcher(text).find() ? PemFiles.certificates(text, origin) : List.of(),
         PLAIN_KEY.matcher(text).find() ? List.of(PemFiles.privateKey(text, origin)) : List.of());
   }
 

@@ -1,5 +1,6 @@
 package io.lodestone.restore.machine;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -153,5 +154,34 @@ final class MappedFilesTest {
             failure ->
                 assertThat(failure.hint())
                     .contains("issue a certificate for", "cp4", "192.0.2.14"));
+  }
+
+  private void keep(String path, String text) throws IOException {
+    Files.createDirectories(machine.resolve(path).getParent());
+    Files.writeString(machine.resolve(path), text);
+    kept.add(
+        new KeptFile(
+            path,
+            "root",
+            "root",
+            0600,
+            Optional.of(Base64.getEncoder().encodeToString(text.getBytes(UTF_8)))));
+  }
+
+  @Test
+  void leavesKubeletsOwnCertificateAndEmbeddedCaAlone() throws Exception {
+    removeKubeadmAndKubelet();
+    String serving = "/var/lib/kubelet/pki/kubelet.crt";
+    String ca = Files.readString(machine.resolve(PKI + "ca.crt"));
+    keep(serving, Files.readString(machine.resolve(PKI + "apiserver.crt")) + ca);
+    keep("/etc/oidc.yaml", "certificateAuthority: \"" + ca.replace("\n", "\\n") + "\"");
+    keep(
+        "/etc/flags.env",
+        "FLAGS=--tls-cert-file=" + serving + " --authentication-config=/etc/oidc.yaml");
+
+    MappedFiles mapped = MappedFiles.of(machine, kept, MAP, folder);
+
+    assertThat(mapped.files()).map(KeptFile::path).contains(serving);
+    assertThat(mapped.changedPaths()).containsExactly(MANIFEST, PKI + "apiserver.crt");
   }
 }
