@@ -29,6 +29,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  * before it if that has left it healthy, and gets a fresh one otherwise, so each also runs alone.
  */
 @Tag("slow")
+@Tag("lab")
 @Isolated
 @Execution(ExecutionMode.SAME_THREAD)
 @Timeout(value = 30, unit = TimeUnit.MINUTES)

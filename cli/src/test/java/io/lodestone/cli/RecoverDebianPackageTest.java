@@ -18,6 +18,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /** Debian's own package of etcd, set up with TLS, on machines of the {@link KubeadmLab}. */
 @Tag("slow")
+@Tag("lab")
 @Isolated
 @EnabledIf("io.lodestone.cli.KubeadmLab#isPossible")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
