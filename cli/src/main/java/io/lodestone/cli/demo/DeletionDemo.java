@@ -72,7 +72,8 @@ final class DeletionDemo {
         OrderWriter client = OrderWriter.start(store::channel);
         ChildProcess agent = startAgent(store);
         ObjectStore backups = repository.open()) {
-      stage.awaitCaptured(MIN_ORDERS + 1, backups, agent);
+      stage.await("the first orders", agent, () -> client.acknowledged() >= MIN_ORDERS);
+      stage.awaitCaptured(1, backups, agent);
       Repository opened = Repository.open(backups);
       Lineage lineage = opened.lineages().get(0);
       stage.await("a scheduled base", agent, () -> opened.describe(lineage).bases().size() > 1);

@@ -28,7 +28,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class OrderWriter implements AutoCloseable {
   private static final ByteString ORDER = ByteString.copyFromUtf8("{\"state\":\"open\"}");
-  private static final Duration PAUSE = Duration.ofMillis(20);
+  private static final Duration PAUSE = Duration.ofMillis(50);
   private static final long TIMEOUT_SECONDS = 30;
 
   /** A fenced cluster answers with DATA_LOSS. */
