@@ -72,7 +72,17 @@ record OldCluster(RecordedMembers recorded, List<PeerStatus> running, boolean he
             .filter(id -> !id.isEmpty())
             .distinct()
             .count();
-    return new OldCluster(recorded, List.copyOf(running.values()), ownHaveLeader && clusters <= 1);
+    // A founding member that has restarted empty has the cluster's id, but lists only itself.
+    long memberCounts =
+        running.values().stream()
+            .map(status -> status.members().size())
+            .filter(count -> count > 0)
+            .distinct()
+            .count();
+    return new OldCluster(
+        recorded,
+        List.copyOf(running.values()),
+        ownHaveLeader && clusters <= 1 && memberCounts <= 1);
   }
 
   /** Returns the recorded members. If their rows may be stale, a running member completes them. */

@@ -146,7 +146,9 @@ public final class Rejoin implements AutoCloseable {
     RemainingCluster cluster = findCluster(setup, peers, last);
     // Not asked earlier, since the first connection of a process can time out on a busy machine.
     Optional<PeerStatus> own = peers.askClientPort(installation.access().endpoint());
-    boolean serves = own.filter(status -> status.clusterId().equals(cluster.id())).isPresent();
+    boolean serves =
+        own.filter(status -> status.clusterId().equals(cluster.id()) && status.members().size() > 1)
+            .isPresent();
     Optional<RejoinJournal> resumed =
         last.filter(
             it -> matches(it, cluster) && (it.underWay() || (serves && hasJustFinished(it))));
