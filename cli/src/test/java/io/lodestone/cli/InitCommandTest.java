@@ -55,7 +55,10 @@ final class InitCommandTest {
       assertThat(machine.run("cat /var/lib/told")).contains("\"event\":\"test\"");
       assertThat(machine.run("cat /etc/lodestone/agent.yaml"))
           .contains(
-              "keyset: /etc/lodestone/default.keyset.json", "keep-files: auto", "drill: daily")
+              "keyset: /etc/lodestone/default.keyset.json",
+              "- auto",
+              "- /etc/lodestone/agent.yaml",
+              "drill: daily")
           .doesNotContain(s3.secretKey());
       assertThat(machine.run("systemctl is-enabled lodestone-agent")).contains("enabled");
 
