@@ -44,7 +44,9 @@ final class MigrationWaitsTest {
         await()
             .atMost(Duration.ofMinutes(1))
             .until(() -> !run.isAlive() || run.output().contains(expected));
-        assertThat(run.output()).contains("waiting for=", silent, expected);
+        assertThat(run.output())
+            .containsPattern("waiting (for=|\\(for:)")
+            .contains(silent, expected);
       }
     }
   }
