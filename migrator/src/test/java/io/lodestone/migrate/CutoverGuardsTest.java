@@ -91,6 +91,15 @@ final class CutoverGuardsTest {
   }
 
   @Test
+  void waitsForRevisionAtWhichSourceWasCompacted() throws Exception {
+    cutOver(Phase.STEADY, () -> move.old.compact(Move.put(move.old, "last", "not replayed yet")))
+        .join();
+
+    assertThat(Move.get(move.fresh(), "last")).isEqualTo("not replayed yet");
+    assertThat(new CompactionProbe(move.fresh()).compactRevision()).isEqualTo(move.old.revision());
+  }
+
+  @Test
   void keepsLeaseThroughGraceAndThenLetsItExpire() throws Exception {
     move.tuned(builder -> builder.leaseGrace(Duration.ofSeconds(8)));
     CompletableFuture<Void> run;

@@ -66,7 +66,9 @@ public final class CutoverVerification implements Closeable {
     long begun = System.nanoTime();
     boolean inFence = migration.hashesInFence();
     for (int attempt = 0; attempt < REHEARSALS; attempt++) {
-      receiver.compact(new CompactionProbe(source).compactRevision(receiver.compactRevision()));
+      long compacted = new CompactionProbe(source).compactRevision(receiver.compactRevision());
+      replication.followUntil(() -> receiver.revision() >= compacted);
+      receiver.compact(compacted);
       Optional<ComparisonResult> found =
           inFence
               ? migration.comparison().keysIfComparableAt(receiver.revision())
