@@ -212,6 +212,16 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
      * can be served.
      */
     static Optional<HttpReply> reply(HttpRequest request) {
+      // Netty's decoder fails on an unknown coding too, which would make it a 400.
+      String coding = request.headers().get(HttpHeaderNames.TRANSFER_ENCODING, "chunked");
+      if (!HttpHeaderValues.CHUNKED.contentEqualsIgnoreCase(coding)) {
+        return Optional.of(
+            new HttpReply(
+                HttpResponseStatus.NOT_IMPLEMENTED,
+                HttpReply.PLAIN,
+                "Unsupported transfer encoding",
+                Map.of()));
+      }
       if (!request.decoderResult().isSuccess()) {
         return Optional.of(
             request.decoderResult().cause() instanceof TooLongHttpHeaderException
@@ -226,15 +236,6 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       }
       if (hosts.isEmpty() && request.protocolVersion().minorVersion() > 0) {
         return Optional.of(badRequest(": missing required Host header"));
-      }
-      String coding = request.headers().get(HttpHeaderNames.TRANSFER_ENCODING, "chunked");
-      if (!HttpHeaderValues.CHUNKED.contentEqualsIgnoreCase(coding)) {
-        return Optional.of(
-            new HttpReply(
-                HttpResponseStatus.NOT_IMPLEMENTED,
-                HttpReply.PLAIN,
-                "Unsupported transfer encoding",
-                Map.of()));
       }
       String expected = request.headers().get(HttpHeaderNames.EXPECT, "100-continue");
       return !HttpHeaderValues.CONTINUE.contentEqualsIgnoreCase(expected)

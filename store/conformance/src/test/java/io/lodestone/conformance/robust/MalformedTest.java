@@ -104,6 +104,7 @@ final class MalformedTest {
         RANGE + "Content-Length: 2\r\nContent-Length: 3\r\n\r\n{}",
         RANGE + "Transfer-Encoding: chunked\r\n\r\nzz\r\n{}\r\n0\r\n\r\n",
         RANGE + "Transfer-Encoding: strange\r\n\r\n{}",
+        RANGE + "Transfer-Encoding: gzip, chunked\r\n\r\n0\r\n\r\n",
         RANGE + "Content-Length: 2\r\nExpect: strange\r\n\r\n{}",
       })
   void brokenHttpIsAnsweredAsByStockEtcd(String request) throws IOException {
