@@ -47,7 +47,7 @@ final class MigrationRoundsTest {
   private static final Duration LONG_TTL = Duration.ofMinutes(2);
   private static final int MIB = Integer.getInteger("lodestone.migrate.mib", 0);
   private static final Duration TTL = Duration.ofSeconds(20);
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration PATIENCE = Duration.ofMinutes(2).plusSeconds(MIB);
   @TempDir Path folder;
   private ProductionCluster source;
   private ProductionCluster destination;

@@ -182,7 +182,7 @@ public final class ClusterComparison {
 
   /**
    * Compares the keyspaces by a snapshot of every member, so that none stops answering. Needs the
-   * disk space of two snapshots. Empty if a compaction comes in between.
+   * disk space of two snapshots. Empty if two members have no uncompacted revision in common.
    *
    * @param least a revision that every member has or soon will; all up to it is compared
    * @param most later revisions are not compared
