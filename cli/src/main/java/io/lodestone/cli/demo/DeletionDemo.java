@@ -37,11 +37,11 @@ final class DeletionDemo {
           source: {endpoints: %s}
           repository: '%s'
           keep: any point for 48 h, daily for 30 d
-          schedules: {base: every 4s}    # in production: daily at 02:30
+          schedules: {base: every 2s}    # in production: daily at 02:30
       """;
 
   /** Enough for their deletion to count as a mass deletion. */
-  private static final int MIN_ORDERS = 100;
+  private static final int MIN_ORDERS = 40;
 
   private final DemoStage stage;
   private final DemoRepository repository;
@@ -72,8 +72,7 @@ final class DeletionDemo {
         OrderWriter client = OrderWriter.start(store::channel);
         ChildProcess agent = startAgent(store);
         ObjectStore backups = repository.open()) {
-      stage.await("the first orders", agent, () -> client.acknowledged() >= MIN_ORDERS);
-      stage.awaitCaptured(1, backups, agent);
+      stage.awaitCaptured(MIN_ORDERS + 1, backups, agent);
       Repository opened = Repository.open(backups);
       Lineage lineage = opened.lineages().get(0);
       stage.await("a scheduled base", agent, () -> opened.describe(lineage).bases().size() > 1);

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  */
 final class DemoStage implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(150);
 
   private static final int LINE_WIDTH = 100;
 

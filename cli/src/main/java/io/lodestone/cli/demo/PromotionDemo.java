@@ -7,13 +7,10 @@ import io.lodestone.cli.output.Report;
 import io.lodestone.cli.store.ServedStore;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.FreePorts;
-import io.lodestone.sandbox.Workload;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Plays the act of {@link Demo} that shows failover. A replica follows a lodestone store while
@@ -21,7 +18,8 @@ import java.util.concurrent.TimeUnit;
  * place.
  */
 final class PromotionDemo {
-  private static final Duration UNDER_WRITES = Duration.ofSeconds(1);
+  /** So many orders reach the replica after its first copy. */
+  private static final int FOLLOWED_ORDERS = 5;
 
   private final DemoStage stage;
   private final Path copy;
@@ -66,6 +64,7 @@ final class PromotionDemo {
 
   private Last follow() throws IOException, InterruptedException {
     try (ServedStore store = ServedStore.start(source);
+        OrderWriter client = OrderWriter.start(store::channel);
         ChildProcess following =
             stage.start(
                 Map.of(),
@@ -78,11 +77,10 @@ final class PromotionDemo {
                     "--listen-client-urls",
                     "http://" + replica))) {
       stage.await("the replica", following, this::isServing);
-      try (Workload writers =
-          Workload.start(2, 2, false, List.of(store.channel(), store.channel()))) {
-        TimeUnit.MILLISECONDS.sleep(UNDER_WRITES.toMillis());
-        stage.print("  " + writers.writes() + " writes so far");
-      }
+      long copied = client.acknowledged();
+      stage.await(
+          "more orders", following, () -> client.acknowledged() >= copied + FOLLOWED_ORDERS);
+      stage.print("  " + client.finish() + " writes so far");
       JsonNode proof =
           stage.run(
               Map.of(),
