@@ -93,7 +93,7 @@ public final class AlarmInspection implements Inspection {
           InspectionFinding.problem(
                   who,
                   "NOSPACE: writes are refused",
-                  "compact, defragment each member, then: etcdctl alarm disarm")
+                  "compact, defragment each member, and disarm the alarm")
               .as(Kind.NOSPACE)
               .remediedBy(List.of(InspectionRemedy.RECLAIM));
       case CORRUPT ->
@@ -136,9 +136,7 @@ public final class AlarmInspection implements Inspection {
     return full < NEAR
         ? InspectionFinding.fine(endpoint.toString(), seen)
         : InspectionFinding.warning(
-                endpoint.toString(),
-                seen,
-                "compact and defragment, or raise --quota-backend-bytes, before writes are refused")
+                endpoint.toString(), seen, "compact and defragment before writes are refused")
             .as(Kind.NEAR_QUOTA)
             .remediedBy(List.of(InspectionRemedy.RECLAIM));
   }

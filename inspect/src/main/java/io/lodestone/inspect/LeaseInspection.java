@@ -76,8 +76,7 @@ public final class LeaseInspection implements Inspection {
     }
     if (!found.complete()) {
       findings.add(
-          InspectionFinding.warning(
-                  "cluster", "the scan did not finish", "allow more time, or scan fewer keys")
+          InspectionFinding.warning("cluster", "the scan did not finish", "allow more time")
               .remediedBy(List.of(InspectionRemedy.SCAN_LONGER)));
     }
     return findings.isEmpty()

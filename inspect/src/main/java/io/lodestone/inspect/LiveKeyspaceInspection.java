@@ -61,7 +61,7 @@ public final class LiveKeyspaceInspection implements Inspection {
         : InspectionFinding.warning(
                 "cluster",
                 "the scan did not finish, and counted only the first " + size,
-                "the time ran out, or the revision was compacted: allow more time, or scan fewer keys")
+                "the time ran out, or the revision was compacted: allow more time")
             .remediedBy(List.of(InspectionRemedy.SCAN_LONGER));
   }
 }

@@ -73,7 +73,7 @@ final class LeaderSnapshot {
                     + database.consistentIndex()
                     + " of its log, and said that it ends at "
                     + end.index(),
-                "it is from an unknown etcd: use a newer Lodestone, or follow with a watch")
+                "this release of etcd is unknown, so follow it with a watch")
             .remediedBy(ReplicaRemedy.WATCH_MODE);
       }
     }

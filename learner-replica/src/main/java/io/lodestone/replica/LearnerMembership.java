@@ -92,7 +92,7 @@ final class LearnerMembership {
         if (e.code() == ErrorCode.TOO_MANY_LEARNERS) {
           throw new LodestoneException(
                   "the cluster has a learner already, and takes no second one",
-                  "remove that one, or follow with a watch, which has no such limit",
+                  "follow with a watch, which has no such limit",
                   e)
               .remediedBy(ReplicaRemedy.WATCH_MODE);
         }
@@ -141,9 +141,7 @@ final class LearnerMembership {
     if (asked.reported().isEmpty()) {
       throw new LodestoneException(
               "no member answers at its peer URLs as etcd does: " + asked.silent(),
-              "a learner needs stock etcd, whose peer URLs must be reachable from here (https:"
-                  + " with --peer-cert-file and so on); follow a Lodestone store with a watch, or add"
-                  + " another store to it as a learner")
+              "check that the peer URLs are reachable from here, for https with --peer-cert-file. If the source is a Lodestone store, follow it with a watch")
           .remediedBy(ReplicaRemedy.WATCH_MODE);
     }
     String agreed = clusterVersion();
@@ -152,7 +150,7 @@ final class LearnerMembership {
               "the members have agreed on version "
                   + agreed
                   + ", which knows no learners: all vote",
-              "follow with a watch, or update every member to 3.4 or later")
+              "learners need etcd 3.4, so follow with a watch")
           .remediedBy(ReplicaRemedy.WATCH_MODE);
     }
   }

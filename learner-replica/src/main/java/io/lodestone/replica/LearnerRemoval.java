@@ -24,7 +24,7 @@ public final class LearnerRemoval {
       throw new LodestoneException(
               dataDir + " holds no replica that is a learner of a cluster",
               "name the data directory of a replica that runs, or ran, as a Raft learner")
-          .remediedBy(ReplicaRemedy.DATA_DIR, ReplicaRemedy.RAFT_MODE);
+          .remediedBy(ReplicaRemedy.DATA_DIR);
     }
     ReplicaDirectory.requireCluster(dataDir, source.clusterId());
     LearnerMembership.remove(source, id.getAsLong());

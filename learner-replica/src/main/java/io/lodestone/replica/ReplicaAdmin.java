@@ -165,7 +165,7 @@ final class ReplicaAdmin implements ReplicaAdminService.Commands, AutoCloseable 
                 "the source is alive: it had a quorum within the last "
                     + SILENCE.toSeconds()
                     + " seconds",
-                "stop it first, or force the promotion if its clients cannot reach it")
+                "stop it first; force the promotion only if its clients cannot reach it")
             .remediedBy(ReplicaRemedy.FORCE_PROMOTION);
       }
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);

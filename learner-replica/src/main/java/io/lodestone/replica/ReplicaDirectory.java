@@ -106,9 +106,8 @@ final class ReplicaDirectory implements AutoCloseable {
                 + Long.toHexString(known)
                 + ", but the endpoints are of cluster "
                 + Long.toHexString(asked),
-            "check the source's endpoints; to copy the other cluster, use another data"
-                + " directory")
-        .remediedBy(ReplicaRemedy.SOURCE, ReplicaRemedy.DATA_DIR);
+            "check the source's endpoints")
+        .remediedBy(ReplicaRemedy.SOURCE);
   }
 
   private Identity begin(long clusterId) throws IOException {
@@ -134,20 +133,20 @@ final class ReplicaDirectory implements AutoCloseable {
     if (Files.exists(StandbyFile.in(root))) {
       throw new LodestoneException(
               root + " belongs to a standby, which follows a backup repository",
-              "start it as a standby, or use another data directory")
-          .remediedBy(ReplicaRemedy.STANDBY, ReplicaRemedy.DATA_DIR);
+              "start it as a standby")
+          .remediedBy(ReplicaRemedy.STANDBY);
     }
     if (mode == ReplicaMode.WATCH && learner) {
       throw new LodestoneException(
               root + " belongs to a replica that follows as a Raft learner",
-              "start it as a learner, or use another data directory")
-          .remediedBy(ReplicaRemedy.RAFT_MODE, ReplicaRemedy.DATA_DIR);
+              "start it as a learner")
+          .remediedBy(ReplicaRemedy.RAFT_MODE);
     }
     if (mode == ReplicaMode.RAFT && filled && !learner) {
       throw new LodestoneException(
               root + " belongs to a replica that follows with a watch",
-              "let it follow with a watch, or use another data directory")
-          .remediedBy(ReplicaRemedy.WATCH_MODE, ReplicaRemedy.DATA_DIR);
+              "let it follow with a watch")
+          .remediedBy(ReplicaRemedy.WATCH_MODE);
     }
   }
 

@@ -134,7 +134,7 @@ public final class ColdMigration {
                   + journal.state().source().get()
                   + ", not "
                   + name,
-              "use the source that it was started with, or another directory")
+              "to move another source, use another directory")
           .remediedBy(MigrationRemedy.DIRECTORY);
     }
   }

@@ -248,8 +248,8 @@ public final class Migration {
     if (!remote.tryRequest(request)) {
       throw new LodestoneException(
               "no process is recording writes for a rollback or waiting for clients",
-              "check the migration's status, and resume it unless it is over")
-          .remediedBy(MigrationRemedy.STATUS, MigrationRemedy.RUN);
+              "resume the migration, unless it is over")
+          .remediedBy(MigrationRemedy.RUN);
     }
     MigrationReport ended = report();
     if (options.strategy().retiresSource() && !ended.sourceRetired() && ended.clientsMayMove()) {

@@ -89,7 +89,8 @@ public final class MigrationDirectory {
         .orElseThrow(
             () ->
                 new LodestoneException(
-                        "another process is running the migration in " + path, "let it continue")
+                        "another process is running the migration in " + path,
+                        "let it continue, and watch its status")
                     .remediedBy(MigrationRemedy.STATUS));
   }
 

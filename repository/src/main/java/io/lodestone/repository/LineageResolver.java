@@ -292,7 +292,7 @@ public final class LineageResolver {
   private Optional<Lineage> plainChoice(List<Lineage> all) throws IOException {
     if (all.isEmpty()) {
       throw new LodestoneException(
-              "the repository is empty", "check the address, or start a backup first")
+              "the repository is empty", "check the address; if it is right, start a backup")
           .remediedBy(RepositoryRemedy.START_BACKUP);
     }
     if (named.isEmpty()) {

@@ -29,8 +29,7 @@ public abstract class RestoreTarget {
   public static DataDirectories dataDirectory(Path directory, String member, ClusterSpec cluster) {
     if (cluster.members().stream().noneMatch(one -> one.name().equals(member))) {
       throw new InvalidConfigException(
-              "member " + member + " is not in --initial-cluster",
-              "choose one of its members, or write all of them")
+              "member " + member + " is not in --initial-cluster", "choose one of its members")
           .remediedBy(RestoreRemedy.WRITE_ALL_MEMBERS);
     }
     return new DataDirectories(cluster, Optional.of(member), directory, Optional.empty());

@@ -90,7 +90,7 @@ public final class AgentDelivery {
     String message = "the agent could not be set up on " + host + "; see the messages above";
     int commandNotFound = 127;
     return exitCode == commandNotFound
-        ? new LodestoneException(message, "it needs Lodestone")
+        ? new LodestoneException(message, "install Lodestone there")
             .remediedBy(RecoveryRemedy.COPY_PROGRAM)
         : new LodestoneException(message, "fix the cause, then run the same command to resume");
   }

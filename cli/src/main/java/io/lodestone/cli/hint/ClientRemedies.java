@@ -10,12 +10,12 @@ final class ClientRemedies {
 
   static String text(ClientRemedy remedy) {
     return switch (remedy) {
-      case NAME_ENDPOINTS -> "pass them with --endpoints";
-      case PROXY_ADDRESS -> "that is the proxy's --listen-addr";
-      case PROXY_ADMIN_TOKEN -> "the proxy reads its token from --admin-token-file";
-      case FORCE_PROXY_SWITCH -> "--to-endpoints sets the cluster, and --force switches anyway";
-      case FORCE_PROMOTION -> "--force does that";
-      case PROXY_STATUS -> "'lodestone proxy status' shows it";
+      case NAME_ENDPOINTS -> "--endpoints";
+      case PROXY_ADDRESS -> "its --listen-addr";
+      case PROXY_ADMIN_TOKEN -> "--admin-token-file";
+      case FORCE_PROXY_SWITCH -> "--force";
+      case FORCE_PROMOTION -> "--force";
+      case PROXY_STATUS -> "lodestone proxy status";
     };
   }
 }

@@ -10,7 +10,7 @@ final class ComparisonRemedies {
 
   static String text(ComparisonRemedy remedy) {
     return switch (remedy) {
-      case NAME_OWN_SOURCE -> "pass that source with --endpoints";
+      case NAME_OWN_SOURCE -> "--endpoints";
     };
   }
 }

@@ -25,11 +25,11 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Completes the hints of the libraries, which name no flags and no commands, with those of this
- * program. Each job has a table with one clause for each of its remedies. The clauses follow the
- * library's hint, after semicolons:
+ * program. Each job has a table with the flag or command for each of its remedies. These follow the
+ * library's hint in parentheses, and do not repeat its words:
  *
  * <pre>
- * hint:  give the keyset that it was written with; name it with --keyset or LODESTONE_KEYSET
+ * hint:  provide the keyset that it was written with (--keyset or LODESTONE_KEYSET)
  * </pre>
  */
 @NullMarked
@@ -62,10 +62,9 @@ public final class Hints {
 
   /** Returns the same for a hint that is part of a result, such as that of a finding. */
   public static String of(String hint, List<? extends Remedy> remedies) {
-    return Stream.concat(Stream.of(hint), remedies.stream().flatMap(Hints::clauses))
-        .filter(clause -> !clause.isEmpty())
-        .distinct()
-        .collect(Collectors.joining("; "));
+    String usage =
+        remedies.stream().flatMap(Hints::clauses).distinct().collect(Collectors.joining("; "));
+    return hint.isEmpty() || usage.isEmpty() ? hint + usage : hint + " (" + usage + ")";
   }
 
   /** Returns whether a table covers the remedies of this type. */

@@ -10,9 +10,9 @@ final class InspectRemedies {
 
   static String text(InspectionRemedy remedy) {
     return switch (remedy) {
-      case NAME_ENDPOINTS -> "pass them with --endpoints";
-      case SCAN_LONGER -> "raise --scan-time, or set --prefix";
-      case RECLAIM -> "'lodestone reclaim' frees space in one step";
+      case NAME_ENDPOINTS -> "--endpoints";
+      case SCAN_LONGER -> "--scan-time";
+      case RECLAIM -> "lodestone reclaim";
       case COMPARE_ANYWAY -> "'lodestone inspect consistency' compares them anyway";
     };
   }

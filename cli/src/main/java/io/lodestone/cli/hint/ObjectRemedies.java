@@ -13,12 +13,11 @@ final class ObjectRemedies {
 
   static String text(ObjectRemedy remedy) {
     return switch (remedy) {
-      case READ_EARLIER_VERSION ->
-          "choose the point with --at ('backup history' lists the versions)";
+      case READ_EARLIER_VERSION -> "--at";
       case READ_RAW -> "--raw shows the stored bytes";
-      case NAME_ENCRYPTION_CONFIG -> "pass it with --encryption-provider-config";
-      case NAME_KUBECONFIG -> "use --kubeconfig";
-      case NAME_CONTEXT -> "use --context";
+      case NAME_ENCRYPTION_CONFIG -> "--encryption-provider-config";
+      case NAME_KUBECONFIG -> "--kubeconfig";
+      case NAME_CONTEXT -> "--context";
       case APPLY_WITH_KUBECTL -> "lodestone backup get ... --for-apply | kubectl apply -f -";
       case OVERWRITE -> "--overwrite reverts it";
     };

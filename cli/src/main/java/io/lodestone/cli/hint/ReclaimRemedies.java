@@ -12,13 +12,11 @@ final class ReclaimRemedies {
 
   static String text(ReclaimRemedy remedy) {
     return switch (remedy) {
-      case NAME_ENDPOINTS -> "pass them with --endpoints";
-      case FIND_LARGE_KEYS ->
-          "'lodestone inspect keys' shows what uses the space; etcd's flag is"
-              + " --quota-backend-bytes";
-      case BACK_UP -> "'lodestone backup run' backs it up; --ignore-backup compacts anyway";
-      case NAME_QUOTA -> "give --quota-bytes";
-      case KEEP_LESS -> "give --keep-revisions 0";
+      case NAME_ENDPOINTS -> "--endpoints";
+      case FIND_LARGE_KEYS -> "lodestone inspect keys";
+      case BACK_UP -> "lodestone backup run; --ignore-backup compacts anyway";
+      case NAME_QUOTA -> "--quota-bytes";
+      case KEEP_LESS -> "--keep-revisions 0";
     };
   }
 }

@@ -10,14 +10,14 @@ final class ReplicaRemedies {
 
   static String text(ReplicaRemedy remedy) {
     return switch (remedy) {
-      case DATA_DIR -> "--data-dir sets the directory";
-      case SOURCE -> "--endpoints sets the source";
-      case WATCH_MODE -> "--mode watch follows with a watch";
-      case RAFT_MODE -> "--mode raft follows as a learner";
-      case STANDBY -> "--from-repository with --follow starts a standby";
-      case LEAVE -> "'lodestone replica leave' removes it";
-      case FORCE_PROMOTION -> "--force does that";
-      case REPOSITORY -> "--from-repository sets the repository";
+      case DATA_DIR -> "--data-dir";
+      case SOURCE -> "--endpoints";
+      case WATCH_MODE -> "--mode watch";
+      case RAFT_MODE -> "--mode raft";
+      case STANDBY -> "--from-repository with --follow";
+      case LEAVE -> "lodestone replica leave";
+      case FORCE_PROMOTION -> "--force";
+      case REPOSITORY -> "--from-repository";
     };
   }
 }

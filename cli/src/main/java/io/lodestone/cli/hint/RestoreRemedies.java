@@ -13,32 +13,31 @@ final class RestoreRemedies {
 
   static String text(RestoreRemedy remedy) {
     return switch (remedy) {
-      case READ_MEMBER_DIRECTORY -> "for a member's data directory, use --from-member-dir";
+      case READ_MEMBER_DIRECTORY -> "--from-member-dir";
       case WRITE_ALL_MEMBERS -> "omit --name to write all of them";
       case SKIP_LEASED_KEYS -> "omit --with-leases";
-      case CHOOSE_POINT -> "choose the point with --to-revision or --to-time";
-      case NAME_AGE_IDENTITY -> "pass it with --age-identity or LODESTONE_AGE_IDENTITY";
-      case CHOOSE_UNPACK_DIRECTORY -> "set the directory with --unpack-dir";
-      case IMPORT_SNAPSHOTS -> "'lodestone backup import SNAPSHOT --repository URI' does that";
-      case NAME_ETCD_VERSION -> "set it with --etcd-version";
-      case NAME_MEMBERS -> "give --initial-cluster m1=http://10.0.0.1:2380,m2=...";
+      case CHOOSE_POINT -> "--at";
+      case NAME_AGE_IDENTITY -> "--age-identity or LODESTONE_AGE_IDENTITY";
+      case CHOOSE_UNPACK_DIRECTORY -> "--unpack-dir";
+      case IMPORT_SNAPSHOTS -> "lodestone backup import SNAPSHOT --repository URI";
+      case NAME_ETCD_VERSION -> "--etcd-version";
+      case NAME_MEMBERS -> "--initial-cluster m1=http://10.0.0.1:2380,m2=...";
     };
   }
 
   static String text(StreamRemedy remedy) {
     return switch (remedy) {
-      case USE_SELECTED_KEYS -> "use 'restore keys', or 'backup get', 'history', 'diff', 'export'";
+      case USE_SELECTED_KEYS -> "lodestone restore keys";
     };
   }
 
   static String text(MemberRemedy remedy) {
     return switch (remedy) {
-      case NAME_WAL_DIRECTORY -> "pass the WAL directory with --from-wal-dir DIR";
+      case NAME_WAL_DIRECTORY -> "--from-wal-dir DIR";
     };
   }
 
   static String text(DatabaseAloneRemedy remedy) {
-    return "to read only the database, use --skip-hash-check --from-snapshot-file "
-        + remedy.database();
+    return "--skip-hash-check --from-snapshot-file " + remedy.database();
   }
 }

@@ -19,7 +19,7 @@ final class HintsTest {
       if (type.isEnum()) {
         assertThat(type.getEnumConstants())
             .allSatisfy(
-                remedy -> assertThat(Hints.of("hint", List.of(remedy))).matches("hint; .+"));
+                remedy -> assertThat(Hints.of("hint", List.of(remedy))).matches("hint \\(.+\\)"));
       }
     }
   }
@@ -33,8 +33,7 @@ final class HintsTest {
 
     assertThat(Hints.of(failure))
         .isEqualTo(
-            "drop it, or begin again; 'lodestone backup drop --lineage 7-1' deletes it;"
-                + " 'lodestone backup snapshot' takes a base");
+            "drop it, or begin again (lodestone backup drop --lineage 7-1; lodestone backup snapshot)");
   }
 
   @Test

@@ -130,8 +130,7 @@ final class TlsAddressesTest {
                       "--to-peer-key=" + peer.key())
                   .toString())
           .contains("[127.0.0.9], so the peer ports will refuse this machine's address 127.0.0.1");
-      assertThat(plan.report("migrate plan").toString())
-          .contains("--by-members replaces the members; --by-log ships the log");
+      assertThat(plan.report("migrate plan").toString()).contains("(--by-members; --by-log)");
     }
   }
 

@@ -130,7 +130,7 @@ public final class QuorumProbe {
       if (revision.isPresent()) {
         throw new LodestoneException(
                 "the source answers, and is at revision " + revision.getAsLong(),
-                "stop it first, so that nobody writes to it any more; or force the promotion, if its clients cannot reach it")
+                "stop it first; force the promotion only if its clients cannot reach it")
             .remediedBy(ClientRemedy.FORCE_PROMOTION);
       }
       return unlessAbsent(member, () -> connection.status(member).getRaftTerm()).isPresent();

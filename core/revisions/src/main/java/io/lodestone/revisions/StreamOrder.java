@@ -110,7 +110,7 @@ public final class StreamOrder {
             "this backup contains only the keys that begin with '"
                 + KeyText.of(prefix)
                 + "', so a whole cluster cannot be restored from it",
-            "restore its keys into a running cluster, or read them from the backup")
+            "restore its keys into a running cluster")
         .remediedBy(StreamRemedy.USE_SELECTED_KEYS);
   }
 

@@ -208,8 +208,7 @@ public final class Reclaim {
                   ? "the repository has no backup of cluster "
                       + Long.toHexString(cluster.clusterId())
                   : "the backup is ahead of the cluster, so it belongs to an earlier history",
-              "back up the cluster first, which works during the alarm; or continue without a"
-                  + " repository")
+              "back up the cluster first, which works during the alarm")
           .remediedBy(ReclaimRemedy.BACK_UP);
     }
     return tail.get().revision();
@@ -220,7 +219,7 @@ public final class Reclaim {
     if (plan.historyStart() >= plan.revision()) {
       return new LodestoneException(
               "the current keys alone exceed the quota: " + state,
-              "delete keys, which works during the alarm, and run this again; or restart the members with a higher quota")
+              "unless you can raise --quota-backend-bytes, delete large keys, which works during the alarm")
           .remediedBy(ReclaimRemedy.FIND_LARGE_KEYS);
     }
     String kept =

@@ -130,7 +130,7 @@ public final class EntryReader {
   private static LodestoneException unreadable(Entry entry, InvalidProtocolBufferException e) {
     return new CorruptDataException(
             "raft entry " + entry.getIndex() + " cannot be decoded: " + e.getMessage(),
-            "it is from an unknown etcd: use a newer Lodestone, or follow with a watch",
+            "this release of etcd is unknown, so follow it with a watch",
             e)
         .remediedBy(ReplicaRemedy.WATCH_MODE);
   }

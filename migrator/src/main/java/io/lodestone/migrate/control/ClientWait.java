@@ -102,10 +102,10 @@ final class ClientWait {
           MigrationRequest.FINISH,
           new LodestoneException(
                   clients.summary(),
-                  "move or stop these clients, or stop the "
+                  "move these clients off the "
                       + clients.side()
-                      + "; if they stay connected after the migration, a lock can get two holders")
-              .remediedBy(MigrationRemedy.STATUS, MigrationRemedy.FORCE_FINISH));
+                      + " first; if you finish anyway, a lock can get two holders")
+              .remediedBy(MigrationRemedy.FORCE_FINISH));
     }
     return clients.haveLeft();
   }

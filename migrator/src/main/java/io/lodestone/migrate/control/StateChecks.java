@@ -29,8 +29,8 @@ public final class StateChecks {
     if (state.opened()) {
       throw new LodestoneException(
               "the cutover has started: clients may already be writing to the destination",
-              "resume the migration, or roll it back")
-          .remediedBy(MigrationRemedy.RUN, MigrationRemedy.ROLLBACK);
+              "resume the migration, which can then be rolled back")
+          .remediedBy(MigrationRemedy.RUN);
     }
   }
 
@@ -68,7 +68,7 @@ public final class StateChecks {
                   + begunWith.get()
                   + ", but the endpoints belong to cluster "
                   + source,
-              "use the endpoints that it was started with, or another directory")
+              "check the endpoints; another cluster needs its own directory")
           .remediedBy(MigrationRemedy.DIRECTORY);
     }
   }

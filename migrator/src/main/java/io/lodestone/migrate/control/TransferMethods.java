@@ -11,7 +11,6 @@ import io.lodestone.migrate.lateseed.LateSeed;
 import io.lodestone.migrate.members.MemberReplacement;
 import io.lodestone.migrate.members.MemberReplacementChecks;
 import io.lodestone.migrate.plan.Preflight;
-import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.migrate.replay.ApiReplay;
 import io.lodestone.migrate.run.MigrationContext;
 import io.lodestone.migrate.run.TransferMethod;
@@ -75,11 +74,10 @@ public final class TransferMethods {
     if ((replacing || journal.state().seeded().isPresent())
         && replacing != (wanted == MigrationMethod.BY_MEMBERS)) {
       throw new LodestoneException(
-              "the migration in "
-                  + migration.directory()
-                  + (replacing ? " replaces members" : " fills a new cluster"),
-              "resume it with the settings that it was started with, or use another directory")
-          .remediedBy(MigrationRemedy.DIRECTORY);
+          "the migration in "
+              + migration.directory()
+              + (replacing ? " replaces members" : " fills a new cluster"),
+          "resume it with the settings that it was started with");
     }
   }
 }

@@ -63,7 +63,7 @@ public final class AlarmFence implements Fence {
               "the cluster still has a CORRUPT alarm for member "
                   + Long.toHexString(left.get(0).getMemberID())
                   + " and refuses writes",
-              "verify that its data is intact, then disarm it: etcdctl alarm disarm")
+              "before you run etcdctl alarm disarm, verify that its data is intact")
           .remediedBy(MigrationRemedy.VERIFY);
     }
   }

@@ -87,7 +87,7 @@ final class AuthFence implements Fence {
       throw new LodestoneException(
               "authentication is disabled on the source: anyone can write, so revoking"
                   + " permissions has no effect",
-              "choose another fence, such as an alarm")
+              "fence the source with an alarm")
           .remediedBy(MigrationRemedy.ALARM_FENCE);
     }
     List<String> others =
@@ -97,7 +97,7 @@ final class AuthFence implements Fence {
               "writes by "
                   + String.join(", ", others)
                   + " cannot be fenced, because of the root role",
-              "revoke that role (etcdctl user revoke-role), or fence the source with an alarm")
+              "fence the source with an alarm, which also stops root")
           .remediedBy(MigrationRemedy.ALARM_FENCE);
     }
     return roles.thatMayWrite();

@@ -47,7 +47,7 @@ final class HookFence implements Fence {
                   + " within "
                   + STILL_MILLIS
                   + " ms",
-              "stop all writers and keep leases from expiring, or fence the source with an alarm")
+              "fence the source with an alarm, which stops all writers and lease expiry")
           .remediedBy(MigrationRemedy.ALARM_FENCE);
     }
     return after;

@@ -214,7 +214,7 @@ public final class CutoverVerification implements Closeable {
     if (head != last) {
       throw new VerificationException(
               "the source advanced to revision " + head + " after it was fenced at " + last,
-              "stop all writers and keep leases from expiring, or fence the source with an alarm")
+              "fence the source with an alarm, which stops all writers and lease expiry")
           .remediedBy(MigrationRemedy.ALARM_FENCE);
     }
     if (reached != last) {

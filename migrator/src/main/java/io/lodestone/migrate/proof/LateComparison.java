@@ -75,9 +75,8 @@ public final class LateComparison implements AutoCloseable {
     journal.record(Event.DIFFERED, Map.of("message", message));
     throw new VerificationException(
             message,
-            "verify both sides to find the member, and replace it; or roll back with a"
-                + " merge. Then run the migration again to complete it")
-        .remediedBy(MigrationRemedy.VERIFY, MigrationRemedy.MERGE);
+            "find the member that differs, replace it, and run the migration again to complete it")
+        .remediedBy(MigrationRemedy.VERIFY);
   }
 
   private static Optional<ComparisonResult> result(

@@ -36,7 +36,8 @@ public record LineageReader(Supplier<EntryLog> logs, Optional<DamageListener> li
     }
     throw listener.isPresent()
         ? new DetourFinder(log(), listener.get()).newestIsLost()
-        : new CorruptDataException(damage.get().message(), "choose an earlier point")
+        : new CorruptDataException(
+                damage.get().message(), "choose an earlier point among those that can be restored")
             .remediedBy(RepositoryRemedy.DESCRIBE);
   }
 

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 /** Creates the errors for damaged objects: what is wrong, in which object, at which byte. */
 public final class CorruptionErrors {
   private static final String HINT =
-      "a second repository or an older version in the bucket may have the object; other points may be intact";
+      "a second repository or an older version in the bucket may have the object; if not, see which points are intact";
 
   private static final Pattern OBJECT = Pattern.compile("object ([^ ,]+), offset ");
 
@@ -37,7 +37,7 @@ public final class CorruptionErrors {
   }
 
   private static <E extends LodestoneException> E remedied(E error) {
-    error.remediedBy(RepositoryRemedy.DESCRIBE, RepositoryRemedy.VERIFY);
+    error.remediedBy(RepositoryRemedy.VERIFY);
     return error;
   }
 

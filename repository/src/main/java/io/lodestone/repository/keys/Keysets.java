@@ -101,7 +101,9 @@ public final class Keysets {
         return TextFile.read(file(reference));
       } catch (NoSuchFileException e) {
         throw new LodestoneException(
-                "there is no keyset file " + reference, "check the path, or create a keyset", e)
+                "there is no keyset file " + reference,
+                "check the path; only a new backup can use a new keyset",
+                e)
             .remediedBy(RepositoryRemedy.MAKE_KEYSET);
       }
     }

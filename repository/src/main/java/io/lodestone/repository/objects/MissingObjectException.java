@@ -12,7 +12,7 @@ public final class MissingObjectException extends LodestoneException {
   public MissingObjectException(String location, String name) {
     super(
         "object " + name + " is missing from " + location,
-        "check the location; a second repository or an older version in the bucket may have the object");
+        "a second repository or an older version in the bucket may have the object; if not, see which points are intact");
     remediedBy(RepositoryRemedy.DESCRIBE);
     this.name = name;
   }

@@ -17,8 +17,7 @@ public final class DamageErrors {
   public static LodestoneException nothingIntact(String message) {
     return new CorruptDataException(
             message,
-            "restore from a second repository or another lineage, or recover the object from"
-                + " an older version in the bucket")
+            "get the object back from a second repository or an older version in the bucket; if there is none, restore another lineage")
         .remediedBy(RepositoryRemedy.LIST_LINEAGES);
   }
 

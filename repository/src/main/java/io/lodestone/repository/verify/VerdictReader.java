@@ -126,8 +126,7 @@ public final class VerdictReader {
       add(
           Kind.NEWEST_DAMAGED,
           "the newest point needs a damaged object: " + newestOf(damage).message(),
-          "a running agent takes a new base automatically; otherwise take one. Check the"
-              + " bucket's lifecycle rules",
+          "check the bucket's lifecycle rules. A running agent takes a new base automatically; otherwise take one",
           RepositoryRemedy.TAKE_BASE);
       newest = RecoveryPointIndex.read(log).without(damage).newest();
     } else if (!damage.isEmpty()) {
@@ -197,7 +196,7 @@ public final class VerdictReader {
           "the data of "
               + DivergedMember.describe(members.excluded())
               + " differs from the majority's, so the backup reads only the other members",
-          "remove that member from the cluster, and add it again with an empty data directory",
+          "remove that member from the cluster, add it again with an empty data directory, and check the result",
           RepositoryRemedy.INSPECT);
     }
     Predicate<Proof> trusted = proof -> true;
@@ -238,7 +237,7 @@ public final class VerdictReader {
           add(
               Kind.MEMBER_DIVERGED,
               text,
-              "later revisions come from the majority, and can be restored",
+              "later revisions come from the majority and can be restored, so accept the finding",
               RepositoryRemedy.ACCEPT);
       case ACCEPTED -> {}
     }

@@ -87,7 +87,7 @@ sealed interface SnapshotLocation {
       if (Files.isDirectory(path)) {
         throw new InvalidConfigException(
                 path + " is a directory, not a snapshot file",
-                "specify the file in it, or read it as a member's data directory")
+                "name the snapshot in it, unless it is a member's data directory")
             .remediedBy(RestoreRemedy.READ_MEMBER_DIRECTORY);
       }
       Instant modified = Files.getLastModifiedTime(path).toInstant();

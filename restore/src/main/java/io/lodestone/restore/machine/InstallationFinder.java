@@ -68,8 +68,7 @@ public final class InstallationFinder {
     return new LodestoneException(
             named.map(name -> name + " runs no etcd on ").orElse("no etcd is set up on ")
                 + machine.hostName(),
-            "supported setups are kubeadm's static pod, and systemd units that run etcd,"
-                + " k3s, rke2, k0s with embedded etcd, or a store. A fresh machine needs its programs, and a backup that includes its files")
+            "on a fresh machine, install its programs first, and use a backup that includes its files. Supported setups are kubeadm's static pod, and systemd units that run etcd, k3s, rke2, k0s with embedded etcd, or a store. For any other, restore the data directory")
         .remediedBy(RecoveryRemedy.RESTORE_BY_HAND);
   }
 

@@ -173,14 +173,18 @@ record OldCluster(RecordedMembers recorded, List<PeerStatus> running, boolean he
         && highestRevision() < backedUp
         && running.stream().allMatch(status -> status.revision() > 0)) {
       return new LodestoneException(
-              message, "the backup has revision " + backedUp + ", so the cluster has lost its data")
+              message,
+              "the backup has revision "
+                  + backedUp
+                  + ", so the cluster has lost its data: replace it")
           .remediedBy(RecoveryRemedy.REPLACE_RUNNING);
     }
     return healthy
         ? new LodestoneException(
                 message, "restore only what was deleted, which loses no later write")
             .remediedBy(RecoveryRemedy.RESTORE_DELETED)
-        : new LodestoneException(message, "replace only the lost member, which loses no write")
+        : new LodestoneException(
+                message, "replace only the lost member, on its machine, which loses no write")
             .remediedBy(RecoveryRemedy.REJOIN);
   }
 }

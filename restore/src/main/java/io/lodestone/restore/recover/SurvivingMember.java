@@ -69,9 +69,7 @@ record SurvivingMember(Machine machine, Installation installation) {
           Restore.from(RestoreSource.snapshotFile(file)).recordedMembers());
     } catch (CorruptDataException | TruncatedDataException e) {
       throw new CorruptDataException(
-              String.valueOf(e.getMessage()),
-              "recover from a backup, or salvage what is left first",
-              e)
+              String.valueOf(e.getMessage()), "recover from a backup, if you have one", e)
           .remediedBy(RecoveryRemedy.SALVAGE);
     }
   }
