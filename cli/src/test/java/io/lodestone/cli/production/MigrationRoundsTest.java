@@ -45,7 +45,13 @@ final class MigrationRoundsTest {
       Integer.getInteger("lodestone.migrate.shortLeases", LEASES / 10);
 
   private static final Duration LONG_TTL = Duration.ofMinutes(2);
+
+  /**
+   * For many MiB, set {@code _JAVA_OPTIONS=-XX:TieredStopAtLevel=4}. Tests run without the second
+   * compiler, which makes TLS several times slower.
+   */
   private static final int MIB = Integer.getInteger("lodestone.migrate.mib", 0);
+
   private static final Duration TTL = Duration.ofSeconds(20);
   private static final Duration PATIENCE = Duration.ofMinutes(2).plusSeconds(MIB);
   @TempDir Path folder;

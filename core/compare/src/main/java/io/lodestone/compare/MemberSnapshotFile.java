@@ -62,8 +62,9 @@ final class MemberSnapshotFile implements AutoCloseable {
       throws IOException, InterruptedException {
     Path file = Files.createTempFile(directory, "member", ".db");
     Files.delete(file);
-    try {
-      cluster.downloadSnapshot(member, file);
+    // On a shared connection, the caller's other requests would queue behind the snapshot's data.
+    try (EtcdConnection alone = cluster.alone(member)) {
+      alone.downloadSnapshot(member, file);
       return new MemberSnapshotFile(file, EtcdDatabase.open(file));
     } catch (IOException | InterruptedException | RuntimeException e) {
       Files.deleteIfExists(file);
