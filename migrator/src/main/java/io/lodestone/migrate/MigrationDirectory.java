@@ -117,7 +117,8 @@ public final class MigrationDirectory {
     List<JournalEntry> entries = entriesIfBegun();
     if (entries.isEmpty()) {
       throw new LodestoneException(
-              "no migration found in " + path, "use the directory that it was started in")
+              "no migration found in " + path,
+              "if you have just started it, try again in a few seconds; otherwise check the directory")
           .remediedBy(MigrationRemedy.DIRECTORY);
     }
     return entries;

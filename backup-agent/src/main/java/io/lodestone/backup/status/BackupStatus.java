@@ -20,6 +20,7 @@ import io.lodestone.repository.RepositoryDescription.Range;
 import io.lodestone.repository.deletions.DeletionReports;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
+import io.lodestone.repository.remedy.RepositoryRemedy;
 import io.lodestone.settings.FilePaths;
 import java.io.IOException;
 import java.time.Clock;
@@ -147,7 +148,11 @@ public record BackupStatus(
       problems.add(remark("backups have stopped", "start the agent, or check its log"));
     }
     if (verdict.proved().filter(proof -> proof.at().plus(OLD_PROOF).isAfter(now)).isEmpty()) {
-      warnings.add(remark("no drill has proved it in the last week", "schedule a drill"));
+      warnings.add(
+          new Remark(
+              "no drill has proved it in the last week",
+              "test that it can be restored",
+              List.of(RepositoryRemedy.RUN_DRILL)));
     }
     CertificateExpiry.warnings(
             cluster.source("cert").map(FilePaths::parse),

@@ -23,7 +23,6 @@ import io.lodestone.kubernetes.resource.ObjectQuery;
 import io.lodestone.kubernetes.resource.ObjectSelection;
 import io.lodestone.repository.BackupContents;
 import io.lodestone.repository.KeyVersion;
-import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.time.Instant;
@@ -80,8 +79,7 @@ public final class BackupHistoryCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     ByteString key = UsageErrors.in("KEY", () -> KeyText.parse(arguments.get(0)));
-    return query.ask(
-        RecoveryTarget.NEWEST,
+    return query.askAboutHistory(
         chosen -> {
           BackupContents contents = chosen.contents();
           KubernetesBackup backup = storage.backup(contents);

@@ -68,7 +68,7 @@ public final class MigrateInitCommand implements Callable<Integer> {
             .fact("file", file)
             .fact("method", draft.method())
             .fact(
-                "next", "fill in its commands, then run: lodestone migrate plan --config " + file));
+                "next", "review its commands, then run: lodestone migrate plan --config " + file));
     return ExitCodes.DONE;
   }
 }

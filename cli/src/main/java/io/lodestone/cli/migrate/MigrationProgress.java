@@ -31,7 +31,6 @@ final class MigrationProgress implements MigrationListener, AutoCloseable {
   public void opened(Duration leaseGrace) {
     LOG.atInfo()
         .addKeyValue("leaseGraceSeconds", leaseGrace.toSeconds())
-        .addKeyValue("hint", "point the backup agent at the destination")
         .log(
             "the destination accepts writes and clients can switch; keeping their leases"
                 + " alive meanwhile");

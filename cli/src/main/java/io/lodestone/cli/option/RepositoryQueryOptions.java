@@ -62,12 +62,18 @@ public final class RepositoryQueryOptions {
 
   /** Answers a question about the lineage that has {@code target}. */
   public int ask(RecoveryTarget target, Query question) throws IOException {
-    return ask(resolver -> resolver.toRead(target), question);
+    return ask(resolver -> resolver.toRead(target), question, /* namesOthers= */ false);
   }
 
-  /** The same for a command that writes what it reads into a cluster. */
+  /** Answers from the whole lineage, and names the others, which may hold earlier changes. */
+  public int askAboutHistory(Query question) throws IOException {
+    return ask(
+        resolver -> resolver.toRead(RecoveryTarget.NEWEST), question, /* namesOthers= */ true);
+  }
+
+  /** Answers for a command that writes what it reads into a cluster. */
   public int askToRestore(RecoveryTarget target, Query question) throws IOException {
-    return ask(resolver -> resolver.toRestore(target), question);
+    return ask(resolver -> resolver.toRestore(target), question, /* namesOthers= */ false);
   }
 
   /** Answers a question about another snapshot than that of {@code --repository}. */
@@ -82,7 +88,7 @@ public final class RepositoryQueryOptions {
     return spoolDirectory.orElse(Path.of(System.getProperty("java.io.tmpdir")));
   }
 
-  private int ask(Choice choice, Query question) throws IOException {
+  private int ask(Choice choice, Query question, boolean namesOthers) throws IOException {
     try (Repository opened = repository.open()) {
       second.addTo(opened);
       Repository cached =
@@ -92,7 +98,7 @@ public final class RepositoryQueryOptions {
 
       int code =
           question.answer(new Chosen(cached, point, cached.contents(point.lineage(), spool())));
-      if (code == ExitCodes.FAILED) {
+      if (namesOthers || code == ExitCodes.FAILED) {
         resolver
             .describeOthers(point.lineage())
             .map(others -> Hints.of(others, List.of(RepositoryRemedy.NAME_LINEAGE)))

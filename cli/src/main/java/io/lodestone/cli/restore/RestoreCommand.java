@@ -93,7 +93,7 @@ public final class RestoreCommand implements Callable<Integer> {
     if (target.bump().isAuto() && !source.isRepository()) {
       throw new ParameterException(
           command.commandLine(),
-          "--bump-revision auto requires --repository: pass a number instead");
+          "--bump-revision auto requires --repository: pass a number instead, such as 1000000");
     }
     RestoreResult result;
     try (Display display = new Display()) {

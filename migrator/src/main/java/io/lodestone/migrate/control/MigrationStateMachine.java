@@ -83,7 +83,10 @@ final class MigrationStateMachine {
       journal.record(Event.OPENED, Map.of());
     }
     tracker.opened(options.leaseGrace());
-    tracker.waitFor("the end of the leases' grace period; clients may move");
+    tracker.waitFor(
+        "the end of the leases' grace period of "
+            + options.leaseGrace().toSeconds()
+            + " s; clients may move");
     Stopwatch grace = Stopwatch.createStarted();
     do {
       tracker.pause();

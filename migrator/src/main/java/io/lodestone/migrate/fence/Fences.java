@@ -5,7 +5,6 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.client.Credentials;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.UnavailableException;
-import io.lodestone.migrate.FenceKind;
 import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.PreflightCheck;
 import io.lodestone.migrate.SourceFencedException;
@@ -44,9 +43,15 @@ public final class Fences {
 
   /** Checks whether the fence can stop all writers. Changes nothing. */
   public static List<PreflightCheck> checks(MigrationOptions options, EtcdConnection source) {
-    return options.fence() == FenceKind.AUTH
-        ? List.of(explained(authFence(options, source)))
-        : List.of();
+    return switch (options.fence()) {
+      case AUTH -> List.of(explained(authFence(options, source)));
+      case ALARM ->
+          List.of(
+              PreflightCheck.fine(
+                  "fence",
+                  "the cutover raises the source's CORRUPT alarm to stop writes; nothing is damaged"));
+      case HOOK, NONE -> List.of();
+    };
   }
 
   private static PreflightCheck explained(AuthFence fence) {

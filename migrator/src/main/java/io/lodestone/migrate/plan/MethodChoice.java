@@ -103,7 +103,7 @@ public record MethodChoice(
                   ? ""
                   : " That is too slow for this source: stop it and delete its data to ship the log.");
       case BY_LOG ->
-          "The new peer addresses are reachable, so the log can be shipped, which is fastest.";
+          "Nothing blocks the way to the new peer addresses, so the log can be shipped, which is fastest.";
       case BY_API -> "The new peer addresses are not reachable, and the API is fast enough.";
       case LATE_SEED -> "The new peer addresses are not reachable, and the API is too slow.";
     };

@@ -181,7 +181,7 @@ public final class Preflight {
         roundTrip.isPresent()
             ? PreflightCheck.fine(
                 "network",
-                "the round trip to the destination takes "
+                "the round trip to the destination's machine takes "
                     + Math.round(roundTrip.getAsDouble())
                     + " ms")
             : PreflightCheck.warning(
