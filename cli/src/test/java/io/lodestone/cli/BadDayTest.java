@@ -163,6 +163,7 @@ final class BadDayTest {
           .isEqualTo(4);
       assertThat(run("backup history shelf/1").err())
           .contains("the others are " + old, "--lineage");
+      assertThat(run("backup history session").succeeded().err()).contains("the others are " + old);
       assertThat(run("backup get shelf/1 --at " + before).succeeded().out()).contains("value");
       assertThat(run("inspect backup --endpoints " + empty.member(0).endpoint()).exitCode())
           .isEqualTo(ExitCodes.DAMAGE);

@@ -4,7 +4,7 @@ import com.google.common.base.Stopwatch;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.AlarmMember;
 import io.lodestone.client.RetryingCalls;
-import io.lodestone.concurrent.BackgroundTask;
+import io.lodestone.concurrent.PreparedTask;
 import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.MigrationRequest;
 import io.lodestone.migrate.RemainingClients;
@@ -28,7 +28,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,11 +53,11 @@ public final class ClusterTransition implements Transition, Closeable {
   private final Closeable following;
   private final StatusAfterCutover status;
   private final Optional<RollbackRecording> recording;
-  private final Callable<Boolean> startingRelay = this::startRelay; // linked before writers wait
+  private final PreparedTask<Boolean> startingRelay;
   private volatile LeaseBridge bridge;
   private volatile boolean fromKine;
   private Optional<RunningDestination> destination = Optional.empty();
-  private Optional<BackgroundTask<Boolean>> relayStart = Optional.empty();
+  private boolean begun;
   private Optional<LateComparison> comparison = Optional.empty();
   private long cutoverRevision;
   private boolean resumed;
@@ -77,6 +76,7 @@ public final class ClusterTransition implements Transition, Closeable {
         options.keepWayBack()
             ? Optional.of(new RollbackRecording(migration, bridge))
             : Optional.empty();
+    this.startingRelay = new PreparedTask<>("migrate-relay", this::startRelay);
   }
 
   /** Takes over the destination, which holds all its leases until the end of the grace period. */
@@ -118,7 +118,8 @@ public final class ClusterTransition implements Transition, Closeable {
     if (resumed) {
       new Rollback(migration, bridge, Optional.empty()).undoIfInterrupted();
     }
-    relayStart = Optional.of(BackgroundTask.start("migrate-relay", startingRelay));
+    startingRelay.release();
+    begun = true;
     if (resumed && !state.hasReached(Phase.REVERSE_SYNC)) {
       adopt(DestinationReplay.connect(migration));
     }
@@ -146,7 +147,7 @@ public final class ClusterTransition implements Transition, Closeable {
 
   @Override
   public void refreshStatus() throws IOException {
-    relayStart.ifPresent(BackgroundTask::throwIfFailed);
+    startingRelay.throwIfFailed();
     if (destination.isPresent() && comparison.isEmpty()) {
       following.close();
       comparison = Optional.of(LateComparison.start(migration, cutoverRevision));
@@ -194,14 +195,13 @@ public final class ClusterTransition implements Transition, Closeable {
 
   @Override
   public void rollBack(MigrationRequest request) throws IOException, InterruptedException {
-    if (relayStart.isEmpty()) {
+    if (!begun) {
       fromKine = migration.source().isKine();
       relayLeases();
     } else {
-      boolean unused = relayStart.get().result();
+      boolean unused = startingRelay.result();
     }
-    Rollback rollback =
-        new Rollback(migration, bridge, relayStart.isPresent() ? recording : Optional.empty());
+    Rollback rollback = new Rollback(migration, bridge, begun ? recording : Optional.empty());
     rollback.reopenSource(request);
     tracker.showRollback(Optional.empty());
     turnAround();
@@ -285,7 +285,7 @@ public final class ClusterTransition implements Transition, Closeable {
 
   @Override
   public void close() throws IOException {
-    relayStart.ifPresent(BackgroundTask::close);
+    startingRelay.close();
     comparison.ifPresent(LateComparison::close);
     bridge.close();
     try {

@@ -1,7 +1,7 @@
 package io.lodestone.migrate.cutover;
 
 import com.google.common.base.Throwables;
-import io.lodestone.concurrent.BackgroundTask;
+import io.lodestone.concurrent.PreparedTask;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.migrate.fence.Fence;
 import io.lodestone.migrate.follow.CatchUpReplication;
@@ -9,10 +9,11 @@ import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.run.MigrationStateTracker;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -27,7 +28,10 @@ public final class FenceAndDrain {
 
   private static final Duration STEP = Duration.ofMillis(1);
 
-  private final CountDownLatch raised = new CountDownLatch(1);
+  private final List<PreparedTask<?>> afterFence = new ArrayList<>();
+  private final Callable<Long> raiseCall =
+      this::raise; // linked in advance, so that the lag does not grow
+
   private final Fence fence;
   private final CatchUpReplication replication;
   private final MigrationStateTracker tracker;
@@ -44,13 +48,10 @@ public final class FenceAndDrain {
   }
 
   /** Makes {@code call} as soon as the source refuses writes; never if that fails. */
-  <T> BackgroundTask<T> onceFenced(String threadName, Callable<T> call) {
-    return BackgroundTask.start(
-        threadName,
-        () -> {
-          raised.await();
-          return call.call();
-        });
+  <T> PreparedTask<T> onceFenced(String threadName, Callable<T> call) {
+    PreparedTask<T> task = new PreparedTask<>(threadName, call);
+    afterFence.add(task);
+    return task;
   }
 
   /**
@@ -59,7 +60,7 @@ public final class FenceAndDrain {
   public long fence() throws IOException, InterruptedException {
 
     tracker.journal().record(Event.FENCING, Map.of());
-    FutureTask<Long> raising = new FutureTask<>(this::raise);
+    FutureTask<Long> raising = new FutureTask<>(raiseCall);
     Thread thread = Threads.named("migrate-fence", raising);
     thread.start();
     try {
@@ -76,7 +77,9 @@ public final class FenceAndDrain {
 
   private long raise() throws IOException, InterruptedException {
     long last = fence.raise();
-    raised.countDown();
+    for (PreparedTask<?> task : afterFence) {
+      task.release();
+    }
     return last;
   }
 

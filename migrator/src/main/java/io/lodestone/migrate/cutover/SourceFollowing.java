@@ -5,7 +5,7 @@ import io.lodestone.api.LeaseId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.CompactionProbe;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.concurrent.BackgroundTask;
+import io.lodestone.concurrent.PreparedTask;
 import io.lodestone.migrate.FenceKind;
 import io.lodestone.migrate.MigrationMethod;
 import io.lodestone.migrate.MigrationOptions;
@@ -25,7 +25,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 
 /**
  * Keeps a running destination up to date until the cutover is asked for, then fences the source and
@@ -47,11 +46,9 @@ final class SourceFollowing implements FencedSteps, Closeable {
   private final FenceWarmUp warmUp;
   private final FenceAndDrain fencing;
 
-  /** Linked before writers wait. */
-  private final Callable<Boolean> askingForUsers;
-
-  private Optional<BackgroundTask<Set<LeaseId>>> leases = Optional.empty();
-  private Optional<BackgroundTask<Long>> compacted = Optional.empty();
+  private final PreparedTask<Boolean> usersUnchanged;
+  private Optional<PreparedTask<Set<LeaseId>>> leases = Optional.empty();
+  private Optional<PreparedTask<Long>> compacted = Optional.empty();
 
   SourceFollowing(
       MigrationContext migration, RevisionStream stream, RunningDestination destination) {
@@ -64,7 +61,7 @@ final class SourceFollowing implements FencedSteps, Closeable {
     this.users = new UserTransfer(migration, destination);
     this.warmUp = new FenceWarmUp(migration.source(), migration.destination());
     this.fencing = new FenceAndDrain(migration.fence(), replication, tracker);
-    this.askingForUsers = users::areUnchanged;
+    this.usersUnchanged = new PreparedTask<>("migrate-users", users::areUnchanged);
   }
 
   void catchUp() throws IOException, InterruptedException {
@@ -109,18 +106,16 @@ final class SourceFollowing implements FencedSteps, Closeable {
 
   @Override
   public void align() throws IOException, InterruptedException {
+    usersUnchanged.release();
     verification.align(
         new LeasesAndCompaction(leases.orElseThrow().result(), compacted.orElseThrow().result()));
   }
 
   @Override
   public void prove(long last) throws IOException, InterruptedException {
-    try (BackgroundTask<Boolean> unchanged =
-        BackgroundTask.start("migrate-users", askingForUsers)) {
-      verification.prove(last);
-      if (!unchanged.result()) {
-        throw usersKeepChanging();
-      }
+    verification.prove(last);
+    if (!usersUnchanged.result()) {
+      throw usersKeepChanging();
     }
   }
 
@@ -215,8 +210,9 @@ final class SourceFollowing implements FencedSteps, Closeable {
   public void close() {
     warmUp.stop();
     verification.close();
-    leases.ifPresent(BackgroundTask::close);
-    compacted.ifPresent(BackgroundTask::close);
+    usersUnchanged.close();
+    leases.ifPresent(PreparedTask::close);
+    compacted.ifPresent(PreparedTask::close);
     migration.hooks().endPrepared();
   }
 }

@@ -20,7 +20,10 @@ public interface RunningDestination extends RevisionReceiver, AutoCloseable {
   /** Compacts it at {@code revision}, unless it is compacted that far. */
   void compact(long revision) throws InterruptedException;
 
-  /** Its newest revision, with whatever other clients have written to {@code cluster}. */
+  /**
+   * Its newest revision, with whatever other clients have written to {@code cluster}. Another
+   * thread may call this while the destination is not used otherwise.
+   */
   long head(EtcdConnection cluster);
 
   /** The alarms of {@code cluster}. May be called from any thread. */

@@ -7,7 +7,7 @@ import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.MetricsScraper;
 import io.lodestone.compare.ComparisonResult;
-import io.lodestone.concurrent.BackgroundTask;
+import io.lodestone.concurrent.PreparedTask;
 import io.lodestone.migrate.VerificationException;
 import io.lodestone.migrate.follow.CatchUpReplication;
 import io.lodestone.migrate.follow.LeasesAndCompaction;
@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * writes on the source are stopped. So a difference, or a member that does not answer, is found
  * before any writer has to wait. The second one is made after writes were stopped: by HashKV, or by
  * the digests of a {@link RunningProof} that began with the first. If it fails, the caller allows
- * writes again at once.
+ * writes again at once. Used for one cutover.
  */
 public final class CutoverVerification implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(CutoverVerification.class);
@@ -46,15 +45,18 @@ public final class CutoverVerification implements Closeable {
   private Optional<RunningProof> running = Optional.empty();
   private long generation;
 
-  /** Linked before writers wait. */
-  private final Callable<List<AlarmMember>> askingForAlarms;
+  /** These requests overlap with others, so that writers wait for fewer round trips. */
+  private final PreparedTask<List<AlarmMember>> alarms;
+
+  private final PreparedTask<Long> destinationHead;
 
   public CutoverVerification(MigrationContext migration, RunningDestination receiver) {
     this.migration = migration;
     this.source = migration.source();
     this.destination = migration.destination();
     this.receiver = receiver;
-    this.askingForAlarms = () -> receiver.alarms(destination);
+    this.alarms = new PreparedTask<>("migrate-alarms", () -> receiver.alarms(destination));
+    this.destinationHead = new PreparedTask<>("migrate-head", () -> receiver.head(destination));
     this.tracker = migration.tracker();
   }
 
@@ -84,12 +86,12 @@ public final class CutoverVerification implements Closeable {
         return;
       }
     }
-    close();
+    endRunningProof();
   }
 
   private Optional<ComparisonResult> compareBulk(CatchUpReplication replication)
       throws IOException, InterruptedException {
-    close();
+    endRunningProof();
     generation = receiver.generation();
     RunningProof proof =
         RunningProof.start(source, destination, migration.comparison(), receiver.revision());
@@ -123,6 +125,7 @@ public final class CutoverVerification implements Closeable {
   /** Gives the destination the leases and the compaction of the fenced source. */
   public void align(LeasesAndCompaction state) throws IOException, InterruptedException {
 
+    alarms.release(); // A grant that raises an alarm after this fails by itself.
     receiver.compact(state.compactRevision());
     receiver.alignLeases(state.leases());
   }
@@ -133,11 +136,8 @@ public final class CutoverVerification implements Closeable {
    */
   public void prove(long last) throws IOException, InterruptedException {
 
-    try (BackgroundTask<List<AlarmMember>> alarms =
-        BackgroundTask.start("migrate-alarms", askingForAlarms)) {
-      compare(last);
-      requireNoAlarm(alarms.result());
-    }
+    compare(last);
+    requireNoAlarm(alarms.result());
     tracker.checkRequests();
   }
 
@@ -182,7 +182,7 @@ public final class CutoverVerification implements Closeable {
     }
     if (running.isPresent()) {
       LOG.atWarn().log("the running digests are inconclusive; comparing HashKV while writers wait");
-      close();
+      endRunningProof();
     }
     ComparisonResult result = migration.comparison().keysAtRest(last);
     requireStandstill(last);
@@ -208,9 +208,10 @@ public final class CutoverVerification implements Closeable {
     }
   }
 
-  private void requireStandstill(long last) {
-    long reached = receiver.head(destination);
+  private void requireStandstill(long last) throws IOException, InterruptedException {
+    destinationHead.release();
     long head = source.revision();
+    long reached = destinationHead.result();
     if (head != last) {
       throw new VerificationException(
               "the source advanced to revision " + head + " after it was fenced at " + last,
@@ -230,6 +231,12 @@ public final class CutoverVerification implements Closeable {
 
   @Override
   public void close() {
+    alarms.close();
+    destinationHead.close();
+    endRunningProof();
+  }
+
+  private void endRunningProof() {
     running.ifPresent(RunningProof::close);
     running = Optional.empty();
   }
