@@ -19,8 +19,6 @@
     <module.name>io.lodestone.cli</module.name>
     <!-- The last module has the machine for itself, and most of its tests wait for processes. -->
     <test.forks>2</test.forks>
-    <!-- OperatorsDaysTest takes about six minutes on two slow cores that it shares with other modules. -->
-    <test.timeout>12 m</test.timeout>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <cyclonedx.skip>false</cyclonedx.skip>
     <unmerged.groups>io.lodestone,org.rocksdb</unmerged.groups>

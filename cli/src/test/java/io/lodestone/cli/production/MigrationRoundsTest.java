@@ -53,7 +53,7 @@ final class MigrationRoundsTest {
   private static final int MIB = Integer.getInteger("lodestone.migrate.mib", 0);
 
   private static final Duration TTL = Duration.ofSeconds(20);
-  private static final Duration PATIENCE = Duration.ofMinutes(2).plusSeconds(MIB);
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
   @TempDir Path folder;
   private ProductionCluster source;
   private ProductionCluster destination;
