@@ -126,7 +126,7 @@ public final class ProxyAdminClient implements AutoCloseable {
       case OUT_OF_RANGE ->
           new LodestoneException(
                   said,
-                  "check the new cluster's endpoints; force the switch only if watches may miss changes")
+                  "check the new cluster's endpoints; if you force the switch, watches miss changes")
               .remediedBy(ClientRemedy.FORCE_PROXY_SWITCH);
       case ABORTED ->
           new LodestoneException(said, "check the proxy's status, and try again")

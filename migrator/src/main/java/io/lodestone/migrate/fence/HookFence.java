@@ -47,7 +47,7 @@ final class HookFence implements Fence {
                   + " within "
                   + STILL_MILLIS
                   + " ms",
-              "fence the source with an alarm, which stops all writers and lease expiry")
+              "stop all writers and keep leases from expiring; on etcd, an alarm does both")
           .remediedBy(MigrationRemedy.ALARM_FENCE);
     }
     return after;

@@ -215,7 +215,7 @@ public final class CutoverVerification implements Closeable {
     if (head != last) {
       throw new VerificationException(
               "the source advanced to revision " + head + " after it was fenced at " + last,
-              "fence the source with an alarm, which stops all writers and lease expiry")
+              "stop all writers and keep leases from expiring; on etcd, an alarm does both")
           .remediedBy(MigrationRemedy.ALARM_FENCE);
     }
     if (reached != last) {
