@@ -14,6 +14,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -143,5 +145,41 @@ final class BadDayCommandsTest {
             .json();
     assertThat(filled.path("keys").asLong()).isEqualTo(KEYS - 100);
     assertThat(folder.resolve("filled.db.doubts")).doesNotExist();
+  }
+
+  @Test
+  void restoresSalvagedFileWithTimeOfNewestInput(@TempDir Path own) throws IOException {
+    Instant taken = Instant.parse("2026-03-01T02:00:00Z");
+    Path snapshot = Files.copy(folder.resolve("snapshot.db"), own.resolve("old.db"));
+    Files.setLastModifiedTime(snapshot, FileTime.from(taken));
+    Path database =
+        Files.copy(snapshot, Files.createDirectories(own.resolve("member/snap")).resolve("db"));
+    Files.setLastModifiedTime(database, FileTime.from(taken.plusSeconds(60)));
+    String backedUp =
+        withBackup("restore -o json --output-file " + own.resolve("newest.db"))
+            .succeeded()
+            .json()
+            .path("stateOf")
+            .asText();
+
+    assertThat(timeOfSalvage(own.resolve("a.db"), snapshot.toString())).isEqualTo(taken);
+    assertThat(timeOfSalvage(own.resolve("b.db"), own.resolve("member") + " " + snapshot))
+        .isEqualTo(taken.plusSeconds(60));
+    assertThat(
+            timeOfSalvage(
+                own.resolve("c.db"),
+                snapshot + " --repository " + folder.resolve("backup") + " --keyset " + keyset()))
+        .isEqualTo(backedUp);
+  }
+
+  private static Instant timeOfSalvage(Path saved, String inputs) throws IOException {
+    Cli.Outcome salvage =
+        Cli.run(Cli.words("restore salvage " + inputs + " --output-file " + saved));
+    assertThat(saved).as(salvage.err()).exists();
+    return Instant.parse(
+        Cli.report(
+                "restore", "--from-snapshot-file=" + saved, "--output-file=" + saved + ".restored")
+            .path("stateOf")
+            .asText());
   }
 }

@@ -1,5 +1,6 @@
 package io.lodestone.restore.salvage;
 
+import com.google.common.collect.Comparators;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.KeyText;
 import io.lodestone.etcdfile.db.SnapshotFileSink;
@@ -19,6 +20,8 @@ import java.io.BufferedWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -41,7 +44,8 @@ public final class SnapshotSalvage {
   private final List<Path> directories = new ArrayList<>();
 
   private interface Input {
-    void addTo(Salvage salvage) throws IOException, InterruptedException;
+    /** Returns the latest time that the input can know of. */
+    Instant addTo(Salvage salvage) throws IOException, InterruptedException;
   }
 
   private SnapshotSalvage(Path temporary) {
@@ -70,6 +74,7 @@ public final class SnapshotSalvage {
         salvage -> {
           try (UnpackedSnapshot snapshot = archive.unpack()) {
             salvage.addDatabase(snapshot.file(), snapshot.name());
+            return snapshot.time().at();
           }
         });
     return this;
@@ -81,7 +86,7 @@ public final class SnapshotSalvage {
     inputs.add(
         salvage -> {
           try (RevisionStream stream = backup.openForNewCluster()) {
-            salvage.addBackup(stream);
+            return salvage.addBackup(stream);
           }
         });
     return this;
@@ -103,8 +108,9 @@ public final class SnapshotSalvage {
         ScratchDirectory beside =
             ScratchDirectory.create(DurableFiles.parent(doubtsFile), "doubts");
         SnapshotFileSink sink = new SnapshotFileSink(file, StoreImportOptions.EXACT)) {
+      Instant newest = Instant.EPOCH;
       for (Input input : inputs) {
-        input.addTo(salvage);
+        newest = Comparators.max(newest, input.addTo(salvage));
       }
       Path lines = PrivateFiles.createFile(beside.path().resolve("doubts"));
       SalvageReport report;
@@ -115,6 +121,8 @@ public final class SnapshotSalvage {
         DurableFiles.publish(lines, doubtsFile);
       }
       long unused = sink.commit();
+      // A restore takes the time of a snapshot file for the time of its state.
+      Files.setLastModifiedTime(file, FileTime.from(newest));
       return report;
     }
   }

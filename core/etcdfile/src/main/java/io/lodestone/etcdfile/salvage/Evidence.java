@@ -122,12 +122,16 @@ final class Evidence implements AutoCloseable {
     return witness.hasEnd() && witness.intact().enclosesAll(Witness.between(2, witness.revision()));
   }
 
-  /** Reads a stream that begins with a base. */
-  void addBackup(RevisionStream stream) throws IOException, InterruptedException {
+  /** Reads a stream that begins with a base. Returns the time of its last state. */
+  Instant addBackup(RevisionStream stream) throws IOException, InterruptedException {
+    Instant at = Instant.EPOCH;
     StreamOrder order = StreamOrder.atBase();
     Optional<Changes> changes = Optional.empty();
     for (StreamItem item = stream.next(); !(item instanceof End); item = stream.next()) {
       order.advance(item);
+      if (item instanceof Complete mark) {
+        at = mark.at();
+      }
       if (item instanceof BaseStart) {
         changes = Optional.of(new Changes(0));
       } else if (item instanceof Compaction compaction && order.inBase()) {
@@ -137,6 +141,7 @@ final class Evidence implements AutoCloseable {
       }
     }
     changes.orElseThrow().finish(Optional.empty());
+    return at;
   }
 
   /**

@@ -1,5 +1,7 @@
 package io.lodestone.etcdfile.salvage;
 
+import com.google.common.collect.Comparators;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LeaseId;
@@ -99,8 +101,11 @@ public final class Salvage implements AutoCloseable {
     }
   }
 
-  /** Reads the data directory of a stopped member, or the directory of its log alone. */
-  public void addMember(Path directory) throws IOException {
+  /**
+   * Reads the data directory of a stopped member, or the directory of its log alone. Returns when
+   * its databases or its log were last written.
+   */
+  public Instant addMember(Path directory) throws IOException {
     Path member =
         Files.isDirectory(directory.resolve("member")) ? directory.resolve("member") : directory;
     List<Path> files = databasesIn(member.resolve("snap"));
@@ -119,24 +124,36 @@ public final class Salvage implements AutoCloseable {
     runs.forEach(
         run -> ownDatabases.put(run, List.copyOf(databases.subList(firstOwn, databases.size()))));
     hasMembers = true;
+    Instant written = Instant.EPOCH;
+    for (Path file : Iterables.concat(files, filesIn(wal, ".*\\.wal"))) {
+      written = Comparators.max(written, Files.getLastModifiedTime(file).toInstant());
+    }
+    return written;
   }
 
   /** Beside its own database, a member may have one that a leader has sent. */
   private static List<Path> databasesIn(Path snap) throws IOException {
-    if (!Files.isDirectory(snap)) {
+    return filesIn(snap, "db|[0-9a-f]{16}\\.snap\\.db");
+  }
+
+  private static List<Path> filesIn(Path directory, String namePattern) throws IOException {
+    if (!Files.isDirectory(directory)) {
       return List.of();
     }
-    try (Stream<Path> files = Files.list(snap)) {
+    try (Stream<Path> files = Files.list(directory)) {
       return files
-          .filter(file -> file.getFileName().toString().matches("db|[0-9a-f]{16}\\.snap\\.db"))
+          .filter(file -> file.getFileName().toString().matches(namePattern))
           .sorted()
           .toList();
     }
   }
 
-  /** Reads an intact backup of the cluster to its end. The caller closes it. */
-  public void addBackup(RevisionStream stream) throws IOException, InterruptedException {
-    evidence.addBackup(stream);
+  /**
+   * Reads an intact backup of the cluster to its end, and returns the time of that state. The
+   * caller closes it.
+   */
+  public Instant addBackup(RevisionStream stream) throws IOException, InterruptedException {
+    return evidence.addBackup(stream);
   }
 
   /**
