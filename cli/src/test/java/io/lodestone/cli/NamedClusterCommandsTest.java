@@ -8,8 +8,10 @@ import com.google.protobuf.ByteString;
 import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.backup.config.AgentConfigFile;
+import io.lodestone.backup.config.NamedCluster;
 import io.lodestone.backup.config.SettingsLocation;
 import io.lodestone.backup.daemon.AgentDaemon;
+import io.lodestone.backup.status.BackupStatus;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.cli.setup.SettingsDefaults;
 import io.lodestone.client.ClientOptions;
@@ -22,10 +24,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -210,5 +216,24 @@ final class NamedClusterCommandsTest {
     assertThat(status.exitCode()).isEqualTo(ExitCodes.DAMAGE);
     assertThat(status.json().at("/clusters/0/problems/0/text").asText())
         .isEqualTo("backups have stopped");
+  }
+
+  @Test
+  void warnsOfDelayBeforeItBecomesProblem() throws Exception {
+    init().succeeded();
+    NamedCluster cluster = NamedCluster.read(settings(), Optional.empty(), environment);
+    Instant newest =
+        BackupStatus.of(cluster, Clock.systemUTC()).verdict().restorable().orElseThrow().at();
+
+    BackupStatus idle =
+        BackupStatus.of(cluster, Clock.fixed(newest.plusSeconds(15), ZoneOffset.UTC));
+    BackupStatus late =
+        BackupStatus.of(cluster, Clock.fixed(newest.plusSeconds(25), ZoneOffset.UTC));
+
+    assertThat(idle.warnings()).isEmpty();
+    assertThat(late.warnings())
+        .extracting(BackupStatus.Remark::text)
+        .containsExactly("nothing has been backed up for 25 s");
+    assertThat(late.problems()).isEmpty();
   }
 }

@@ -160,6 +160,11 @@ public final class NamedCluster {
     return checked(group.value("expire-predecessors", Booleans::required)).orElse(false);
   }
 
+  /** How old the newest point gets while nothing holds up the agent, allowing for a slow upload. */
+  public Duration usualDelay() {
+    return checked(ClusterSettingsReader.flushPolicy(group)).idleInterval().plusSeconds(10);
+  }
+
   /** How old the newest point of a backup that works can be. */
   public Duration longestDelay() {
     FlushPolicy flush = ClusterSettingsReader.flushPolicy(group);

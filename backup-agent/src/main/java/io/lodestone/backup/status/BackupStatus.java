@@ -2,6 +2,7 @@ package io.lodestone.backup.status;
 
 import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Quantities;
 import io.lodestone.api.Remedy;
 import io.lodestone.backup.config.NamedCluster;
 import io.lodestone.backup.config.RepositorySettings;
@@ -58,6 +59,8 @@ public record BackupStatus(
     List<Earlier> earlier,
     Optional<RequestEstimate> requests,
     Optional<RehearsalRecord> rehearsal) {
+  private static final String DELAY_HINT =
+      "check that etcd and the agent run, and read the agent's log";
   private static final Duration OLD_PROOF = Duration.ofDays(7);
   private static final Duration SHORTEST_FOR_GROWTH = Duration.ofHours(1);
 
@@ -135,6 +138,8 @@ public record BackupStatus(
       Repository repository, Lineage lineage, NamedCluster cluster, Clock clock)
       throws IOException {
     Duration longestDelay = cluster.longestDelay();
+    // The time that a long audit takes is no delay of the backup.
+    Instant asked = clock.instant();
     BackupVerdict verdict = repository.audit(lineage, clock).run();
     LineageDescription stored = repository.describe(lineage);
     Instant now = clock.instant();
@@ -144,8 +149,13 @@ public record BackupStatus(
       (finding.kind().isProblem() ? problems : warnings)
           .add(new Remark(finding.text(), finding.hint(), finding.remedies()));
     }
-    if (verdict.restorable().filter(end -> end.at().plus(longestDelay).isBefore(now)).isPresent()) {
-      problems.add(remark("backups have stopped", "start the agent, or check its log"));
+    Duration delay =
+        verdict.restorable().map(end -> Duration.between(end.at(), asked)).orElse(Duration.ZERO);
+    if (delay.compareTo(longestDelay) > 0) {
+      problems.add(remark("backups have stopped", DELAY_HINT));
+    } else if (delay.compareTo(cluster.usualDelay()) > 0) {
+      warnings.add(
+          remark("nothing has been backed up for " + Quantities.duration(delay), DELAY_HINT));
     }
     if (verdict.proved().filter(proof -> proof.at().plus(OLD_PROOF).isAfter(now)).isEmpty()) {
       warnings.add(
