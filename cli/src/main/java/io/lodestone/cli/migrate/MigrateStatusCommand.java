@@ -10,6 +10,7 @@ import io.lodestone.migrate.MigrationReport;
 import io.lodestone.migrate.MigrationReport.PhaseTime;
 import io.lodestone.migrate.MigrationStatus;
 import io.lodestone.migrate.journal.MigrationState;
+import io.lodestone.migrate.journal.Phase;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -91,7 +92,10 @@ public final class MigrateStatusCommand implements Callable<Integer> {
       if (state.outcome().isEmpty()) {
         report.fact(
             "next",
-            "keep 'migrate run' running until all clients have moved; 'migrate status' lists those that have not");
+            "keep 'migrate run' running, and move the clients that 'migrate status' lists"
+                + (state.phase().equals(Optional.of(Phase.REVERSE_SYNC))
+                    ? "; then run 'migrate finish'"
+                    : ""));
       }
     }
     report.list("phases");

@@ -65,6 +65,7 @@ final class MigrationSetupTest {
       assertThat(file).content().contains("\nby-log: true");
       assertThat(configured.report("migrate plan").toString())
           .contains(destination.endpoints().get(0), "round trip")
+          .contains(source.root().certificate() + " is valid until")
           .doesNotContain("WARNING");
       assertThat(
               configured

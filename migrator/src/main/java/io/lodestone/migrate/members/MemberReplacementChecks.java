@@ -40,7 +40,7 @@ public final class MemberReplacementChecks {
       List<Member> members = source.memberList();
       oldMembers(source, members);
       newMembers(destination, members);
-      checks.addAll(TlsChecks.ofDestination(options));
+      checks.addAll(TlsChecks.ofBothSides(options));
       checks.addAll(TlsChecks.ofOldPeers(options, members));
     }
     checks.add(

@@ -71,8 +71,8 @@ public record MethodChoice(
           "The source is etcd "
               + status.getVersion()
               + " with "
-              + (status.getDbSize() >> 20)
-              + " MiB and "
+              + Quantities.bytes(status.getDbSize())
+              + " and "
               + Quantities.count(Math.round(rate), "revision")
               + " per second.";
       boolean hasUsers =

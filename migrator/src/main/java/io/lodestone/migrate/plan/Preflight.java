@@ -83,7 +83,7 @@ public final class Preflight {
                   + WaitEstimate.millis(source, options, bytes, roundTrip.orElse(0))
                   + " ms, plus the time that the cutover command takes"));
     }
-    checks.addAll(TlsChecks.ofDestination(options));
+    checks.addAll(TlsChecks.ofBothSides(options));
     checkFreeSpace(options.directory(), 2 * bytes);
     if (options.lateSeed() || source.isKine()) {
       lateSeed();
@@ -122,7 +122,7 @@ public final class Preflight {
           endpoint + (source.isKine() ? " is kine, as etcd " : " is etcd ") + status.getVersion();
       checks.add(
           EtcdVersion.of(status).canBeMoved()
-              ? PreflightCheck.fine("source", what + ", " + (status.getDbSize() >> 20) + " MiB")
+              ? PreflightCheck.fine("source", what + ", " + Quantities.bytes(status.getDbSize()))
               : PreflightCheck.problem(
                   "source", what, "upgrade it to 3.3 or later before migrating it"));
     }
@@ -315,7 +315,8 @@ public final class Preflight {
       return;
     }
     long free = existing.toFile().getUsableSpace();
-    String what = path + ": " + (free >> 20) + " MiB free, " + (bytes >> 20) + " MiB needed";
+    String what =
+        path + ": " + Quantities.bytes(free) + " free, " + Quantities.bytes(bytes) + " needed";
     checks.add(
         free < bytes
             ? PreflightCheck.problem("room", what, "free up space, or choose another disk")

@@ -24,6 +24,8 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -38,6 +40,8 @@ public final class TlsChecks {
   private static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
   private static final Set<Integer> DNS_AND_IP = Set.of(2, 7);
 
+  private static final Duration SHORTEST_VALIDITY = Duration.ofHours(12);
+
   private TlsChecks() {}
 
   public static boolean isTlsFailure(Exception failure) {
@@ -45,9 +49,19 @@ public final class TlsChecks {
         .anyMatch(cause -> cause instanceof SSLException || cause instanceof CertificateException);
   }
 
-  /** Checks the files with which the migration will reach the new members. */
-  public static List<PreflightCheck> ofDestination(MigrationOptions options) {
+  /** Checks the files with which the migration reaches the old members, and will reach the new. */
+  public static List<PreflightCheck> ofBothSides(MigrationOptions options) {
     List<PreflightCheck> checks = new ArrayList<>();
+    if (options.source().endpoints().stream().anyMatch(Endpoint::tls)) {
+      // The source has accepted it, so only its end is in question.
+      options
+          .source()
+          .tls()
+          .certificateFile()
+          .map(file -> ofExpiry(file, Instant.now()))
+          .ifPresent(checks::add);
+    }
+
     TlsOptions tls = options.destination().tls();
     if (options.destination().endpoints().stream().anyMatch(Endpoint::tls)) {
       checks.addAll(ofFiles(tls));
@@ -117,9 +131,16 @@ public final class TlsChecks {
               file + " is not signed by a CA in " + tls.caFile().get(),
               "give the destination's CA and a certificate that it has signed, unless its members use two CAs"));
     }
-    return List.of(
-        PreflightCheck.fine(
-            NAME, file + " is valid until " + chain.get(0).getNotAfter().toInstant()));
+    return List.of(ofExpiry(file, Instant.now()));
+  }
+
+  static PreflightCheck ofExpiry(Path file, Instant now) {
+    Instant end = PemFiles.certificates(file).get(0).getNotAfter().toInstant();
+    String text = file + " is valid until " + end;
+    return end.isAfter(now.plus(SHORTEST_VALIDITY))
+        ? PreflightCheck.fine(NAME, text)
+        : PreflightCheck.warning(
+            NAME, text, "renew it first: a cutover or rollback after that time could not connect");
   }
 
   private static boolean isSignedBy(X509Certificate certificate, X509Certificate ca) {
