@@ -173,7 +173,7 @@ final class InsideCommandsTest {
   void whatIsNotThereIsRefusedWithAHint() {
     Cli.Outcome late = run("get", "/a", "--at", "99");
     assertThat(late.exitCode()).isEqualTo(ExitCodes.FAILED);
-    assertThat(late.err()).contains("revision 99 is not in lineage").contains("2 to 7");
+    assertThat(late.err()).contains("revision 99 is not in the backup").contains("2 to 7");
     Cli.Outcome strange = run("get", "/a\\q");
     assertThat(strange.exitCode()).isEqualTo(2);
     assertThat(strange.err()).contains("backslash");

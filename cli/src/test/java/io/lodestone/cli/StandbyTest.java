@@ -257,7 +257,7 @@ final class StandbyTest {
       assertThat(rolled.path("promotionRevision").asLong()).isEqualTo(before);
       assertThat(standby.run("roll-forward", "--to", "2").err()).contains("cannot go back to 2");
       assertThat(standby.run("roll-forward", "--to", "99999").err())
-          .contains("revision 99999 is not in lineage");
+          .contains("revision 99999 is not in the backup");
     }
     source.lose();
     // As after a crash between a new base and its record.

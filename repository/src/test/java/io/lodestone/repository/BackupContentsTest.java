@@ -169,7 +169,7 @@ final class BackupContentsTest {
     BackupContents contents = contents(store);
     assertThatThrownBy(() -> contents.get(bytes("key-1"), 61))
         .isInstanceOf(LodestoneException.class)
-        .hasMessageContaining("revision 61 is not in lineage");
+        .hasMessageContaining("revision 61 is not in the backup");
     long compacted = firstRevision();
     assertThatThrownBy(() -> contents.get(bytes("key-1"), compacted - 1))
         .isInstanceOf(LodestoneException.class);

@@ -129,7 +129,7 @@ final class ExpiryTest {
     Instant oldest = Repository.open(whole).describe().lineages().get(0).ranges().get(0).from();
     assertThatThrownBy(() -> Histories.source(store).at(oldest))
         .isInstanceOf(LodestoneException.class)
-        .hasMessageContaining("is not in lineage");
+        .hasMessageContaining("is not in the backup");
     assertThat(describe().bases()).hasSize(1);
     assertThat(state(store, life.now())).isEqualTo(state(whole, life.now()));
   }
@@ -404,7 +404,7 @@ final class ExpiryTest {
     try {
       return Optional.of(revision.call());
     } catch (LodestoneException e) {
-      assertThat(e).hasMessageContaining("is not in lineage");
+      assertThat(e).hasMessageContaining("is not in the backup");
       return Optional.empty();
     }
   }

@@ -97,7 +97,7 @@ final class RepositorySourceTest {
     for (long lost : new long[] {13, 34}) {
       assertThatThrownBy(() -> Histories.source(store).at(lost).openAtBase(Reason.INITIAL).close())
           .isInstanceOf(LodestoneException.class)
-          .hasMessageContaining("revision " + lost + " is not in lineage");
+          .hasMessageContaining("revision " + lost + " is not in the backup");
     }
     for (long kept : new long[] {10, 12, 35, 40}) {
       List<StreamItem> items =
@@ -115,7 +115,7 @@ final class RepositorySourceTest {
     Histories.write(store, base(40, 35, Reason.COMPACTED), 1);
     assertThatThrownBy(() -> until(at(20)))
         .isInstanceOf(LodestoneException.class)
-        .hasMessageContaining("is not in lineage");
+        .hasMessageContaining("is not in the backup");
     assertThat(until(at(12))).isEqualTo(12);
     assertThat(until(at(41))).isEqualTo(40);
   }

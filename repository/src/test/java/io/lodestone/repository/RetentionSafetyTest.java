@@ -134,7 +134,7 @@ final class RetentionSafetyTest {
     assertThat(repository.verify(lineage, VerifyReport.Progress.NONE).problems()).isEmpty();
     assertRestores(2);
     assertThatThrownBy(() -> repository.source(lineage).at(START.plus(Duration.ofMinutes(90))))
-        .hasMessageContaining("is not in lineage");
+        .hasMessageContaining("is not in the backup");
   }
 
   @ParameterizedTest

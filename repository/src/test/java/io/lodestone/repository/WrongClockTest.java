@@ -80,7 +80,7 @@ final class WrongClockTest {
       Histories.source(store).at(wanted).openAtBase(Reason.INITIAL).close();
       return true;
     } catch (LodestoneException e) {
-      assertThat(e).hasMessageContaining("is not in lineage");
+      assertThat(e).hasMessageContaining("is not in the backup");
       return false;
     }
   }

@@ -497,7 +497,7 @@ public final class RecoveryPointIndex {
                             + ")")
                 .toList());
     return new LodestoneException(
-        what + " is not in lineage " + log.names().lineage(),
+        what + " is not in the backup (lineage " + log.names().lineage() + ")",
         recoverable.isEmpty()
             ? "no base has been completed yet: keep the agent running until one is"
             : "available revisions and times: " + ranges);
