@@ -21,6 +21,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** The same commands typed at both sides: the same output, the same errors, the same exit code. */
 @Tag("slow")
 final class EtcdctlTest {
+  /** etcdctl allows two seconds for a login, which hashing can use up on a busy machine. */
+  private static final String QUICK_LOGIN = "--bcrypt-cost=4";
+
   @TempDir static Path folder;
 
   private Contestant reference;
@@ -40,8 +43,8 @@ final class EtcdctlTest {
     Path own = folder.resolve(tools.version());
     Path left = Files.createDirectories(own.resolve("reference"));
     Path right = Files.createDirectories(own.resolve("candidate"));
-    reference = Contestants.REFERENCE.start(left);
-    candidate = Contestants.candidate().start(right);
+    reference = Contestants.REFERENCE.start(left, QUICK_LOGIN);
+    candidate = Contestants.candidate().start(right, QUICK_LOGIN);
     Shell first = new Shell(tools, reference, left);
     Shell second = new Shell(tools, candidate, right);
     AtomicInteger number = new AtomicInteger();
