@@ -84,9 +84,7 @@ public final class JavaProgram {
   private static List<String> classOptions() {
     String own = System.getProperty("java.class.path");
     String archived = System.getProperty(ARCHIVED_JARS);
-    // Newer JDKs complain of an archive that was made with other options, and run few of these
-    // tests.
-    if (archived == null || Runtime.version().feature() >= FIRST_THAT_WARNS) {
+    if (archived == null) {
       return List.of("-cp", own);
     }
     Path lib = Path.of(archived.split(File.pathSeparator, 2)[0]).getParent();
