@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.stream.IntStream;
 
 /**
  * Converts users' keys and values into one line of text, and back. They get into tables, messages
@@ -13,6 +14,10 @@ import java.util.Locale;
  */
 public final class KeyText {
   private static final int LAST_OF_BMP = 0xffff;
+
+  /** Binary values have megabytes, and would otherwise cost several objects for each byte. */
+  private static final String[] TEXT_OF_BYTE =
+      IntStream.range(0, 256).mapToObj(KeyText::ofByte).toArray(String[]::new);
 
   private KeyText() {}
 
@@ -147,11 +152,14 @@ public final class KeyText {
   private static String ofBytes(ByteString bytes) {
     StringBuilder shown = new StringBuilder();
     for (int i = 0; i < bytes.size(); i++) {
-      int letter = bytes.byteAt(i) & 0xff;
-      boolean plain = letter >= ' ' && letter < 0x7f && letter != '\\';
-      shown.append(plain ? Character.toString(letter) : escape(letter, 'x'));
+      shown.append(TEXT_OF_BYTE[bytes.byteAt(i) & 0xff]);
     }
     return shown.toString();
+  }
+
+  private static String ofByte(int letter) {
+    boolean plain = letter >= ' ' && letter < 0x7f && letter != '\\';
+    return plain ? Character.toString(letter) : escape(letter, 'x');
   }
 
   private static String escape(int letter) {
