@@ -87,6 +87,7 @@ final class AgentTakeoverTest {
       startAgent(settings);
       ChildProcess paused = awaitWriter();
       startAgent(settings);
+      awaitStandby(paused);
       try (Workload workload = Workload.start(3, 5, false, List.of(source.channel(0)))) {
         awaitDurable(SourceSampler.sample(source.channel(0), 0).revision());
         signal(paused, "STOP");

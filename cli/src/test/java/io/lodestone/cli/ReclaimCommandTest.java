@@ -28,13 +28,18 @@ import org.junit.jupiter.api.io.TempDir;
 final class ReclaimCommandTest {
   private static final long QUOTA_BYTES = 4 << 20;
   private static final String QUOTA = "--quota-backend-bytes=" + QUOTA_BYTES;
+
+  /** The tests expect the leader of the plan to stay, even if the machine stalls for a second. */
+  private static final String STEADY_LEADER = "--election-timeout=4000";
+
   private static final EtcdRelease ETCD = EtcdRelease.of(System.getProperty("reclaim.etcd", "3.5"));
 
   @TempDir Path folder;
 
   @Test
   void stockEtcdTakesWritesAgainThoughOnlyOneMemberIsNamed() throws Exception {
-    try (EtcdCluster etcd = EtcdCluster.of(ETCD, folder).members(3).flags(QUOTA).start()) {
+    try (EtcdCluster etcd =
+        EtcdCluster.of(ETCD, folder).members(3).flags(QUOTA, STEADY_LEADER).start()) {
       String first = etcd.endpoints().get(0);
       reclaimsThreeMembers(first);
 
@@ -47,7 +52,8 @@ final class ReclaimCommandTest {
 
   @Test
   void ourStoreTakesWritesAgain() throws Exception {
-    try (EmbeddedCluster store = EmbeddedCluster.of(3).folder(folder).flags(QUOTA).start()) {
+    try (EmbeddedCluster store =
+        EmbeddedCluster.of(3).folder(folder).flags(QUOTA, STEADY_LEADER).start()) {
       reclaimsThreeMembers(store.endpoints()[0]);
     }
   }

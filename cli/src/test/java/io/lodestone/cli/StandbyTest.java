@@ -141,13 +141,12 @@ final class StandbyTest {
       }
       assertEqual(standby);
 
+      // The workload's leases go on expiring, which the source reports first.
+      long last = standby.revision();
       await()
           .atMost(TIMEOUT)
-          .until(
-              () ->
-                  ours.lastRevision() == standby.revision()
-                      && theirs.lastRevision() == standby.revision());
-      assertThat(ours.events()).isEqualTo(theirs.events());
+          .until(() -> ours.lastRevision() >= last && theirs.lastRevision() >= last);
+      assertThat(ours.eventsUpTo(last)).isEqualTo(theirs.eventsUpTo(last));
       await()
           .atMost(TIMEOUT)
           .until(() -> standby.status().path("provedRevision").asLong() == standby.revision());

@@ -47,6 +47,11 @@ public final class WatchRecorder implements StreamObserver<WatchResponse>, AutoC
     return List.copyOf(events);
   }
 
+  /** The events of {@code revision} and earlier ones. */
+  public synchronized List<Event> eventsUpTo(long revision) {
+    return events.stream().filter(event -> event.getKv().getModRevision() <= revision).toList();
+  }
+
   /** The revision of the last event; 0 before the first. */
   public synchronized long lastRevision() {
     return events.isEmpty() ? 0 : events.get(events.size() - 1).getKv().getModRevision();

@@ -33,7 +33,10 @@ final class ScheduledInspectionsTest {
   @TempDir Path folder;
 
   private EtcdCluster start(int members) throws Exception {
-    return EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("etcd")).members(members).start();
+    return EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("etcd"))
+        .members(members)
+        .flags("--bcrypt-cost=4")
+        .start();
   }
 
   /** The settings of a cluster whose repository has the same name. */
