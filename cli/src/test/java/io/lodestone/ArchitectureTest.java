@@ -22,8 +22,10 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.io.PrintStream;
 import java.util.Timer;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -351,6 +353,17 @@ final class ArchitectureTest {
         .callCodeUnitWhere(
             describe(
                 "a pool is made without a thread factory", ArchitectureTest::makesUnnamedThreads))
+        .check(HOUSE);
+  }
+
+  /** On JDK 25 and two cores, the common pool has one thread. */
+  @Test
+  void asynchronousTasksNameTheirExecutor() {
+    noClasses()
+        .should()
+        .callMethod(CompletableFuture.class, "runAsync", Runnable.class)
+        .orShould()
+        .callMethod(CompletableFuture.class, "supplyAsync", Supplier.class)
         .check(HOUSE);
   }
 

@@ -14,6 +14,7 @@ import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.testkit.Kubernetes;
+import io.lodestone.testkit.OwnThread;
 import io.lodestone.testkit.kine.KineServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -173,8 +174,7 @@ final class KineTest {
 
   private CompletableFuture<Cli.Outcome> startMigration() {
     CompletableFuture<Cli.Outcome> run =
-        CompletableFuture.supplyAsync(
-            () -> migrate("run --fence none --lease-grace 1ms --output json"));
+        OwnThread.supply(() -> migrate("run --fence none --lease-grace 1ms --output json"));
     await()
         .atMost(TIMEOUT)
         .until(
@@ -191,8 +191,7 @@ final class KineTest {
   }
 
   private EtcdCluster cutOver(CompletableFuture<Cli.Outcome> run) throws Exception {
-    CompletableFuture<Cli.Outcome> asked =
-        CompletableFuture.supplyAsync(() -> migrate("cutover --fence none"));
+    CompletableFuture<Cli.Outcome> asked = OwnThread.supply(() -> migrate("cutover --fence none"));
     await().atMost(TIMEOUT).until(() -> run.isDone() || Files.exists(plan.dataDir("m1")));
     EtcdCluster etcd = plan.start();
     try {

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.testkit.OwnThread;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,8 +45,7 @@ final class MovedBackupTest {
       try (agent) {
         source.etcdctl("put", "revision", "2");
         awaitBackupOf(2);
-        CompletableFuture<Cli.Outcome> migration =
-            CompletableFuture.supplyAsync(() -> migrate(source, plan));
+        CompletableFuture<Cli.Outcome> migration = OwnThread.supply(() -> migrate(source, plan));
         await().atMost(TIMEOUT).until(() -> migration.isDone() || Files.exists(plan.dataDir("m1")));
         try (EtcdCluster destination = plan.start()) {
           assertThat(migration.join().succeeded().json().path("proof").asText())

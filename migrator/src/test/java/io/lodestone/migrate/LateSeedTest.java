@@ -17,6 +17,7 @@ import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.sandbox.Workload;
 import io.lodestone.testkit.FlakyTcpProxy;
+import io.lodestone.testkit.OwnThread;
 import io.lodestone.testkit.WatchRecorder;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -166,7 +167,7 @@ final class LateSeedTest {
   }
 
   private static CompletableFuture<Void> askForCutover(Move move) {
-    return CompletableFuture.runAsync(
+    return OwnThread.run(
         () -> {
           try {
             move.migration(false).cutOver();

@@ -11,6 +11,7 @@ import io.lodestone.migrate.journal.Phase;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.ProgramRunner;
+import io.lodestone.testkit.OwnThread;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -103,7 +104,7 @@ final class MoveRun implements AutoCloseable {
                 Map.of(),
                 folder.resolve("run.log")));
     if (destination.isEmpty()) {
-      destination = Optional.of(CompletableFuture.supplyAsync(this::startNewcomer));
+      destination = Optional.of(OwnThread.supply(this::startNewcomer));
     }
   }
 

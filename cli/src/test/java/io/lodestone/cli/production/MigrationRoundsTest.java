@@ -14,6 +14,7 @@ import io.lodestone.migrate.MigrationRequest;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdMember;
 import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.testkit.OwnThread;
 import io.lodestone.testkit.production.Applications;
 import io.lodestone.testkit.production.ProductionCluster;
 import java.io.IOException;
@@ -208,8 +209,7 @@ final class MigrationRoundsTest {
           .isGreaterThan(TTL.toMillis());
       assertThat(before.path("reminder").asText().contains("new members' endpoints"))
           .isEqualTo(migrate.options().contains("--by-members"));
-      CompletableFuture<?> rollback =
-          CompletableFuture.runAsync(() -> migrate.run("migrate rollback"));
+      CompletableFuture<?> rollback = OwnThread.run(() -> migrate.run("migrate rollback"));
       await()
           .atMost(PATIENCE)
           .until(() -> Files.exists(place.resolve("returned")) || rollback.isDone());

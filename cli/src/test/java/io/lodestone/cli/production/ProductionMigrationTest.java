@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.testkit.OwnThread;
 import io.lodestone.testkit.production.Applications;
 import io.lodestone.testkit.production.ProductionCluster;
 import java.nio.file.Files;
@@ -58,8 +59,7 @@ final class ProductionMigrationTest {
       try (ChildProcess run = migrate.start(folder.resolve("run.log"), "migrate run")) {
         await().atMost(PATIENCE).untilAsserted(() -> assertThat(seeded).as(run.output()).exists());
         destination.start();
-        CompletableFuture<?> cutover =
-            CompletableFuture.runAsync(() -> migrate.run("migrate cutover"));
+        CompletableFuture<?> cutover = OwnThread.run(() -> migrate.run("migrate cutover"));
         await().atMost(PATIENCE).until(() -> Files.exists(switched) || cutover.isDone());
         applications.moveTo(destination.connectAsApp(0));
         cutover.get();

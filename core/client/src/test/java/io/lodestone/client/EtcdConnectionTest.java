@@ -14,6 +14,7 @@ import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.testkit.OwnThread;
 import java.net.ServerSocket;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
@@ -215,7 +216,7 @@ class EtcdConnectionTest {
       member.refuse(ErrorCode.OLD_AUTH_REVISION);
       PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("raced")).build();
       CompletableFuture<?> written =
-          CompletableFuture.runAsync(() -> connection.write(KVGrpc.getPutMethod(), put));
+          OwnThread.run(() -> connection.write(KVGrpc.getPutMethod(), put));
 
       await().until(() -> written.isDone() || member.refused() > 2);
       member.refuseNothing();

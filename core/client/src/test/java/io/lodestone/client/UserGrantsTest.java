@@ -7,6 +7,7 @@ import io.lodestone.api.etcdserverpb.AuthGrpc;
 import io.lodestone.api.etcdserverpb.AuthUserAddRequest;
 import io.lodestone.api.etcdserverpb.AuthUserDeleteRequest;
 import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.testkit.OwnThread;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -21,8 +22,7 @@ final class UserGrantsTest {
   void usersThatGoWhileTheyAreListedDoNoHarm() throws Exception {
     try (TestCluster cluster = TestCluster.start(EtcdRelease.of("3.4"), folder, 1)) {
       cluster.etcd.etcdctl("user", "add", "stays:s");
-      CompletableFuture<Void> changes =
-          CompletableFuture.runAsync(() -> comeAndGo(cluster.connection));
+      CompletableFuture<Void> changes = OwnThread.run(() -> comeAndGo(cluster.connection));
       while (!changes.isDone()) {
         assertThat(UserGrants.of(cluster.connection).users()).containsKey("stays");
       }

@@ -16,6 +16,7 @@ import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.revisions.StreamOrigin;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.testkit.OwnThread;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -172,8 +173,7 @@ final class HistorySynthesizerTest {
     MadeBase base = MadeBase.compactedAt(40_000);
     try (Destination destination = fresh("3.5");
         RevisionReplaySink sink = sink(destination)) {
-      CompletableFuture<Void> killed =
-          CompletableFuture.runAsync(() -> destination.killAndRestartAt(3_000));
+      CompletableFuture<Void> killed = OwnThread.run(() -> destination.killAndRestartAt(3_000));
       assertThat(Destination.replay(sink, base.items())).isEqualTo(40_001);
       killed.join();
       destination.assertHash(base.rows(), 40_000, 40_001);

@@ -25,6 +25,7 @@ import io.lodestone.revisions.StreamItem.UserState;
 import io.lodestone.revisions.StreamOrigin;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.testkit.OwnThread;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -293,8 +294,7 @@ final class RevisionReplaySinkTest {
         RevisionReplaySink sink = destination.sink()) {
       for (int kill = 0; kill < 2; kill++) {
         long ahead = history.revision() + 200;
-        CompletableFuture<Void> killed =
-            CompletableFuture.runAsync(() -> destination.killAndRestartAt(ahead));
+        CompletableFuture<Void> killed = OwnThread.run(() -> destination.killAndRestartAt(ahead));
         while (!killed.isDone() || history.revision() < 600) {
           List<StreamItem> next = new ArrayList<>();
           for (int i = 0; i < together; i++) {

@@ -14,6 +14,7 @@ import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.FreePorts;
 import io.lodestone.sandbox.JavaProgram;
 import io.lodestone.server.config.StoreConfig;
+import io.lodestone.testkit.OwnThread;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,7 +62,7 @@ final class ContainerNamesTest {
       List<CompletableFuture<StoreServer>> founders = new ArrayList<>();
       for (int member = 1; member <= 2; member++) {
         int started = member;
-        founders.add(CompletableFuture.supplyAsync(() -> start(started, 2, "new")));
+        founders.add(OwnThread.supply(() -> start(started, 2, "new")));
       }
       founders.forEach(CompletableFuture::join);
       ManagedChannel second = channel(2);

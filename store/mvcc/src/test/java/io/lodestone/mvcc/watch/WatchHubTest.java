@@ -10,6 +10,7 @@ import io.lodestone.mvcc.ChangeListener;
 import io.lodestone.mvcc.Requests;
 import io.lodestone.mvcc.TestEngine;
 import io.lodestone.mvcc.log.Change;
+import io.lodestone.testkit.OwnThread;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -240,7 +241,7 @@ class WatchHubTest {
   void whoComesBehindChangesThatNobodyWatchedMissesNone() throws Exception {
     AtomicBoolean over = new AtomicBoolean();
     CompletableFuture<Void> writer =
-        CompletableFuture.runAsync(
+        OwnThread.run(
             () -> {
               while (!over.get()) {
                 putOne();

@@ -34,6 +34,7 @@ import io.lodestone.revisions.StreamItem.UserState;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.server.EmbeddedStore;
+import io.lodestone.testkit.OwnThread;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -64,7 +65,7 @@ final class SnapshotTest {
     try (EmbeddedStore store = EmbeddedStore.builder().start()) {
       ManagedChannel channel = channel(store);
       AtomicBoolean stop = new AtomicBoolean();
-      CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> write(channel, stop));
+      CompletableFuture<Void> writer = OwnThread.run(() -> write(channel, stop));
       long before = 0;
       for (int i = 0; i < SNAPSHOTS; i++) {
         before = isOfOneMoment(download(channel, "consistent-" + i + ".db"), before);
