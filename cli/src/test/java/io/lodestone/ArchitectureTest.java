@@ -21,10 +21,12 @@ import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.io.PrintStream;
+import java.net.http.HttpClient;
 import java.util.Timer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
@@ -356,14 +358,25 @@ final class ArchitectureTest {
         .check(HOUSE);
   }
 
-  /** On JDK 25 and two cores, the common pool has one thread. */
+  /**
+   * On JDK 25 and two cores it has one thread, in which an embedding program may run a whole job.
+   */
   @Test
-  void asynchronousTasksNameTheirExecutor() {
+  void avoidsCallsThatNeedTheCommonPool() {
     noClasses()
+        .that()
+        .resideOutsideOfPackage("io.lodestone.testkit..")
         .should()
         .callMethod(CompletableFuture.class, "runAsync", Runnable.class)
         .orShould()
         .callMethod(CompletableFuture.class, "supplyAsync", Supplier.class)
+        .orShould()
+        .callMethod(CompletableFuture.class, "delayedExecutor", long.class, TimeUnit.class)
+        .orShould()
+        .callMethod(Process.class, "onExit")
+        .orShould()
+        .callMethodWhere(
+            target(owner(assignableTo(HttpClient.class))).and(target(name("sendAsync"))))
         .check(HOUSE);
   }
 

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
-import io.lodestone.testkit.OwnThread;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +44,10 @@ final class MovedBackupTest {
       try (agent) {
         source.etcdctl("put", "revision", "2");
         awaitBackupOf(2);
-        CompletableFuture<Cli.Outcome> migration = OwnThread.supply(() -> migrate(source, plan));
+        // In the common pool on purpose: an embedding program may do that, and leave it no free
+        // thread.
+        CompletableFuture<Cli.Outcome> migration =
+            CompletableFuture.supplyAsync(() -> migrate(source, plan));
         await().atMost(TIMEOUT).until(() -> migration.isDone() || Files.exists(plan.dataDir("m1")));
         try (EtcdCluster destination = plan.start()) {
           assertThat(migration.join().succeeded().json().path("proof").asText())

@@ -7,6 +7,7 @@ import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.concurrent.Processes;
 import io.lodestone.ctl.command.CtlHost;
 import java.io.BufferedInputStream;
 import java.io.FileDescriptor;
@@ -153,6 +154,6 @@ public final class ProcessHost implements CtlHost {
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     process.getOutputStream().close();
-    return process.onExit().join().exitValue();
+    return Processes.onExit(process).join().exitValue();
   }
 }

@@ -200,7 +200,7 @@ final class ReplicaTest {
         long head = put(source, "last", "one");
         await().atMost(TIMEOUT).until(() -> there.lastRevision() >= head);
         await().atMost(TIMEOUT).until(() -> here.lastRevision() >= head);
-        assertThat(here.events()).isEqualTo(there.events());
+        assertThat(here.eventsUpTo(head)).isEqualTo(there.eventsUpTo(head));
       }
     }
   }

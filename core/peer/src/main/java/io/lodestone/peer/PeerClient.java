@@ -25,10 +25,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.KeyManager;
@@ -50,6 +52,14 @@ public final class PeerClient implements AutoCloseable {
 
   private final ExecutorService threads =
       Executors.newFixedThreadPool(THREADS, Threads.daemons("peer-client"));
+
+  /**
+   * These wait in {@link HttpClient#send}. Its asynchronous form would answer through the common
+   * pool, which the embedding program may occupy.
+   */
+  private final ExecutorService callers =
+      Executors.newCachedThreadPool(Threads.daemons("peer-request"));
+
   private final Optional<SSLContext> tls;
   private final HttpClient client;
   private final BlockingPost small;
@@ -101,7 +111,7 @@ public final class PeerClient implements AutoCloseable {
   public Optional<PeerVersion> version(String peerUrl) throws IOException, InterruptedException {
     Route route = route(peerUrl);
     HttpRequest request = request(route, "/version", Map.of()).build();
-    HttpResponse<String> response = await(route.client.sendAsync(request, BodyHandlers.ofString()));
+    HttpResponse<String> response = fetch(route, request, BodyHandlers.ofString());
     return response.statusCode() == HttpURLConnection.HTTP_OK
         ? PeerVersion.parse(response.body())
         : Optional.empty();
@@ -111,7 +121,7 @@ public final class PeerClient implements AutoCloseable {
   List<Member> members(String peerUrl) throws IOException, InterruptedException {
     Route route = route(peerUrl);
     HttpRequest request = request(route, "/members", Map.of()).build();
-    String json = await(route.client.sendAsync(request, BodyHandlers.ofString())).body();
+    String json = fetch(route, request, BodyHandlers.ofString()).body();
     MemberListResponse.Builder list = MemberListResponse.newBuilder();
     JsonFormat.parser().ignoringUnknownFields().merge("{\"members\":" + json + "}", list);
     return list.getMembersList();
@@ -128,8 +138,7 @@ public final class PeerClient implements AutoCloseable {
         request(route, kind.path(asker.memberId()), asker.headers())
             .header(PeerIdentity.TO, Long.toHexString(member))
             .build();
-    HttpResponse<InputStream> response =
-        await(route.client.sendAsync(request, BodyHandlers.ofInputStream()));
+    HttpResponse<InputStream> response = fetch(route, request, BodyHandlers.ofInputStream());
     if (response.statusCode() == HttpURLConnection.HTTP_OK) {
       return response.body();
     }
@@ -142,11 +151,7 @@ public final class PeerClient implements AutoCloseable {
 
   /** Posts a message. The future completes with the HTTP status. Never blocks. */
   CompletableFuture<Integer> post(byte[] message, PeerIdentity sender, String peerUrl) {
-    URI url = URI.create(peerUrl);
-    return url.getHost() != null
-        ? post(message, sender, new Route(client, url))
-        : CompletableFuture.supplyAsync(() -> routeOrFail(peerUrl), threads)
-            .thenCompose(route -> post(message, sender, route));
+    return CompletableFuture.supplyAsync(() -> postAndWait(message, sender, peerUrl), callers);
   }
 
   /** Posts a message, and waits until the member has taken it. */
@@ -207,25 +212,22 @@ public final class PeerClient implements AutoCloseable {
     }
   }
 
-  private Route routeOrFail(String peerUrl) {
+  private int postAndWait(byte[] message, PeerIdentity sender, String peerUrl) {
     try {
-      return route(peerUrl);
+      Route route = route(peerUrl);
+      HttpRequest request =
+          request(route, "/raft", sender.headers())
+              .header("Content-Type", "application/protobuf")
+              .timeout(TIMEOUT)
+              .POST(HttpRequest.BodyPublishers.ofByteArray(message))
+              .build();
+      return route.client.send(request, BodyHandlers.discarding()).statusCode();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CompletionException(e);
     }
-  }
-
-  private static CompletableFuture<Integer> post(byte[] message, PeerIdentity sender, Route route) {
-    HttpRequest request =
-        request(route, "/raft", sender.headers())
-            .header("Content-Type", "application/protobuf")
-            .timeout(TIMEOUT)
-            .POST(HttpRequest.BodyPublishers.ofByteArray(message))
-            .build();
-    return route
-        .client
-        .sendAsync(request, BodyHandlers.discarding())
-        .thenApply(HttpResponse::statusCode);
   }
 
   private static HttpRequest.Builder request(
@@ -236,20 +238,25 @@ public final class PeerClient implements AutoCloseable {
   }
 
   /** Waits for the head of a response. Its body may arrive at any later time. */
-  private static <T> T await(CompletableFuture<T> answer) throws IOException, InterruptedException {
+  private <T> HttpResponse<T> fetch(
+      Route route, HttpRequest request, HttpResponse.BodyHandler<T> body)
+      throws IOException, InterruptedException {
+    Future<HttpResponse<T>> answer = callers.submit(() -> route.client.send(request, body));
     try {
       return answer.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
       throw new IOException(e.getCause());
     } catch (TimeoutException e) {
-      answer.cancel(true);
       throw new IOException("no response within " + TIMEOUT.toSeconds() + " s", e);
+    } finally {
+      answer.cancel(true);
     }
   }
 
   /** Ends all requests in progress. */
   @Override
   public void close() {
+    callers.shutdownNow();
     threads.shutdownNow();
   }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.concurrent.Processes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -79,7 +80,7 @@ public interface CtlHost {
       output.transferTo(out());
       out().flush();
     } finally {
-      process.onExit().join(); // a lock must outlast its program
+      Processes.onExit(process).join(); // a lock must outlast its program
     }
     return process.exitValue();
   }

@@ -8,6 +8,7 @@ import com.google.common.base.Ascii;
 import com.google.common.base.Throwables;
 import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.json.JsonMappers;
 import io.lodestone.settings.FilePaths;
 import io.lodestone.settings.InvalidConfigException;
@@ -23,8 +24,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
@@ -173,8 +174,10 @@ final class VaultTransitKey implements WrappingKey {
             .version(HttpClient.Version.HTTP_1_1)
             .sslContext(TlsContexts.of(Optional.empty(), trust))
             .build();
-    CompletableFuture<HttpResponse<String>> response =
-        client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString());
+    HttpRequest built = request.build();
+    FutureTask<HttpResponse<String>> response =
+        new FutureTask<>(() -> client.send(built, HttpResponse.BodyHandlers.ofString()));
+    Threads.daemon("vault-request", response).start();
     try {
       return response.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {

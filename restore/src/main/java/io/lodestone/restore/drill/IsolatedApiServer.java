@@ -3,6 +3,7 @@ package io.lodestone.restore.drill;
 import com.google.common.base.Ascii;
 import com.google.common.base.Stopwatch;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.concurrent.Processes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -183,6 +184,6 @@ final class IsolatedApiServer implements AutoCloseable {
 
   @Override
   public void close() {
-    process.destroyForcibly().onExit().join();
+    Processes.onExit(process.destroyForcibly()).join();
   }
 }

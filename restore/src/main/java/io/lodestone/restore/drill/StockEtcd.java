@@ -5,6 +5,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.UnavailableException;
+import io.lodestone.concurrent.Processes;
 import io.lodestone.revisions.files.ScratchDirectory;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
@@ -167,7 +168,7 @@ public final class StockEtcd implements AutoCloseable {
   @Override
   public void close() throws IOException {
     try (folder) {
-      process.destroyForcibly().onExit().join();
+      Processes.onExit(process.destroyForcibly()).join();
     }
   }
 }

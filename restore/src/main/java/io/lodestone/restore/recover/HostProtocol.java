@@ -9,6 +9,7 @@ import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Remedy;
+import io.lodestone.concurrent.Processes;
 import io.lodestone.json.JsonMappers;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import java.io.BufferedReader;
@@ -87,7 +88,7 @@ final class HostProtocol {
         Object proxy, Method method, @Nullable Object[] arguments) throws IOException {
       if (method.getName().equals("close")) {
         process.getOutputStream().close();
-        process.onExit().completeOnTimeout(process, 10, TimeUnit.SECONDS).join().destroy();
+        Processes.onExit(process).completeOnTimeout(process, 10, TimeUnit.SECONDS).join().destroy();
         return null;
       }
       Call call =

@@ -3,6 +3,7 @@ package io.lodestone.server.cluster;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.StoreException;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.raft.Peer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -77,7 +78,10 @@ public final class CommittedConfiguration {
       }
       waiting.add(one);
     }
-    CompletableFuture.delayedExecutor(time.toNanos(), TimeUnit.NANOSECONDS)
+    CompletableFuture.delayedExecutor(
+            time.toNanos(),
+            TimeUnit.NANOSECONDS,
+            task -> Threads.daemon("configuration-timeout", task).start())
         .execute(() -> giveUp(one));
     return one.done();
   }

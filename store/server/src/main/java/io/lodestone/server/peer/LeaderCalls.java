@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Status;
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.StoreException;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.mvcc.log.ApplyResult;
 import io.lodestone.raft.Consensus;
 import io.lodestone.raft.ConsensusException;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -22,7 +24,10 @@ import java.util.function.Supplier;
  */
 public final class LeaderCalls {
   private static final Executor LATER =
-      CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
+      CompletableFuture.delayedExecutor(
+          100,
+          TimeUnit.MILLISECONDS,
+          Executors.newCachedThreadPool(Threads.daemons("leader-retry")));
 
   private final Supplier<Optional<Consensus<ApplyResult>>> consensus;
   private final Duration timeout;
