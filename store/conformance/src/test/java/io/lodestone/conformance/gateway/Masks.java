@@ -26,8 +26,6 @@ final class Masks {
       "\"$1\":\"N\""
     },
     {"(\\{\"result\":\\{[^\n]*\"blob\":\"[^\n]*\n)+", "BLOBS\n"},
-    // The servers are asked one after the other, so a second can end in between.
-    {"\"TTL\":\"59\\d\",\"grantedTTL\"", "\"TTL\":\"59N\",\"grantedTTL\""},
     {"\"hash\":[0-9]+", "\"hash\":N"},
     {",\"(storageVersion|dbSizeQuota|hash_revision)\":\"[0-9.]+\"|,\"downgradeInfo\":\\{}", ""},
     {"\"message\":\"(proto:|invalid character)[^\n]*", "\"message\":\"$1 ...\"}"},
