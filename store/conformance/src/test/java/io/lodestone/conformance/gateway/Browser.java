@@ -13,6 +13,7 @@ import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -23,6 +24,8 @@ import java.util.regex.Pattern;
 final class Browser {
   /** What is not answered by then stays open. */
   static final Duration TIMEOUT = Duration.ofSeconds(6);
+
+  private static final int MAX_ATTEMPTS = 5;
 
   private static final Map<String, Pattern> CAPTURES =
       Map.of(
@@ -47,7 +50,27 @@ final class Browser {
     return send(exchange, TIMEOUT);
   }
 
+  /**
+   * A remaining TTL is comparable only within the second after a grant or renewal. So an exchange
+   * is repeated if it took longer with its setup, whatever the reply was.
+   */
   Reply send(Exchange exchange, Duration timeout) throws IOException, InterruptedException {
+    for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+      long start = System.nanoTime();
+      for (Exchange setup : exchange.setup()) {
+        sendOnce(setup, timeout);
+      }
+      Reply reply = sendOnce(exchange, timeout);
+      if (exchange.setup().isEmpty() || System.nanoTime() - start < TimeUnit.SECONDS.toNanos(1)) {
+        return reply;
+      }
+    }
+    throw new AssertionError(
+        contestant.endpoint() + " never answered within a second of the setup: " + exchange);
+  }
+
+  private Reply sendOnce(Exchange exchange, Duration timeout)
+      throws IOException, InterruptedException {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create("http://" + contestant.endpoint() + exchange.path()))
             .timeout(timeout)

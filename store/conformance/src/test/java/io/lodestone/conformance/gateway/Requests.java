@@ -21,10 +21,11 @@ final class Requests {
           "kv/lease/revoke",
           "kv/lease/timetolive",
           "kv/lease/leases",
-          "lease/grant",
           "lease/revoke",
           "lease/timetolive",
           "lease/leases",
+          // After the lists of leases, since a lease without a TTL expires in two seconds.
+          "lease/grant",
           "lease/keepalive",
           "watch",
           "cluster/member/add",
@@ -82,6 +83,8 @@ final class Requests {
     all.addAll(auth());
     all.addAll(wrong());
     all.addAll(pages());
+    // These expire after two seconds, so no list of leases may follow them.
+    prefixes.forEach(prefix -> all.add(post(prefix + "lease/grant", "{\"TTL\":\"-1\"}")));
     return all;
   }
 
@@ -120,17 +123,22 @@ final class Requests {
 
   private static List<Exchange> leases(String v) {
     String known = "{\"ID\":\"77\",\"keys\":true}";
+    Exchange renew = post(v + "lease/keepalive", "{\"ID\":\"77\"}");
+    Exchange grantFresh = post(v + "lease/grant", "{\"TTL\":\"600\",\"ID\":\"79\"}");
+    Exchange revokeFresh = post(v + "lease/revoke", "{\"ID\":\"79\"}");
     return List.of(
         post(v + "lease/grant", "{\"TTL\":\"600\",\"ID\":\"77\"}"),
         post(v + "lease/grant", "{\"TTL\":600,\"ID\":77}"),
         post(v + "lease/grant", "{\"TTL\":\"600\"}"),
-        post(v + "lease/grant", "{\"TTL\":\"-1\"}"),
+        post(v + "lease/grant", "{\"TTL\":\"500\"}"),
         post(v + "lease/grant", "{\"TTL\":\"9000000001\"}"),
         post(v + "kv/put", "{\"key\":\"aGVsZA==\",\"value\":\"MQ==\",\"lease\":\"77\"}"),
-        post(v + "lease/timetolive", known),
-        post(v + "kv/lease/timetolive", known),
+        post(v + "lease/timetolive", known).withinSecondOf(renew),
+        post(v + "kv/lease/timetolive", known).withinSecondOf(renew),
         post(v + "lease/timetolive", "{\"ID\":\"78\"}"),
-        post(v + "lease/keepalive", "{\"ID\":\"77\"}"),
+        post(v + "lease/timetolive", "{\"ID\":\"79\"}").withinSecondOf(revokeFresh, grantFresh),
+        revokeFresh,
+        renew,
         post(v + "lease/keepalive", "{\"ID\":\"77\"}{\"ID\":\"78\"}"),
         post(v + "lease/keepalive", "{\"ID\":\"{lease}\"}"),
         post(v + "lease/revoke", "{\"ID\":\"{lease}\"}"),
@@ -262,7 +270,7 @@ final class Requests {
     all.add(post("/v3/kv/range", "{\"key\":\"YQ==\"} and more"));
     all.add(post("/v3/kv/put", "{\"key\":\"YQ==\",\"value\":\"" + "A".repeat(2_400_000) + "\"}"));
     for (String method : List.of("PUT", "DELETE", "PATCH", "OPTIONS")) {
-      all.add(new Exchange(method, "/v3/kv/range", EMPTY, "", 0));
+      all.add(new Exchange(method, "/v3/kv/range", EMPTY, "", 0, List.of()));
     }
     for (String path :
         List.of(
