@@ -173,6 +173,7 @@ final class BackupSession {
   private void advanceBase() throws IOException, InterruptedException {
     flushPending();
     if (bases.step()) {
+      stream.trackLeases(writer.unreportedLeases());
       unflushed = Unflushed.BASE;
       baseRevision = completeRevision;
       flush();

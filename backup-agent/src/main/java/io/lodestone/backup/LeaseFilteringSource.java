@@ -45,6 +45,11 @@ record LeaseFilteringSource(RevisionSource source, LeaseId own) implements Revis
     }
 
     @Override
+    public void trackLeases(Collection<LeaseId> leases) {
+      stream.trackLeases(leases);
+    }
+
+    @Override
     public long waitingBytes() {
       return stream.waitingBytes();
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class DraftLeases {
-  /** Known only from the last snapshot. The log will not report their end. */
+  /** Known only from the last snapshot. The stream reports their end only if it is asked to. */
   private final Set<LeaseId> unreported = new HashSet<>();
 
   private final Set<LeaseId> goneSinceSnapshot = new HashSet<>();
@@ -32,6 +32,10 @@ final class DraftLeases {
 
   void reported(LeaseId lease) {
     unreported.remove(lease);
+  }
+
+  Set<LeaseId> unreported() {
+    return Set.copyOf(unreported);
   }
 
   void goneDuringDraft(LeaseId lease) {

@@ -2,6 +2,7 @@ package io.lodestone.repository;
 
 import static com.google.common.base.Preconditions.checkState;
 
+import io.lodestone.api.LeaseId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.FencedLogWriter.Facts;
@@ -46,6 +47,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -563,6 +565,15 @@ public final class RepositoryWriter implements RevisionSink {
     leases.clear();
     live.forEach(leases::take);
     leases.atBase(nextSeq++);
+  }
+
+  /**
+   * Returns the leases that came from a published draft, and not from the stream. Pass them to
+   * {@link io.lodestone.revisions.RevisionStream#trackLeases}, or the log may never record their
+   * end.
+   */
+  public Set<LeaseId> unreportedLeases() {
+    return draftLeases.unreported();
   }
 
   /** Fails with a {@link FencedException} if another writer has taken over. */

@@ -7,7 +7,11 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
+import io.lodestone.api.LeaseId;
 import io.lodestone.api.etcdserverpb.KVGrpc;
+import io.lodestone.api.etcdserverpb.LeaseGrantRequest;
+import io.lodestone.api.etcdserverpb.LeaseGrpc;
+import io.lodestone.api.etcdserverpb.LeaseRevokeRequest;
 import io.lodestone.api.etcdserverpb.PutRequest;
 import io.lodestone.backup.BackupReport;
 import io.lodestone.backup.SourceHashRecorder;
@@ -18,6 +22,7 @@ import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryDescription.BaseDescription;
 import io.lodestone.repository.RepositoryHeldException;
+import io.lodestone.repository.ResumePosition;
 import io.lodestone.repository.VerifyReport;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
@@ -189,6 +194,51 @@ final class UninterruptedLogTest {
           .isLessThan(base.get().durable());
       assertEqualsSource(agent, repository);
     }
+  }
+
+  @Test
+  void recordsEndOfLeasesThatOnlySnapshotHas() throws Exception {
+    try (RunningDaemon agent = agent("");
+        Repository repository = repository()) {
+      LeaseId kept = grant();
+      Lineage lineage = repository.lineages().get(0);
+      for (int round = 0; round < 3; round++) {
+        // One of these is in the snapshot, and ends too soon for a poll to see it.
+        LeaseId brief = grant();
+        Future<BackupReport> base = requestBase(repository);
+        while (!base.isDone()) {
+          LeaseId next = grant();
+          revoke(brief);
+          brief = next;
+        }
+        revoke(brief);
+        assertThat(base.get().lineage()).isEqualTo(lineage);
+
+        await()
+            .atMost(Duration.ofSeconds(30))
+            .untilAsserted(
+                () ->
+                    assertThat(
+                            repository
+                                .lastPosition(lineage)
+                                .flatMap(ResumePosition::end)
+                                .orElseThrow()
+                                .leases())
+                        .containsOnlyKeys(kept));
+      }
+      assertEqualsSource(agent, repository);
+    }
+  }
+
+  private LeaseId grant() {
+    LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setTTL(3600).build();
+    return new LeaseId(LeaseGrpc.newBlockingStub(source.channel(0)).leaseGrant(request).getID());
+  }
+
+  private void revoke(LeaseId lease) {
+    LeaseRevokeRequest request = LeaseRevokeRequest.newBuilder().setID(lease.value()).build();
+    assertThat(LeaseGrpc.newBlockingStub(source.channel(0)).leaseRevoke(request).hasHeader())
+        .isTrue();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.lodestone.client;
 
+import io.lodestone.api.LeaseId;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionStream;
@@ -11,6 +12,7 @@ import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -62,6 +64,11 @@ final class ClusterRevisionStream implements RevisionStream {
     for (Thread thread : threads) {
       thread.start();
     }
+  }
+
+  @Override
+  public void trackLeases(Collection<LeaseId> leases) {
+    side.trackLeases(leases);
   }
 
   @Override

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -75,6 +76,10 @@ final class ClusterStatePoller implements Runnable {
   @GuardedBy("lock")
   private Optional<Collection<LeaseId>> delivered = Optional.empty();
 
+  /** The leases of {@link #trackLeases}, not yet taken over by the polling thread. */
+  @GuardedBy("lock")
+  private final Set<LeaseId> toTrack = new HashSet<>();
+
   @GuardedBy("lock")
   private long leaseEpoch = -1;
 
@@ -116,6 +121,14 @@ final class ClusterStatePoller implements Runnable {
     synchronized (lock) {
       leaseEpoch = epoch;
       delivered = Optional.of(known);
+      toTrack.clear();
+    }
+  }
+
+  /** Called by the reader, which also needs the end of these leases. */
+  void trackLeases(Collection<LeaseId> more) {
+    synchronized (lock) {
+      toTrack.addAll(more);
     }
   }
 
@@ -170,6 +183,8 @@ final class ClusterStatePoller implements Runnable {
       epoch = leaseEpoch;
       delivered.ifPresent(leases::restart);
       delivered = Optional.empty();
+      leases.track(toTrack);
+      toTrack.clear();
     }
     if (epoch == polled.epoch()) {
       polled.leases(epoch, leases.poll(member));

@@ -44,6 +44,9 @@ final class LeaseTracker {
    */
   private final Map<LeaseId, Long> reported = new LinkedHashMap<>();
 
+  /** Leases that the reader knows from elsewhere, until they or their end are reported. */
+  private final Set<LeaseId> unreported = new HashSet<>();
+
   /** The changes that no poll has returned yet. A poll that fails leaves them for the next. */
   private final List<SideState> changes = new ArrayList<>();
 
@@ -57,9 +60,15 @@ final class LeaseTracker {
   /** Starts again with the leases of a base, whose remaining TTLs are still to be requested. */
   void restart(Collection<LeaseId> leases) {
     reported.clear();
+    unreported.clear();
     changes.clear();
     long longAgo = System.nanoTime() - refreshNanos;
     leases.forEach(lease -> reported.put(lease, longAgo));
+  }
+
+  /** Makes later polls report the end of these leases, even if no poll ever sees them. */
+  void track(Collection<LeaseId> leases) {
+    unreported.addAll(leases);
   }
 
   /** The changes since the last poll: removed leases, then new ones, then refreshed TTLs. */
@@ -67,7 +76,9 @@ final class LeaseTracker {
     callsLeft = CALLS_PER_POLL;
 
     Set<LeaseId> live = live(member);
-    dropRemoved(live);
+    unreported.removeAll(reported.keySet());
+    dropRemoved(unreported, live);
+    dropRemoved(reported.keySet(), live);
     live.removeAll(reported.keySet());
     long deadline = System.nanoTime() + NEW_LEASES_BUDGET.toNanos();
     for (List<LeaseId> batch : Iterables.partition(live, CALLS_AT_ONCE)) {
@@ -108,8 +119,8 @@ final class LeaseTracker {
     return live;
   }
 
-  private void dropRemoved(Set<LeaseId> live) {
-    for (Iterator<LeaseId> each = reported.keySet().iterator(); each.hasNext(); ) {
+  private void dropRemoved(Set<LeaseId> known, Set<LeaseId> live) {
+    for (Iterator<LeaseId> each = known.iterator(); each.hasNext(); ) {
       LeaseId lease = each.next();
       if (!live.contains(lease)) {
         changes.add(new LeaseGone(lease));

@@ -1,7 +1,9 @@
 package io.lodestone.revisions;
 
+import io.lodestone.api.LeaseId;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Optional;
 
 /**
@@ -35,6 +37,12 @@ public interface RevisionStream extends AutoCloseable {
   default long waitingBytes() {
     return 0;
   }
+
+  /**
+   * Asks for the end of leases that the reader knows from elsewhere, such as a snapshot. A stream
+   * that polls leases may never have seen them. Other streams ignore this.
+   */
+  default void trackLeases(Collection<LeaseId> leases) {}
 
   @Override
   void close() throws IOException;
