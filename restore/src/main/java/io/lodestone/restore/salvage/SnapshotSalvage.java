@@ -107,7 +107,10 @@ public final class SnapshotSalvage {
     try (Salvage salvage = Salvage.in(temporary);
         ScratchDirectory beside =
             ScratchDirectory.create(DurableFiles.parent(doubtsFile), "doubts");
-        SnapshotFileSink sink = new SnapshotFileSink(file, StoreImportOptions.EXACT)) {
+        ScratchDirectory staging = ScratchDirectory.create(DurableFiles.parent(file), "snapshot");
+        SnapshotFileSink sink =
+            new SnapshotFileSink(
+                staging.path().resolve(file.getFileName()), StoreImportOptions.EXACT)) {
       Instant newest = Instant.EPOCH;
       for (Input input : inputs) {
         newest = Comparators.max(newest, input.addTo(salvage));
@@ -121,8 +124,10 @@ public final class SnapshotSalvage {
         DurableFiles.publish(lines, doubtsFile);
       }
       long unused = sink.commit();
+      Path staged = staging.path().resolve(file.getFileName());
       // A restore takes the time of a snapshot file for the time of its state.
-      Files.setLastModifiedTime(file, FileTime.from(newest));
+      Files.setLastModifiedTime(staged, FileTime.from(newest));
+      DurableFiles.publish(staged, file);
       return report;
     }
   }
