@@ -20,6 +20,7 @@ final class KubeadmTest extends KubeadmAccidents {
   @Order(5)
   void refusesToRollBackForDeletedNamespace() throws Exception {
     LabMachine cp1 = lab.machine("cp1");
+    ageEarlierRecovery(cp1);
     fillAndDeleteNamespace(cp1, "shop");
     cluster.assertWriteReachesBackup();
 
@@ -30,6 +31,17 @@ final class KubeadmTest extends KubeadmAccidents {
 
     assertThat(cp1.query("kubectl -n shop get configmaps -o name | grep -c item-")).isEqualTo("40");
     assertRecovered();
+  }
+
+  /**
+   * Within ten minutes of an earlier test's recovery, the command would count as its repetition.
+   */
+  private static void ageEarlierRecovery(LabMachine machine) throws Exception {
+    machine.run(
+        """
+      journal=/var/lib/lodestone-recover/journal.json
+      earlier=$(date -u -d '11 minutes ago' +%FT%TZ)
+      [ ! -e $journal ] || sed -i -E '/"changedAt"/s/[0-9][^"]*/'$earlier/ $journal""");
   }
 
   private static void fillAndDeleteNamespace(LabMachine cp1, String name) throws Exception {
