@@ -1,0 +1,40 @@
+package io.lodestone.migrate.cluster;
+
+import java.util.List;
+
+/**
+ * What a cluster's leader reports about a lease. Immutable.
+ *
+ * @param grantedSeconds 0 if the lease does not exist
+ * @param remainingSeconds rounded towards zero; negative if the lease has run out or does not exist
+ * @param term the leader's Raft term; each new leader restarts every lease
+ * @param keys the first keys as printable text, if they were asked for
+ */
+public record LeaseTtl(long grantedSeconds, long remainingSeconds, long term, List<String> keys) {
+  /** How many keys are reported at most. */
+  public static final int NAMED_KEYS = 5;
+
+  /** The remaining TTL that a held lease gets: ten years. */
+  public static final long HOLD_SECONDS = 315_360_000;
+
+  /** A new leader adds seconds to a lease, but not this many. */
+  private static final long HELD_SURPLUS_SECONDS = 86_400;
+
+  public LeaseTtl {
+    keys = List.copyOf(keys);
+  }
+
+  public boolean exists() {
+    return grantedSeconds > 0;
+  }
+
+  /** Whether it has run out, but is not revoked yet. Behind an alarm it stays so. */
+  public boolean isExpired() {
+    return exists() && remainingSeconds < 0;
+  }
+
+  /** Whether a checkpoint has given it years, so that it needs no renewals. */
+  public boolean isHeld() {
+    return remainingSeconds - grantedSeconds > HELD_SURPLUS_SECONDS;
+  }
+}
