@@ -14,7 +14,7 @@ import io.lodestone.migrate.Migration;
 import io.lodestone.migrate.MigrationActivity;
 import io.lodestone.migrate.MigrationDirectory;
 import io.lodestone.migrate.MigrationOptions;
-import io.lodestone.migrate.leases.LeaseCalls;
+import io.lodestone.migrate.cluster.LeaseCalls;
 import io.lodestone.replica.Replica;
 import io.lodestone.replica.Standby;
 import io.lodestone.sandbox.EtcdCluster;

@@ -449,6 +449,11 @@ public final class EtcdConnection implements AutoCloseable {
     identity.expect(clusterId);
   }
 
+  /** Fails if an answer that {@code member} gave on a bare channel comes from another cluster. */
+  public void requireOwnAnswer(Message answer, Endpoint member) {
+    identity.check(answer, member);
+  }
+
   ClusterIdentity identity() {
     return identity;
   }

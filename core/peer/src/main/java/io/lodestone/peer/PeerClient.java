@@ -201,7 +201,7 @@ public final class PeerClient implements AutoCloseable {
         .anyMatch(cause -> cause instanceof RefusedException || cause instanceof SSLException);
   }
 
-  private static final class RefusedException extends IOException {
+  static final class RefusedException extends IOException {
     private static final long serialVersionUID = 1L;
 
     RefusedException(String peerUrl, int status) {

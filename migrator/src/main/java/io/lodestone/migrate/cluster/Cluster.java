@@ -1,7 +1,7 @@
 package io.lodestone.migrate.cluster;
 
-import io.lodestone.api.etcdserverpb.AlarmType;
 import io.lodestone.api.LeaseId;
+import io.lodestone.api.etcdserverpb.AlarmType;
 import java.util.Map;
 import java.util.Set;
 
@@ -28,7 +28,9 @@ public interface Cluster {
   /** Fails unless every listed member answers a linearizable read. */
   void requireAllMembers();
 
-  /** Whether it still lists a shipped log's placeholders, and so has never taken a client's write. */
+  /**
+   * Whether it still lists a shipped log's placeholders, and so has never taken a client's write.
+   */
   boolean hasPlaceholders();
 
   Set<AlarmType> alarms();
@@ -58,8 +60,8 @@ public interface Cluster {
   boolean renew(Set<LeaseId> leases);
 
   /**
-   * Lets another member lead, which restarts all leases, also those that have run out. Returns false
-   * if there is no other member, or if the request fails.
+   * Lets another member lead, which restarts all leases, also those that have run out. Returns
+   * false if there is no other member, or if the request fails.
    */
   boolean tryMoveLeader();
 

@@ -1,7 +1,7 @@
 package io.lodestone.migrate.cluster;
 
-import io.lodestone.migrate.RemainingClients;
 import io.lodestone.api.LeaseId;
+import io.lodestone.migrate.RemainingClients;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -20,8 +20,8 @@ public interface LeaseChannel extends AutoCloseable {
   void poll(LeaseId lease, boolean withKeys, Consumer<Optional<LeaseTtl>> answer);
 
   /**
-   * Renews leases in this order, on one stream. Behind an alarm, etcd never answers for a lease that
-   * has run out, nor for those after it.
+   * Renews leases in this order, on one stream. Behind an alarm, etcd never answers for a lease
+   * that has run out, nor for those after it.
    *
    * @param answer gets the leases that were renewed; others are gone, or may have been renewed too
    */

@@ -10,6 +10,8 @@ import io.lodestone.client.RetryingCalls;
 import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.migrate.RemainingClients;
+import io.lodestone.migrate.cluster.LeaseCalls;
+import io.lodestone.migrate.cluster.TrafficMeter;
 import java.io.Closeable;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,6 +2,7 @@ package io.lodestone.migrate.leases;
 
 import io.grpc.Status;
 import io.lodestone.api.LeaseId;
+import io.lodestone.migrate.cluster.LeaseCalls;
 import java.util.Map;
 import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;

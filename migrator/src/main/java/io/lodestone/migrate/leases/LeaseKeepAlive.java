@@ -10,6 +10,8 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.RetryingCalls;
 import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
+import io.lodestone.migrate.cluster.LeaseBatch;
+import io.lodestone.migrate.cluster.LeaseCalls;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,21 +1,17 @@
 package io.lodestone.migrate.leases;
 
 import com.google.common.collect.Lists;
+import io.grpc.Deadline;
 import io.grpc.Status;
-import io.grpc.stub.StreamObserver;
 import io.lodestone.api.LeaseId;
-import io.lodestone.api.etcdserverpb.LeaseKeepAliveRequest;
-import io.lodestone.api.etcdserverpb.LeaseKeepAliveResponse;
-import io.lodestone.client.Endpoint;
-import java.time.Duration;
+import io.lodestone.migrate.cluster.LeaseCalls;
+import io.lodestone.migrate.cluster.RenewalListener;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
@@ -34,8 +30,6 @@ final class RenewalStreams {
 
   /** Few, since streams also get stuck on an overloaded member. */
   private static final int SINGLE_STREAMS = 16;
-
-  private static final Duration DEADLINE = Duration.ofSeconds(3);
 
   /** Is told about each renewal. Must not block. */
   interface Listener {
@@ -73,65 +67,34 @@ final class RenewalStreams {
           Semaphore room = alone ? singleStreams : sharedStreams;
           for (List<LeaseId> batch : Lists.partition(leases, alone ? 1 : batchSize)) {
             if (room.tryAcquire()) {
-              new Batch(batch.stream().filter(listener::tryBegin).toList(), room).send();
+              calls.renewOnOneStream(
+                  batch.stream().filter(listener::tryBegin).toList(),
+                  Deadline.after(LeaseCalls.STREAM_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS),
+                  new Batch(room));
             }
           }
         });
   }
 
-  private final class Batch implements StreamObserver<LeaseKeepAliveResponse> {
-    private final List<LeaseId> leases;
-    private final Queue<LeaseId> unanswered;
+  private final class Batch implements RenewalListener {
     private final Semaphore room;
-    private final Endpoint member = calls.leader();
-    private final AtomicBoolean ended = new AtomicBoolean();
 
-    Batch(List<LeaseId> leases, Semaphore room) {
-      this.leases = leases;
-      this.unanswered = new ConcurrentLinkedQueue<>(leases);
+    Batch(Semaphore room) {
       this.room = room;
     }
 
-    void send() {
-      calls.ownStreams().recordOpened(member);
-      try {
-        StreamObserver<LeaseKeepAliveRequest> requests =
-            calls.stub(member).withDeadlineAfter(DEADLINE).leaseKeepAlive(this);
-        leases.forEach(lease -> requests.onNext(LeaseCalls.renewal(lease)));
-        requests.onCompleted();
-      } catch (RuntimeException e) {
-        onError(e); // For example, the login has failed.
-      }
-    }
-
     @Override
-    public void onNext(LeaseKeepAliveResponse answer) {
-      LeaseId lease = new LeaseId(answer.getID());
+    public void answered(LeaseId lease, long ttlSeconds) {
       stuck.remove(lease);
-      if (unanswered.remove(lease)) {
-        listener.answered(lease, answer.getTTL());
-      }
+      listener.answered(lease, ttlSeconds);
     }
 
     @Override
-    public void onError(Throwable failure) {
-      end(Status.fromThrowable(failure));
-    }
-
-    @Override
-    public void onCompleted() {
-      end(Status.UNAVAILABLE.withDescription("the member has ended the stream"));
-    }
-
-    private void end(Status reason) {
-      if (ended.getAndSet(true)) {
-        return;
-      }
+    public void ended(List<LeaseId> unanswered, Status reason) {
       if (reason.getCode() == Status.Code.DEADLINE_EXCEEDED) {
         unanswered.stream().findFirst().ifPresent(stuck::add);
       }
       unanswered.forEach(lease -> listener.unanswered(lease, reason));
-      calls.ownStreams().recordClosed(member);
       room.release();
     }
   }

@@ -4,7 +4,7 @@ import io.lodestone.api.LeaseId;
 import io.lodestone.api.raftpb.Entry;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.RetryingCalls;
-import io.lodestone.migrate.leases.LeaseCalls;
+import io.lodestone.migrate.cluster.LeaseCalls;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;

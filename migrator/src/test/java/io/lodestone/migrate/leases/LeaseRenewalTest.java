@@ -6,6 +6,7 @@ import io.lodestone.api.LeaseId;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.RetryingCalls;
+import io.lodestone.migrate.cluster.LeaseCalls;
 import io.lodestone.migrate.fence.AlarmFence;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;

@@ -1,4 +1,4 @@
-package io.lodestone.migrate.leases;
+package io.lodestone.migrate.cluster;
 
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Endpoint;
@@ -60,7 +60,7 @@ public final class TrafficMeter implements AutoCloseable {
     this(members, new OwnStreams());
   }
 
-  TrafficMeter(ClientOptions members, OwnStreams ownStreams) {
+  public TrafficMeter(ClientOptions members, OwnStreams ownStreams) {
     this.members = members;
     this.ownStreams = ownStreams;
   }

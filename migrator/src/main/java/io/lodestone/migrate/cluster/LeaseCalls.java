@@ -1,46 +1,40 @@
-package io.lodestone.migrate.leases;
+package io.lodestone.migrate.cluster;
 
-import com.google.common.base.Throwables;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.grpc.Deadline;
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.LeaseId;
-import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.LeaseGrantRequest;
 import io.lodestone.api.etcdserverpb.LeaseGrpc;
 import io.lodestone.api.etcdserverpb.LeaseKeepAliveRequest;
 import io.lodestone.api.etcdserverpb.LeaseRevokeRequest;
 import io.lodestone.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.lodestone.api.etcdserverpb.LeaseTimeToLiveResponse;
-import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
-import io.lodestone.api.etcdserverpb.StatusRequest;
-import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.RetryingCalls;
-import java.net.ConnectException;
 import java.time.Duration;
+import java.util.List;
 import java.util.OptionalLong;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 
 /**
  * Asks about the leases of one cluster, which may be fenced. Behind an alarm a lease still runs
  * out, but is not revoked: it keeps its keys, and a renewal of it never returns. Thread-safe.
  */
 public final class LeaseCalls {
-  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  /** How long the leader may take for a request that is repeated soon anyway. */
+  static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  /** How long a stream of renewals may take. */
+  public static final Duration STREAM_TIMEOUT = Duration.ofSeconds(3);
+
   private final EtcdConnection cluster;
   private final OwnStreams ownStreams = new OwnStreams();
-
-  /** Any other member would forward each call to the leader. */
-  private volatile Endpoint leader;
-
-  /** How many searches in a row have found no leader. */
-  private final AtomicInteger misses = new AtomicInteger();
+  private final LeaderSearch leader;
 
   public LeaseCalls(EtcdConnection cluster) {
     this.cluster = cluster;
-    this.leader = cluster.endpoints().get(0);
+    this.leader = new LeaderSearch(cluster);
   }
 
   /** The lease with its keys. Its granted TTL is 0 if it does not exist. */
@@ -83,17 +77,17 @@ public final class LeaseCalls {
         > 0;
   }
 
-  LeaseTimeToLiveResponse pollLeader(LeaseId lease, boolean withKeys) {
+  public LeaseTimeToLiveResponse pollLeader(LeaseId lease, boolean withKeys) {
     return cluster.ask(
-        leader, LeaseGrpc.getLeaseTimeToLiveMethod(), request(lease, withKeys), TIMEOUT);
+        leader.member(), LeaseGrpc.getLeaseTimeToLiveMethod(), request(lease, withKeys), TIMEOUT);
   }
 
   /**
    * Returns the new TTL. Uses a stream of its own, so that a lease that has run out blocks no
    * other.
    */
-  long renewAtLeader(LeaseId lease) {
-    Endpoint member = leader;
+  public long renewAtLeader(LeaseId lease) {
+    Endpoint member = leader.member();
     ownStreams.recordOpened(member);
     try {
       return cluster
@@ -108,62 +102,31 @@ public final class LeaseCalls {
    * Finds the leader, or else a member that answers. Returns false if every member refuses
    * connections.
    */
-  boolean findLeader() {
-    boolean running = false;
-    Endpoint found = leader;
-    for (Endpoint member :
-        Stream.concat(Stream.of(leader), cluster.endpoints().stream()).distinct().toList()) {
-      try {
-        StatusResponse status =
-            cluster.ask(
-                member,
-                MaintenanceGrpc.getStatusMethod(),
-                StatusRequest.getDefaultInstance(),
-                TIMEOUT);
-        found = member;
-        running = true;
-        if (status.getLeader() == status.getHeader().getMemberId()) {
-          misses.set(0);
-          leader = member;
-          return true;
-        }
-      } catch (LodestoneException e) {
-        running |= !isRefusedConnection(e);
-      }
-    }
-    // A leader that is only slow gets slower if a follower forwards the calls to it.
-    if (misses.incrementAndGet() > 1) {
-      leader = found;
-    }
-    return running;
+  public boolean findLeader() {
+    return leader.search().running();
   }
 
-  /** The member that {@link #findLeader} has found last. */
-  Endpoint leader() {
+  /**
+   * Renews leases at the leader, in this order and on one stream. Blocks only to log in, and
+   * reports every failure to the listener.
+   */
+  public void renewOnOneStream(List<LeaseId> leases, Deadline deadline, RenewalListener listener) {
+    new RenewalStream(cluster, leader.member(), ownStreams, leases, listener).send(deadline);
+  }
+
+  LeaderSearch leader() {
     return leader;
   }
 
-  LeaseGrpc.LeaseStub stub(Endpoint member) {
-    return LeaseGrpc.newStub(cluster.channel(member));
-  }
-
-  OwnStreams ownStreams() {
+  public OwnStreams ownStreams() {
     return ownStreams;
-  }
-
-  private static boolean isRefusedConnection(LodestoneException failure) {
-    return Throwables.getCausalChain(failure).stream()
-        .anyMatch(
-            cause ->
-                cause instanceof ConnectException
-                    && String.valueOf(cause.getMessage()).contains("refused"));
   }
 
   static LeaseKeepAliveRequest renewal(LeaseId lease) {
     return LeaseKeepAliveRequest.newBuilder().setID(lease.value()).build();
   }
 
-  private static LeaseTimeToLiveRequest request(LeaseId lease, boolean withKeys) {
+  static LeaseTimeToLiveRequest request(LeaseId lease, boolean withKeys) {
     return LeaseTimeToLiveRequest.newBuilder().setID(lease.value()).setKeys(withKeys).build();
   }
 }

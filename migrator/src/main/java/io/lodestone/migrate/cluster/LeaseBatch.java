@@ -1,4 +1,4 @@
-package io.lodestone.migrate.leases;
+package io.lodestone.migrate.cluster;
 
 import com.google.common.base.Throwables;
 import io.lodestone.api.LeaseId;

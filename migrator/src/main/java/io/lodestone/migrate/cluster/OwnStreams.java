@@ -1,10 +1,10 @@
-package io.lodestone.migrate.leases;
+package io.lodestone.migrate.cluster;
 
 import com.google.common.util.concurrent.AtomicLongMap;
 import io.lodestone.client.Endpoint;
 
 /** Counts this process's renewal streams, which a member's metrics include. Thread-safe. */
-final class OwnStreams {
+public final class OwnStreams {
   private final AtomicLongMap<Endpoint> opened = AtomicLongMap.create();
   private final AtomicLongMap<Endpoint> closed = AtomicLongMap.create();
 

@@ -1,0 +1,211 @@
+package io.lodestone.migrate.cluster;
+
+import com.google.common.collect.ImmutableSet;
+import io.grpc.StatusRuntimeException;
+import io.lodestone.api.ErrorCode;
+import io.lodestone.api.LeaseId;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.api.StoreException;
+import io.lodestone.api.etcdserverpb.AlarmMember;
+import io.lodestone.api.etcdserverpb.AlarmType;
+import io.lodestone.api.etcdserverpb.ClusterGrpc;
+import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
+import io.lodestone.api.etcdserverpb.Member;
+import io.lodestone.api.etcdserverpb.MemberListRequest;
+import io.lodestone.api.etcdserverpb.MemberListResponse;
+import io.lodestone.api.etcdserverpb.MoveLeaderRequest;
+import io.lodestone.client.Endpoint;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.RetryingCalls;
+import io.lodestone.client.TlsOptions;
+import io.lodestone.migrate.fence.AlarmFence;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A running cluster, reached through a connection that the caller closes. Thread-safe. */
+public final class RemoteCluster implements Cluster {
+  /** The name of a shipped log's placeholder, without its number. */
+  public static final String PLACEHOLDER_PREFIX = "lodestone-migration-";
+
+  private static final Logger LOG = LoggerFactory.getLogger(RemoteCluster.class);
+
+  private final EtcdConnection connection;
+  private final List<TlsOptions> peerTls;
+  private final AlarmFence fence;
+  private final LeaseCalls calls;
+  private final RetryingCalls once = new RetryingCalls(Duration.ZERO);
+
+  /**
+   * @param peerTls the files to try in turn for https peer URLs
+   */
+  public RemoteCluster(EtcdConnection connection, List<TlsOptions> peerTls) {
+    this.connection = connection;
+    this.peerTls = List.copyOf(peerTls);
+    this.fence = new AlarmFence(connection);
+    this.calls = new LeaseCalls(connection);
+  }
+
+  @Override
+  public long id() {
+    return connection.clusterId();
+  }
+
+  @Override
+  public void expectId(long id) {
+    connection.expectCluster(id);
+  }
+
+  @Override
+  public boolean isKine() {
+    return connection.isKine();
+  }
+
+  @Override
+  public int endpoints() {
+    return connection.endpoints().size();
+  }
+
+  @Override
+  public long revision() {
+    return connection.revision();
+  }
+
+  @Override
+  public void requireAllMembers() {
+    for (Endpoint member : connection.endpoints()) {
+      long unused = connection.revision(member);
+    }
+  }
+
+  @Override
+  public boolean hasPlaceholders() {
+    return membersWithoutLogin().orElseGet(connection::memberList).stream()
+        .anyMatch(RemoteCluster::isPlaceholder);
+  }
+
+  /** A login needs a leader, and most releases list their members without one. */
+  private Optional<List<Member>> membersWithoutLogin() {
+    if (connection.options().credentials().isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      MemberListResponse answer =
+          ClusterGrpc.newBlockingStub(connection.channelWithoutLogin())
+              .withDeadlineAfter(LeaseCalls.TIMEOUT)
+              .memberList(MemberListRequest.getDefaultInstance());
+      connection.requireOwnAnswer(answer, connection.endpoints().get(0));
+      return Optional.of(answer.getMembersList());
+    } catch (StatusRuntimeException | LodestoneException e) {
+      LOG.atDebug().setCause(e).log("cannot list the members without a login");
+      return Optional.empty();
+    }
+  }
+
+  static boolean isPlaceholder(Member member) {
+    return member.getName().startsWith(PLACEHOLDER_PREFIX);
+  }
+
+  @Override
+  public Set<AlarmType> alarms() {
+    return AlarmFence.alarms(connection).stream()
+        .map(AlarmMember::getAlarm)
+        .collect(ImmutableSet.toImmutableSet());
+  }
+
+  @Override
+  public void prepareFence() {
+    fence.chooseMember();
+  }
+
+  @Override
+  public long fence() {
+    return fence.raise();
+  }
+
+  @Override
+  public void unfence() {
+    fence.lower();
+  }
+
+  @Override
+  public Set<LeaseId> leases() {
+    return connection.leases();
+  }
+
+  @Override
+  public Map<LeaseId, LeaseTtl> describe(Set<LeaseId> leases) {
+    return Interrupts.call(() -> LeaseBatch.map(leases, this::describe));
+  }
+
+  private LeaseTtl describe(LeaseId lease) {
+    return LeaseTtls.of(calls.describe(lease))
+        .orElseThrow(() -> new StoreException(ErrorCode.LEADER_CHANGED));
+  }
+
+  @Override
+  public void grant(Map<LeaseId, Long> ttls) {
+    Interrupts.run(
+        () ->
+            LeaseBatch.forEach(
+                ttls.keySet(),
+                lease -> calls.grant(lease, Objects.requireNonNull(ttls.get(lease)), once)));
+  }
+
+  @Override
+  public void revoke(Set<LeaseId> leases) {
+    Interrupts.run(() -> LeaseBatch.forEach(leases, lease -> calls.revoke(lease, once)));
+  }
+
+  @Override
+  public boolean renew(Set<LeaseId> leases) {
+    return !Interrupts.call(() -> LeaseBatch.map(leases, lease -> calls.renew(lease, once)))
+        .containsValue(false);
+  }
+
+  @Override
+  public boolean tryMoveLeader() {
+    List<LeaderSearch.Answer> voters = answeringVoters();
+    Optional<LeaderSearch.Answer> leader =
+        voters.stream().filter(LeaderSearch.Answer::isLeader).findFirst();
+    Optional<LeaderSearch.Answer> successor =
+        voters.stream().filter(voter -> voter.knowsLeader() && !voter.isLeader()).findFirst();
+    if (leader.isEmpty() || successor.isEmpty()) {
+      return false;
+    }
+    try {
+      LOG.atInfo().log("moving the leader, which renews the leases that have run out");
+      connection.ask(
+          leader.get().member(),
+          MaintenanceGrpc.getMoveLeaderMethod(),
+          MoveLeaderRequest.newBuilder().setTargetID(successor.get().memberId()).build());
+      return true;
+    } catch (LodestoneException e) {
+      LOG.atWarn().addKeyValue("reason", e.getMessage()).log("cannot move the leader");
+      return false;
+    }
+  }
+
+  private List<LeaderSearch.Answer> answeringVoters() {
+    List<LeaderSearch.Answer> answers = new ArrayList<>();
+    for (Endpoint member : connection.endpoints()) {
+      try {
+        answers.add(new LeaderSearch.Answer(member, connection.status(member)));
+      } catch (LodestoneException e) {
+        LOG.atWarn().addKeyValue("reason", e.getMessage()).log("a member cannot become the leader");
+      }
+    }
+    return answers.stream().filter(answer -> !answer.status().getIsLearner()).toList();
+  }
+
+  @Override
+  public LeaseChannel openLeaseChannel() {
+    return new RemoteLeaseChannel(connection, calls, peerTls);
+  }
+}
