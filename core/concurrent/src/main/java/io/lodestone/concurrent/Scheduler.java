@@ -8,7 +8,9 @@ import java.time.Instant;
  */
 public interface Scheduler {
   /** Uses the machine's clocks, and a daemon thread for each repeated task. */
-  Scheduler SYSTEM = new SystemScheduler();
+  static Scheduler system() {
+    return SystemScheduler.INSTANCE;
+  }
 
   /** A monotonic time with an arbitrary origin, as {@link System#nanoTime}. */
   long nanoTime();

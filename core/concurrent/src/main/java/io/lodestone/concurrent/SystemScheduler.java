@@ -7,9 +7,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Implements {@link Scheduler#SYSTEM}. Stateless. */
+/** Implements {@link Scheduler#system}. Stateless. */
 final class SystemScheduler implements Scheduler {
+  static final Scheduler INSTANCE = new SystemScheduler();
+
   private static final long STOP_SECONDS = 10;
+
+  private SystemScheduler() {}
 
   @Override
   public long nanoTime() {

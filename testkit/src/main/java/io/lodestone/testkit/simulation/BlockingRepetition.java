@@ -5,7 +5,7 @@ import java.time.Duration;
 
 /** Repeats a task that may wait, on a simulated thread of its own. */
 final class BlockingRepetition implements Scheduler.Repetition {
-  /** As long as {@link Scheduler#SYSTEM} waits. */
+  /** As long as {@link Scheduler#system} waits. */
   private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
 
   private final EventLoop loop;
