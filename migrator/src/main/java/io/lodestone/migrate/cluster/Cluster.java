@@ -29,7 +29,9 @@ public interface Cluster {
   void requireAllMembers();
 
   /**
-   * Whether it still lists a shipped log's placeholders, and so has never taken a client's write.
+   * Whether the member that answers still lists a shipped log's placeholders. Unless a handover has
+   * begun, the cluster has then never taken a client's write. Needs no leader, except for a login
+   * that the member demands, and for a member's first answer after its start.
    */
   boolean hasPlaceholders();
 

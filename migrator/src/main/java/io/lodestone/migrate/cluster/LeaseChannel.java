@@ -34,10 +34,12 @@ public interface LeaseChannel extends AutoCloseable {
    * <p>A checkpoint does not change a lease's expiry by itself. Each later election gives the lease
    * the checkpoint's TTL in place of the granted one. So does each renewal, unless the members run
    * with lease checkpointing: then a renewal deletes the checkpoint, and gives the granted TTL. A
-   * member of etcd 3.4 or 3.5 forgets a checkpoint when it restarts, unless it persists them.
+   * member of etcd 3.4 or 3.5 may forget a checkpoint when it restarts, unless it persists them. It
+   * may also forget the deletion of a checkpoint that it was seeded with.
    *
    * @param remainingSeconds 0 deletes the checkpoint
-   * @param answer gets the reason of a failure; otherwise the leader has most likely applied it
+   * @param answer gets the reason of a failure; otherwise the leader has most likely applied it.
+   *     After a failure it may still be applied, even after later checkpoints.
    */
   void checkpoint(List<LeaseId> leases, long remainingSeconds, Consumer<Optional<String>> answer);
 
@@ -57,7 +59,8 @@ public interface LeaseChannel extends AutoCloseable {
    * The state of a cluster.
    *
    * @param stopped whether every member refuses connections
-   * @param term the leader's Raft term; 0 if no leader has answered
+   * @param term the leader's Raft term; 0 if no leader has answered. Followers answer for a leader
+   *     that is not an endpoint, such as a migrator that ships its log.
    * @param leases present if they were asked for, and a member has listed them
    * @param error why no member has answered, or has listed the leases
    */

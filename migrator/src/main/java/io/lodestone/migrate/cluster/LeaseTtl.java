@@ -6,7 +6,8 @@ import java.util.List;
  * What a cluster's leader reports about a lease. Immutable.
  *
  * @param grantedSeconds 0 if the lease does not exist
- * @param remainingSeconds rounded towards zero; negative if the lease has run out or does not exist
+ * @param remainingSeconds rounded towards zero, so 0 from a second before the expiry until a second
+ *     after it; negative after that, or if the lease does not exist
  * @param term the leader's Raft term; each new leader restarts every lease
  * @param keys the first keys as printable text, if they were asked for
  */
@@ -28,7 +29,9 @@ public record LeaseTtl(long grantedSeconds, long remainingSeconds, long term, Li
     return grantedSeconds > 0;
   }
 
-  /** Whether it has run out, but is not revoked yet. Behind an alarm it stays so. */
+  /**
+   * Whether it ran out at least a second ago, but is not revoked yet. Behind an alarm it stays so.
+   */
   public boolean isExpired() {
     return exists() && remainingSeconds < 0;
   }
