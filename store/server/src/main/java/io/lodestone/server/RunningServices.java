@@ -119,7 +119,11 @@ final class RunningServices implements AutoCloseable {
               role.served(services),
               List.of(
                   new TokenInterceptor(
-                      tokens::neededIndex, engine::appliedIndex, loginTimeout(config), pools.timer),
+                      tokens::neededIndex,
+                      engine::appliedIndex,
+                      proposals::readBarrier,
+                      loginTimeout(config),
+                      pools.timer),
                   leader,
                   new LearnerInterceptor(this::isLearner)),
               StorePages.of(

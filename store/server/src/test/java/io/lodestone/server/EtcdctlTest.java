@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.sandbox.ProgramRunner;
+import io.lodestone.testkit.OldToken;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -154,6 +156,16 @@ final class EtcdctlTest {
 
     assertThat(etcdctl.run("alarm", "list")).isEmpty();
     assertThat(etcdctl.run("alarm", "disarm")).isEmpty();
+  }
+
+  @Test
+  void refusesTokenOfClusterWithHigherIndexAtOnce() throws Exception {
+    Etcdctl etcdctl = new Etcdctl(EtcdRelease.of("3.5"), store);
+    etcdctl.run("user", "add", "root:secret");
+    etcdctl.run("user", "grant-role", "root", "root");
+    etcdctl.run("auth", "enable");
+
+    new OldToken("IssuedByAnotherOne.5000000").assertRefusedAt(store.target());
   }
 
   @ParameterizedTest

@@ -10,40 +10,48 @@ import io.lodestone.ports.call.Caller;
 import io.lodestone.ports.call.CallerInterceptor;
 import java.time.Duration;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /**
  * Delays a call if another member has issued its token, until this member has applied that login.
- * So a token is valid on every member as soon as its owner has it, as in etcd. Thread-safe; must
- * run after {@link CallerInterceptor}.
+ * So a token is valid on every member as soon as its owner has it, as in etcd. Unlike in etcd, a
+ * token of another cluster, whose index this log may never reach, waits only for a read barrier.
+ * Thread-safe; must run after {@link CallerInterceptor}.
  */
 public final class TokenInterceptor implements ServerInterceptor {
   private static final long POLL_MILLIS = 2;
 
   private final ToLongFunction<String> needed;
   private final LongSupplier applied;
+  private final Supplier<CompletableFuture<Void>> readBarrier;
   private final Duration timeout;
   private final ScheduledExecutorService timer;
 
   /**
    * @param needed the index of the log that a token needs
    * @param applied the index that this member has applied
+   * @param readBarrier completes once this member has applied every login that was answered
    * @param timeout how long to wait; then the token is checked with the logins applied so far
    * @param timer starts calls that had to wait
    */
   public TokenInterceptor(
       ToLongFunction<String> needed,
       LongSupplier applied,
+      Supplier<CompletableFuture<Void>> readBarrier,
       Duration timeout,
       ScheduledExecutorService timer) {
     this.needed = needed;
     this.applied = applied;
+    this.readBarrier = readBarrier;
     this.timeout = timeout;
     this.timer = timer;
   }
@@ -57,7 +65,11 @@ public final class TokenInterceptor implements ServerInterceptor {
     }
     Later<Q> later = new Later<>();
     Runnable start = () -> later.start(next.startCall(call, headers));
-    checkToken(call, index, System.nanoTime() + timeout.toNanos(), Context.current().wrap(start));
+    CompletableFuture<Void> barrier = readBarrier.get();
+    BooleanSupplier decidable =
+        () -> isApplied(index) || (barrier.isDone() && !barrier.isCompletedExceptionally());
+    checkToken(
+        call, decidable, System.nanoTime() + timeout.toNanos(), Context.current().wrap(start));
     return later;
   }
 
@@ -65,15 +77,16 @@ public final class TokenInterceptor implements ServerInterceptor {
     return Long.compareUnsigned(index, applied.getAsLong()) <= 0;
   }
 
-  private void checkToken(ServerCall<?, ?> call, long index, long deadlineNanos, Runnable start) {
-    if (isApplied(index) || System.nanoTime() - deadlineNanos >= 0) {
+  private void checkToken(
+      ServerCall<?, ?> call, BooleanSupplier decidable, long deadlineNanos, Runnable start) {
+    if (decidable.getAsBoolean() || System.nanoTime() - deadlineNanos >= 0) {
       start.run();
       return;
     }
     try {
       var unused =
           timer.schedule(
-              () -> checkToken(call, index, deadlineNanos, start),
+              () -> checkToken(call, decidable, deadlineNanos, start),
               POLL_MILLIS,
               TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException e) {
