@@ -2,6 +2,7 @@ package io.lodestone.restore;
 
 import com.google.common.collect.ImmutableMap;
 import io.lodestone.etcdfile.member.ClusterSpec;
+import io.lodestone.etcdfile.member.FirstRaftIndex;
 import io.lodestone.etcdfile.member.MemberDirectorySink;
 import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.revisions.RevisionSink;
@@ -21,9 +22,20 @@ public final class DataDirectories extends RestoreTarget {
   private final Optional<String> onlyMember;
   private final Path dataRoot;
   private final Optional<Path> walRoot;
+  private final FirstRaftIndex firstIndex;
 
   DataDirectories(
       ClusterSpec cluster, Optional<String> onlyMember, Path dataRoot, Optional<Path> walRoot) {
+    this(cluster, onlyMember, dataRoot, walRoot, new RestoredRaftIndex());
+  }
+
+  private DataDirectories(
+      ClusterSpec cluster,
+      Optional<String> onlyMember,
+      Path dataRoot,
+      Optional<Path> walRoot,
+      FirstRaftIndex firstIndex) {
+    this.firstIndex = firstIndex;
     this.cluster = cluster;
     this.onlyMember = onlyMember;
     this.dataRoot = dataRoot;
@@ -35,7 +47,16 @@ public final class DataDirectories extends RestoreTarget {
    * member's to {@code directory}, otherwise each to {@code directory/<name>}.
    */
   public DataDirectories withWalDirectory(Path directory) {
-    return new DataDirectories(cluster, onlyMember, dataRoot, Optional.of(directory));
+    return new DataDirectories(cluster, onlyMember, dataRoot, Optional.of(directory), firstIndex);
+  }
+
+  /**
+   * Starts at the Raft index of etcd's own restore, for a member whose peers were restored by
+   * etcdutl or by an earlier release. Clients that keep a simple token of the old cluster then
+   * hang.
+   */
+  public DataDirectories withLowestRaftIndex() {
+    return new DataDirectories(cluster, onlyMember, dataRoot, walRoot, FirstRaftIndex.LOWEST);
   }
 
   public ClusterSpec cluster() {
@@ -84,6 +105,7 @@ public final class DataDirectories extends RestoreTarget {
 
   @Override
   RevisionSink open(StoreImportOptions rules) throws IOException {
-    return new MemberDirectorySink(cluster, dataDirectories(), walDirectories(), rules);
+    return new MemberDirectorySink(cluster, dataDirectories(), walDirectories(), rules)
+        .startingAt(firstIndex);
   }
 }

@@ -244,6 +244,9 @@ final class LocalHost implements RecoveryHost {
     DataDirectories member =
         RestoreTarget.dataDirectory(
             swaps.get(0).staged(), journal().member(), journal().plan().cluster());
+    if (!journal().plan().raisesRaftIndex()) {
+      member = member.withLowestRaftIndex();
+    }
     return swaps.size() == 1 ? member : member.withWalDirectory(swaps.get(1).staged());
   }
 

@@ -13,6 +13,8 @@ import java.util.Optional;
  * @param askedAs the point as a person has named it, by which the same command is recognized
  * @param newRevision the revision at which the cluster continues
  * @param dropLeasedKeys true if leased keys are left out, and otherwise absent
+ * @param raiseRaftIndex true if the members start at a high Raft index; absent in the plans of
+ *     earlier releases, which may have written some members already
  */
 public record RecoveryPlan(
     Instant madeAt,
@@ -20,9 +22,21 @@ public record RecoveryPlan(
     Point point,
     long newRevision,
     List<MemberSpec> members,
-    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> dropLeasedKeys) {
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> dropLeasedKeys,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> raiseRaftIndex) {
   public RecoveryPlan {
     members = List.copyOf(members);
+  }
+
+  /** A plan whose members start at the Raft index of etcd's own restore. */
+  public RecoveryPlan(
+      Instant madeAt,
+      String askedAs,
+      Point point,
+      long newRevision,
+      List<MemberSpec> members,
+      Optional<Boolean> dropLeasedKeys) {
+    this(madeAt, askedAs, point, newRevision, members, dropLeasedKeys, Optional.empty());
   }
 
   /** A plan that keeps leased keys. */
@@ -33,6 +47,10 @@ public record RecoveryPlan(
 
   public boolean dropsLeasedKeys() {
     return dropLeasedKeys.orElse(false);
+  }
+
+  boolean raisesRaftIndex() {
+    return raiseRaftIndex.orElse(false);
   }
 
   /**
@@ -53,7 +71,7 @@ public record RecoveryPlan(
 
   /**
    * The token depends on the point, and so does the cluster's id. Members that were recovered to
-   * different points, or not at all, therefore refuse each other.
+   * different points or Raft indexes, or not at all, therefore refuse each other.
    */
   ClusterSpec cluster() {
     String lineage = point.lineage().orElse("snapshot");
@@ -64,6 +82,7 @@ public record RecoveryPlan(
             + point.revision()
             + "-"
             + newRevision
+            + (raisesRaftIndex() ? "-raised" : "")
             + (dropsLeasedKeys() ? "-unleased" : ""),
         members);
   }

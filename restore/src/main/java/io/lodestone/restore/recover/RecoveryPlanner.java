@@ -242,7 +242,8 @@ final class RecoveryPlanner {
                 point,
                 start,
                 members,
-                request.dropsLeasedKeys() ? Optional.of(true) : Optional.empty()),
+                request.dropsLeasedKeys() ? Optional.of(true) : Optional.empty(),
+                Optional.of(true)),
             Origin.NEW,
             surveys);
     if (!request.replacesRunning()) {

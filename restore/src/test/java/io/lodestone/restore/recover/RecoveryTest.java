@@ -25,6 +25,7 @@ import io.lodestone.sandbox.EtcdRelease;
 import io.lodestone.sandbox.FreePorts;
 import io.lodestone.sandbox.ProgramRunner;
 import io.lodestone.testkit.FlakyTcpProxy;
+import io.lodestone.testkit.OldToken;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -358,6 +359,52 @@ final class RecoveryTest {
                 .proof()
                 .flatMap(HashProof::hash))
         .isPresent();
+  }
+
+  @Test
+  void refusesTokenOfOldClusterAtOnce() throws Exception {
+    backUpWithAuthentication();
+    String endpoint = "127.0.0.1:" + ports.get(0);
+    for (int write = 0; write < 20; write++) {
+      etcdctl("--user=root:secret", "put", "lost", "3");
+    }
+    OldToken token = OldToken.from(endpoint, "root", "secret");
+    systemctl("stop");
+
+    run(fromBackup());
+
+    token.assertRefusedAt(endpoint);
+  }
+
+  @Test
+  void keepsLowRaftIndexInPlanOfEarlierRelease() throws Exception {
+    backUpWithAuthentication();
+    systemctl("stop");
+    try (Recovery recovery = fromBackup();
+        Repository repository = openBackup()) {
+      RecoveryPlan plan = recovery.plan().plan();
+      RecoveryPlan earlier =
+          new RecoveryPlan(
+              plan.madeAt(), plan.askedAs(), plan.point(), plan.newRevision(), plan.members());
+      assertThat(earlier.cluster().clusterId()).isNotEqualTo(plan.cluster().clusterId());
+      assertThat(repository.recoveries().propose(1, earlier)).isTrue();
+    }
+
+    run(fromBackup());
+
+    assertThat(OldToken.from("127.0.0.1:" + ports.get(0), "root", "secret").text())
+        .matches(".*\\.\\d{1,3}");
+  }
+
+  private void backUpWithAuthentication() throws Exception {
+    etcdctl("user", "add", "root:secret");
+    etcdctl("user", "grant-role", "root", "root");
+    etcdctl("auth", "enable");
+    String file = folder.resolve("authenticated.db").toString();
+    etcdctl("--user=root:secret", "snapshot", "save", file);
+    try (Repository repository = openBackup()) {
+      SnapshotImport.of(List.of(file)).into(repository);
+    }
   }
 
   @Test

@@ -45,6 +45,10 @@ public final class MemberDirectorySink implements RevisionSink {
   private final List<MemberDirectory> directories = new ArrayList<>();
   private final DatabaseBuilder builder;
   private final List<DatabaseCopy> copies = new ArrayList<>();
+  private final long bumpRevisions;
+  private FirstRaftIndex firstIndex = FirstRaftIndex.LOWEST;
+  private boolean authEnabled;
+  private long revision;
   private int beginnings;
   private long uncopiedBytes;
 
@@ -82,6 +86,7 @@ public final class MemberDirectorySink implements RevisionSink {
       throws IOException {
     this.cluster = cluster;
     this.copyEveryBytes = copyEveryBytes;
+    this.bumpRevisions = rules.bumpRevisions();
     requireKnownNames(cluster, dataDirs);
     requireFree(dataDirs, walDirs);
     try {
@@ -104,6 +109,14 @@ public final class MemberDirectorySink implements RevisionSink {
       discard();
       throw e;
     }
+  }
+
+  /**
+   * Lets the cluster start at another Raft index than etcd's own restore does. Returns this sink.
+   */
+  public MemberDirectorySink startingAt(FirstRaftIndex index) {
+    firstIndex = index;
+    return this;
   }
 
   /** Fails with a hint if one of the directories, by member name, cannot be written. */
@@ -144,6 +157,10 @@ public final class MemberDirectorySink implements RevisionSink {
         uncopiedBytes = 0;
         copyWhatIsThere();
       }
+    } else if (item instanceof StreamItem.AuthState auth) {
+      authEnabled = auth.enabled();
+    } else if (item instanceof StreamItem.Complete complete) {
+      revision = complete.revision();
     }
   }
 
@@ -164,7 +181,8 @@ public final class MemberDirectorySink implements RevisionSink {
   @Override
   public long commit() throws IOException {
     List<Member> members = cluster.membersById();
-    NewClusterLog log = new NewClusterLog(cluster.clusterId(), members);
+    long index = authEnabled ? firstIndex.choose(Math.addExact(revision, bumpRevisions)) : 0;
+    NewClusterLog log = new NewClusterLog(cluster.clusterId(), members, index);
     long complete =
         builder.finishMember(new RecordedRaftState(log.index(), NewClusterLog.TERM, members));
     builder.close();

@@ -24,7 +24,8 @@ import java.util.zip.CRC32C;
 /**
  * Creates the Raft log of a new cluster that has just agreed on its members. For {@code n} members,
  * the log has one configuration change each, all committed in term 1, and a snapshot after them at
- * index {@code n}. Immutable.
+ * index {@code n}. With a snapshot at a higher index, it is the log of a member that has received
+ * that snapshot from a leader. Immutable.
  */
 public final class NewClusterLog {
   /** The term of everything in a fresh log. */
@@ -34,16 +35,23 @@ public final class NewClusterLog {
 
   private final long clusterId;
   private final List<Member> members;
+  private final long index;
 
   /** Takes the members with their ids and peer URLs, sorted by id as unsigned numbers. */
   public NewClusterLog(long clusterId, List<Member> members) {
+    this(clusterId, members, 0);
+  }
+
+  /** The same with the snapshot at {@code index}, if that is above the number of members. */
+  public NewClusterLog(long clusterId, List<Member> members, long index) {
+    this.index = Math.max(index, members.size());
     this.clusterId = clusterId;
     this.members = List.copyOf(members);
   }
 
   /** The log index of the snapshot, up to which everything counts as applied. */
   public long index() {
-    return members.size();
+    return index;
   }
 
   public String snapshotFile() {
