@@ -1,5 +1,6 @@
 package io.lodestone.migrate;
 
+import io.lodestone.etcdfile.member.FirstRaftIndex;
 import io.lodestone.revisions.RevisionSink;
 import io.lodestone.revisions.StoreImportOptions;
 import java.io.IOException;
@@ -24,4 +25,9 @@ public interface DestinationSeed {
 
   /** Opens a sink for the base; nothing appears in {@link #targets} before its commit. */
   RevisionSink open(StoreImportOptions rules) throws IOException;
+
+  /** The same with the Raft index to start at, which only stock etcd needs. */
+  default RevisionSink open(StoreImportOptions rules, FirstRaftIndex index) throws IOException {
+    return open(rules);
+  }
 }

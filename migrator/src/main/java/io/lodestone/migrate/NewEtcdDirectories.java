@@ -1,6 +1,7 @@
 package io.lodestone.migrate;
 
 import io.lodestone.etcdfile.member.ClusterSpec;
+import io.lodestone.etcdfile.member.FirstRaftIndex;
 import io.lodestone.etcdfile.member.MemberDirectorySink;
 import io.lodestone.revisions.RevisionSink;
 import io.lodestone.revisions.StoreImportOptions;
@@ -41,9 +42,14 @@ public record NewEtcdDirectories(ClusterSpec cluster, Map<String, Path> director
 
   @Override
   public RevisionSink open(StoreImportOptions rules) throws IOException {
+    return open(rules, FirstRaftIndex.LOWEST);
+  }
+
+  @Override
+  public RevisionSink open(StoreImportOptions rules, FirstRaftIndex index) throws IOException {
     for (Path directory : directories.values()) {
       PrivateFiles.createDirectories(directory.toAbsolutePath().getParent());
     }
-    return new MemberDirectorySink(cluster, directories, rules);
+    return new MemberDirectorySink(cluster, directories, rules).startingAt(index);
   }
 }

@@ -64,7 +64,7 @@ public abstract class FollowingMethod extends NewClusterMethod {
     }
     preflight(Optional.empty());
     RevisionStream stream = openAtBase(sourceChanges());
-    seeding.write(stream);
+    seeding.write(stream, source);
     return stream;
   }
 

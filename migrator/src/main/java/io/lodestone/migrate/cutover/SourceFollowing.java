@@ -12,6 +12,7 @@ import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.follow.CatchUpReplication;
 import io.lodestone.migrate.follow.DestinationReplay;
 import io.lodestone.migrate.follow.LeasesAndCompaction;
+import io.lodestone.migrate.follow.RaftIndexLead;
 import io.lodestone.migrate.follow.RunningDestination;
 import io.lodestone.migrate.follow.UserTransfer;
 import io.lodestone.migrate.proof.CutoverVerification;
@@ -43,6 +44,7 @@ final class SourceFollowing implements FencedSteps, Closeable {
   private final CatchUpReplication replication;
   private final CutoverVerification verification;
   private final UserTransfer users;
+  private final RaftIndexLead raftIndex;
   private final FenceWarmUp warmUp;
   private final FenceAndDrain fencing;
 
@@ -59,6 +61,7 @@ final class SourceFollowing implements FencedSteps, Closeable {
         new CatchUpReplication(stream, destination, migration.source()::revision, tracker);
     this.verification = new CutoverVerification(migration, destination);
     this.users = new UserTransfer(migration, destination);
+    this.raftIndex = new RaftIndexLead(migration, destination);
     this.warmUp = new FenceWarmUp(migration.source(), migration.destination());
     this.fencing = new FenceAndDrain(migration.fence(), replication, tracker);
     this.usersUnchanged = new PreparedTask<>("migrate-users", users::areUnchanged);
@@ -73,7 +76,7 @@ final class SourceFollowing implements FencedSteps, Closeable {
 
   void followUntilCutover() throws IOException, InterruptedException {
     warmUp.start();
-    replication.followUntilCutover(migration.isCutoverDue());
+    replication.followUntilCutover(migration.isCutoverDue(), raftIndex);
   }
 
   void prepareCutover(ClusterTransition transition) throws IOException, InterruptedException {
@@ -129,6 +132,7 @@ final class SourceFollowing implements FencedSteps, Closeable {
     verification.requireRoom();
     migration.fence().prepare();
     copyUsers();
+    raftIndex.secure(replication);
     verification.rehearse(replication);
 
     // Without digests, writers wait for HashKV, beside which uncompiled code matters little.
@@ -141,6 +145,7 @@ final class SourceFollowing implements FencedSteps, Closeable {
     }
     transition.prepare(replication);
     migration.hooks().prepare(migration.options().hooks().cutover());
+    raftIndex.secure(replication); // The steps above can take minutes.
     destination.hurry();
     closeUp();
   }

@@ -124,12 +124,26 @@ public final class CatchUpReplication {
 
   /** Replicates changes until the cutover is requested and the lag is small. */
   public void followUntilCutover(boolean atOnce) throws IOException, InterruptedException {
+    followUntilCutover(atOnce, Optional.empty());
+  }
+
+  /** The same for a running destination, whose Raft index has to keep up too. */
+  public void followUntilCutover(boolean atOnce, RaftIndexLead lead)
+      throws IOException, InterruptedException {
+    followUntilCutover(atOnce, Optional.of(lead));
+  }
+
+  private void followUntilCutover(boolean atOnce, Optional<RaftIndexLead> lead)
+      throws IOException, InterruptedException {
     while (!(atOnce || tracker.isAsked(MigrationRequest.CUTOVER)) || !isClose()) {
       step();
       if (atOnce || tracker.isAsked(MigrationRequest.CUTOVER)) {
         reportLag();
       } else {
         tracker.idleUntil("a request to cut over");
+        if (lead.isPresent()) {
+          lead.get().maintain();
+        }
       }
     }
   }

@@ -1,6 +1,7 @@
 package io.lodestone.migrate.follow;
 
 import io.lodestone.api.LeaseId;
+import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.AlarmMember;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.migrate.MigrationOptions;
@@ -65,6 +66,16 @@ public record DestinationReplay(RevisionReplaySink sink) implements RunningDesti
   @Override
   public void copyUsers(UserCopy copy) throws IOException, InterruptedException {
     copy.run();
+  }
+
+  @Override
+  public boolean raiseRaftIndex(EtcdConnection cluster, long entries) throws InterruptedException {
+    try {
+      return entries <= RaftIndexes.MOST_ENTRIES && HarmlessProposals.send(cluster, entries) > 0;
+    } catch (LodestoneException e) {
+      RaftIndexes.warnOfFailure(e);
+      return false;
+    }
   }
 
   @Override

@@ -10,7 +10,9 @@ import io.lodestone.api.etcdserverpb.AuthenticateResponse;
 import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
 import io.lodestone.api.etcdserverpb.StatusRequest;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.migrate.PreflightCheck;
 import java.time.Duration;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,7 +30,7 @@ public final class RaftIndexes {
   static final long MARGIN = 5_000;
 
   /** etcd takes some thousand proposals a second, so more would take longer than minutes. */
-  static final long MOST_PROPOSALS = 1_000_000;
+  public static final long MOST_ENTRIES = 1_000_000;
 
   static final String HINT =
       "restart the clients that log in with a password when they move; JWT tokens and"
@@ -49,7 +51,7 @@ public final class RaftIndexes {
     long deadline = System.nanoTime() + PATIENCE.toNanos();
     try {
       long missing = issuesTokens(ahead) ? missing(behind, ahead) : 0;
-      while (missing > 0 && missing <= MOST_PROPOSALS && System.nanoTime() - deadline < 0) {
+      while (missing > 0 && missing <= MOST_ENTRIES && System.nanoTime() - deadline < 0) {
         missing -= HarmlessProposals.send(behind, missing);
         if (missing == 0) {
           missing = missing(behind, ahead);
@@ -64,6 +66,21 @@ public final class RaftIndexes {
   /** The index at which a cluster should start that takes over the clients of {@code ahead}. */
   public static long above(EtcdConnection ahead) {
     return of(ahead) + MARGIN;
+  }
+
+  /** Returns a warning if a running destination is too far behind to be raised through its API. */
+  public static Optional<PreflightCheck> check(EtcdConnection destination, EtcdConnection source) {
+    long missing = missing(destination, source);
+    if (missing <= MOST_ENTRIES || !issuesTokens(source)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        PreflightCheck.warning(
+            "tokens",
+            "the destination's Raft index is "
+                + (missing - MARGIN)
+                + " below the source's, so stock etcd will not answer clients that keep their token",
+            "let the migration write the destination's data directories, or " + HINT));
   }
 
   /** The entries that restore the margin; 0 while at least half of it is left. */

@@ -35,6 +35,13 @@ public interface RunningDestination extends RevisionReceiver, AutoCloseable {
   /** Gives it the source's users, roles and passwords, and records that in the journal. */
   void copyUsers(UserCopy copy) throws IOException, InterruptedException;
 
+  /**
+   * Raises the Raft index of {@code cluster} by {@code entries}, or by as many as take a moment.
+   * Returns false if it cannot.
+   */
+  boolean raiseRaftIndex(EtcdConnection cluster, long entries)
+      throws IOException, InterruptedException;
+
   /** Changes whenever its data were replaced in a way that no watch reports. */
   long generation();
 

@@ -72,7 +72,7 @@ public final class LateSeed extends NewClusterMethod implements FencedSteps {
     RevisionStream stream =
         openAtBase(
             MigrationContext.changesOf(source, migration.following(MigrationDirectory.SPOOL)));
-    OfflineDestinationWriter writer = seeding.destinationWriter();
+    OfflineDestinationWriter writer = seeding.destinationWriter(source);
     resources.register(writer::close);
     LeaseCompletion leases = new LeaseCompletion(writer);
     CatchUpReplication replication =

@@ -13,6 +13,7 @@ import io.lodestone.migrate.PreflightCheck;
 import io.lodestone.migrate.clients.ProxyControl;
 import io.lodestone.migrate.fence.AlarmFence;
 import io.lodestone.migrate.fence.Fences;
+import io.lodestone.migrate.follow.RaftIndexes;
 import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.migrate.run.EtcdVersion;
 import io.lodestone.revisions.files.InPlaceDirectory;
@@ -93,6 +94,9 @@ public final class Preflight {
     } else if (!source.isKine()) {
       checks.addAll(
           new RunningDestinationCheck(Optional.of(source), destination, synthesis).checks());
+      if (checks.stream().noneMatch(check -> check.verdict() == PreflightCheck.Verdict.PROBLEM)) {
+        RaftIndexes.check(destination, source).ifPresent(checks::add);
+      }
     }
     return List.copyOf(checks);
   }

@@ -9,6 +9,7 @@ import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.migrate.DestinationSeed;
 import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.NewEtcdDirectories;
+import io.lodestone.migrate.follow.RaftIndexes;
 import io.lodestone.migrate.run.MigrationContext;
 import io.lodestone.migrate.run.MigrationStateTracker;
 import io.lodestone.revisions.LeasePolicy;
@@ -76,18 +77,21 @@ public final class DestinationSeeding {
     }
   }
 
-  /** Begins to write the destination's data. */
-  public OfflineDestinationWriter destinationWriter() throws IOException {
+  /** Begins to write the destination's data. Its Raft log starts a little above the source's. */
+  public OfflineDestinationWriter destinationWriter(EtcdConnection source) throws IOException {
     LeasePolicy leases = placeholders ? LeasePolicy.FULL : LeasePolicy.HOLD;
     return new OfflineDestinationWriter(
-        seed.open(new StoreImportOptions(leases, 0)), placeholders, tracker);
+        seed.open(new StoreImportOptions(leases, 0), revision -> RaftIndexes.above(source)),
+        placeholders,
+        tracker);
   }
 
   /**
    * Writes every member's data. When this returns, they are on disk and recorded in the journal.
    */
-  public void write(RevisionStream stream) throws IOException, InterruptedException {
-    try (OfflineDestinationWriter writer = destinationWriter()) {
+  public void write(RevisionStream stream, EtcdConnection source)
+      throws IOException, InterruptedException {
+    try (OfflineDestinationWriter writer = destinationWriter(source)) {
       Optional<StreamItem> item = Optional.empty();
       while (!(item.isPresent() && item.get() instanceof Complete)) {
         tracker.checkRequests();

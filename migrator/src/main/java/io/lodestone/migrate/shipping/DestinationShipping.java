@@ -3,6 +3,7 @@ package io.lodestone.migrate.shipping;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.etcdserverpb.AlarmMember;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.migrate.follow.RaftIndexes;
 import io.lodestone.migrate.follow.RevisionTransfer;
 import io.lodestone.migrate.follow.RunningDestination;
 import io.lodestone.migrate.follow.UserCopy;
@@ -28,6 +29,8 @@ final class DestinationShipping implements RunningDestination {
    * Writers would wait for that, since the running digests come from watches.
    */
   private static final int MOST_REVISIONS_IN_FENCE = 64;
+
+  private static final int MOST_EMPTY_ENTRIES = 20_000;
 
   private final ShippingSink sink;
   private final LeaseKeepAlive keeper;
@@ -104,6 +107,18 @@ final class DestinationShipping implements RunningDestination {
   @Override
   public void copyUsers(UserCopy copy) throws IOException, InterruptedException {
     sink.installNewBase();
+  }
+
+  /** Skips a long way with a snapshot, which gets an index above the source's. */
+  @Override
+  public boolean raiseRaftIndex(EtcdConnection cluster, long entries)
+      throws IOException, InterruptedException {
+    if (entries > RaftIndexes.MOST_ENTRIES) {
+      sink.installNewBase();
+    } else {
+      sink.appendEmpty((int) Math.min(entries, MOST_EMPTY_ENTRIES));
+    }
+    return true;
   }
 
   @Override

@@ -142,10 +142,11 @@ public final class Leader implements AutoCloseable {
    * Replaces the data of every member by a Raft snapshot, and leads from there.
    *
    * @param file is finished here
+   * @param leastIndex the snapshot gets at least this index
    */
-  void install(DatabaseBuilder builder, Path file, long authRevision)
+  void install(DatabaseBuilder builder, Path file, long authRevision, long leastIndex)
       throws IOException, InterruptedException {
-    long index = logEnds().getMax() + 1;
+    long index = Math.max(logEnds().getMax() + 1, leastIndex);
     List<Member> members = announcedMembers();
     LogPosition position = new LogPosition(index, terms.begin(index));
     state.adoptTerm(position.term());

@@ -51,7 +51,7 @@ public record Placeholders(ClusterSpec cluster) {
     return urls;
   }
 
-  /** Where the log of a seeded member ends. */
+  /** Where the log of a seeded member ends at least. If it ends later, it has the same term. */
   LogPosition seedPosition() {
     return new LogPosition(seeded().members().size(), NewClusterLog.TERM);
   }

@@ -8,6 +8,7 @@ import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.RetryingCalls;
 import io.lodestone.etcdfile.db.DatabaseBuilder;
+import io.lodestone.migrate.follow.RaftIndexes;
 import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.revisions.LeasePolicy;
 import io.lodestone.revisions.RevisionRecord;
@@ -26,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -55,6 +57,7 @@ public final class ShippingSink implements AutoCloseable {
 
   private final Leader leader;
   private final Handover handover;
+  private final EtcdConnection source;
   private final EtcdConnection destination;
   private final RevisionSource snapshots;
   private final Path file;
@@ -68,6 +71,7 @@ public final class ShippingSink implements AutoCloseable {
   private long revision;
   private long compacted = -1;
   private long authRevision;
+  private boolean authEnabled;
   private long snapshotsInstalled;
   private long revisionToApply;
   private long applyCheckNanos = System.nanoTime();
@@ -89,6 +93,7 @@ public final class ShippingSink implements AutoCloseable {
       Runnable checkpoint) {
     this.leader = leader;
     this.handover = new Handover(leader, destination);
+    this.source = source;
     this.destination = destination;
     this.snapshots = snapshots;
     this.file = directory.resolve("base.db");
@@ -203,10 +208,12 @@ public final class ShippingSink implements AutoCloseable {
       leases.present(lease.id());
     } else if (item instanceof AuthState auth) {
       authRevision = auth.authRevision();
+      authEnabled = auth.enabled();
     } else if (item instanceof Compaction compaction) {
       compacted = compaction.scheduled();
     } else if (item instanceof Complete mark) {
-      leader.install(builder, file, authRevision);
+      long leastIndex = authEnabled ? calls.insist(() -> RaftIndexes.above(source)) : 0;
+      leader.install(builder, file, authRevision, leastIndex);
       discardBase();
       revision = mark.revision();
       revisionToApply = 0;
@@ -229,6 +236,12 @@ public final class ShippingSink implements AutoCloseable {
       entries.add(LogRequests.compact(target));
       compacted = target;
     }
+  }
+
+  /** Appends entries that change nothing, and replicates them. */
+  void appendEmpty(int count) throws InterruptedException {
+    entries.addAll(Collections.nCopies(count, LogRequests.NOTHING));
+    commitAtOnce();
   }
 
   /** Makes the leases equal to {@code live}, after the source's last revision was accepted. */
