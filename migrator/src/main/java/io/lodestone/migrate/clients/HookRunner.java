@@ -1,22 +1,26 @@
 package io.lodestone.migrate.clients;
 
 import io.lodestone.api.LodestoneException;
+import io.lodestone.concurrent.Threads;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Runs commands of the user's in a shell and waits for them; what they print goes to a file. */
 public final class HookRunner {
+  private static final Logger LOG = LoggerFactory.getLogger(HookRunner.class);
+
   private final Path log;
   private final Map<String, String> environment;
   private final Duration timeout;
-  private final Map<String, Process> prepared = new ConcurrentHashMap<>();
+  private final Map<String, HookShell> prepared = new ConcurrentHashMap<>();
 
   public HookRunner(Path log, Map<String, String> environment, Duration timeout) {
     this.log = log;
@@ -43,56 +47,68 @@ public final class HookRunner {
     if (command.isEmpty()) {
       return;
     }
-    Process process = begin(command.get());
+    HookShell shell = begin(command.get());
+    boolean finished;
     try {
-      if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
-        throw failed(name, "did not finish within " + timeout.toSeconds() + " s");
-      }
+      finished = shell.process().waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } finally {
-      process.destroyForcibly();
+      shell.kill();
     }
-    if (process.exitValue() != 0) {
-      throw failed(name, "exited with code " + process.exitValue());
+    if (!finished) {
+      throw failed(name, "did not finish within " + timeout.toSeconds() + " s", shell);
+    }
+    if (shell.process().exitValue() != 0) {
+      throw failed(name, "exited with code " + shell.process().exitValue(), shell);
+    }
+    Threads.daemon("hook-log", () -> warnOfLostOutput(name, shell)).start();
+  }
+
+  /** Runs on a thread of its own, since writers may be waiting for the command. */
+  private void warnOfLostOutput(String name, HookShell shell) {
+    try {
+      if (shell.hasLostOutput()) {
+        LOG.atWarn()
+            .addKeyValue("command", name)
+            .addKeyValue("file", log)
+            .log("a command has run, but its output could not be written");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 
-  private Process begin(String command) throws IOException {
-    Process waiting = prepared.remove(command);
-    if (waiting != null && waiting.isAlive()) {
-      try (OutputStream input = waiting.getOutputStream()) {
+  private HookShell begin(String command) throws IOException {
+    HookShell waiting = prepared.remove(command);
+    if (waiting != null && waiting.process().isAlive()) {
+      try (OutputStream input = waiting.process().getOutputStream()) {
         input.write('\n');
       }
       return waiting;
     }
-    Process process = shell(UMASK + command);
-    process.getOutputStream().close();
-    return process;
-  }
-
-  private Process shell(String script) throws IOException {
-    ProcessBuilder builder = new ProcessBuilder(List.of("/bin/sh", "-c", script));
-    builder.redirectErrorStream(true);
-    builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-    builder.environment().putAll(environment);
-    return builder.start();
+    HookShell shell = HookShell.start(UMASK + command, environment, log);
+    shell.process().getOutputStream().close();
+    return shell;
   }
 
   /** Starts the shell for the command, if there is one, so that its next run begins at once. */
   public void prepare(Optional<String> command) throws IOException {
     endPrepared();
     if (command.isPresent()) {
-      prepared.put(command.get(), shell(AWAIT_LINE + UMASK + command.get()));
+      prepared.put(
+          command.get(), HookShell.start(AWAIT_LINE + UMASK + command.get(), environment, log));
     }
   }
 
   /** Ends a shell whose command was prepared and not run. */
   public void endPrepared() {
-    prepared.values().forEach(Process::destroyForcibly);
+    prepared.values().forEach(HookShell::kill);
     prepared.clear();
   }
 
-  private LodestoneException failed(String name, String how) {
+  private LodestoneException failed(String name, String how, HookShell shell)
+      throws InterruptedException {
+    String output = shell.hasLostOutput() ? "could not be written to " : "is in ";
     return new LodestoneException(
-        "the " + name + " command " + how, "its output is in " + log + "; fix it and resume");
+        "the " + name + " command " + how, "its output " + output + log + "; fix it and resume");
   }
 }

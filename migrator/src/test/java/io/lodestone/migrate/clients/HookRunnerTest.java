@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.MoreCollectors;
+import io.lodestone.api.LodestoneException;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.JavaProgram;
 import java.nio.file.Files;
@@ -92,6 +93,44 @@ class HookRunnerTest {
         .hasMessage("the cutover command exited with code 2");
   }
 
+  @Test
+  void runsCommandThatPrintsWhenDiskIsFull() throws Exception {
+    Files.createSymbolicLink(folder.resolve("log"), Path.of("/dev/full"));
+    Optional<String> printing = Optional.of("set -e; echo a; seq 100000 >&2; touch '" + runs + "'");
+    runner.prepare(printing);
+
+    runner.run("cutover", printing);
+
+    assertThat(runs).exists();
+  }
+
+  @Test
+  void runsCommandWhenLogCannotBeOpened() throws Exception {
+    Files.createDirectory(folder.resolve("log"));
+
+    assertThatThrownBy(() -> runner.run("cutover", Optional.of("echo a && exit 7")))
+        .hasMessage("the cutover command exited with code 7")
+        .isInstanceOfSatisfying(
+            LodestoneException.class, e -> assertThat(e.hint()).contains("could not be written"));
+  }
+
+  @Test
+  void logsOutputOfDaemonThatOutlivesCommand() throws Exception {
+    String daemon = "(while [ -e '%s' ]; do sleep 0.1; done; echo later) &".formatted(runs);
+    Files.createFile(runs);
+
+    runner.run("start", Optional.of(daemon));
+    Files.delete(runs);
+
+    await().untilAsserted(() -> assertThat(folder.resolve("log")).hasContent("later"));
+  }
+
+  @Test
+  void runsCommandInSessionOfItsOwn() throws Exception {
+    // The sixth field of a process's stat file is its session.
+    runner.run("cutover", Optional.of("set -- $(cat /proc/$$/stat); [ $6 = $$ ]"));
+  }
+
   /**
    * Prepares a command, and waits for the end of the tests. The arguments are a folder and the
    * command.
@@ -107,10 +146,17 @@ class HookRunnerTest {
     }
   }
 
+  /** The shell has no command line while it replaces {@code setsid}. */
   private ProcessHandle waitingShell(ProcessHandle parent) {
-    return parent
-        .children()
-        .filter(child -> child.info().commandLine().orElse("").contains(runs.toString()))
-        .collect(MoreCollectors.onlyElement());
+    return await()
+        .until(
+            () ->
+                parent
+                    .children()
+                    .filter(
+                        child -> child.info().commandLine().orElse("").contains(runs.toString()))
+                    .collect(MoreCollectors.toOptional()),
+            Optional::isPresent)
+        .orElseThrow();
   }
 }
