@@ -1,6 +1,7 @@
 package io.lodestone.cli.migrate;
 
 import io.lodestone.cli.process.Program;
+import io.lodestone.migrate.Migration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ParentCommand;
 
@@ -37,5 +38,10 @@ public final class MigrateCommand {
   /** Sets the action by which the program's shutdown asks a subcommand to stop. */
   void onStop(Runnable action) {
     program.shutdown().onStop(action);
+  }
+
+  /** Lets the program's signals act on {@code migration} from now on. */
+  MigrationSignals listenForSignals(Migration migration) {
+    return MigrationSignals.listen(program.shutdown(), migration);
   }
 }

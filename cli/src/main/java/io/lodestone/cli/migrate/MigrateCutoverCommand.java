@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.ParentCommand;
 
 /**
  * Implements {@code migrate cutover}, which stops writes on the source, checks that both clusters
@@ -27,6 +28,8 @@ import picocli.CommandLine.Mixin;
     footerHeading = "%nExample:%n",
     footer = "  lodestone migrate cutover --config migration.yaml")
 public final class MigrateCutoverCommand implements Callable<Integer> {
+  @ParentCommand private MigrateCommand parent;
+
   @Mixin private final MigrationSettings settings = new MigrationSettings();
   @Mixin private final OutputOption output = new OutputOption();
 
@@ -34,11 +37,13 @@ public final class MigrateCutoverCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     MigrationBuilder builder = settings.builder().cutoverWhenSteady();
     Migration migration;
+    MigrationSignals signals;
     try (MigrationProgress progress = new MigrationProgress()) {
       migration = builder.listener(progress).build();
+      signals = parent.listenForSignals(migration);
       migration.cutOver();
     }
-    output.print(MigrateStatusCommand.report(migration.report()));
+    signals.print(output, MigrateStatusCommand.report(migration.report()));
     return ExitCodes.DONE;
   }
 }

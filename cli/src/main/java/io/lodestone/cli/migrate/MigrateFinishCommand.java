@@ -8,6 +8,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParentCommand;
 
 /**
  * Implements {@code migrate finish}, which ends a migration after its cutover, when no rollback is
@@ -25,6 +26,8 @@ import picocli.CommandLine.Option;
     footerHeading = "%nExample:%n",
     footer = "  lodestone migrate finish --config migration.yaml")
 public final class MigrateFinishCommand implements Callable<Integer> {
+  @ParentCommand private MigrateCommand parent;
+
   @Mixin private final MigrationSettings settings = new MigrationSettings();
   @Mixin private final OutputOption output = new OutputOption();
 
@@ -37,12 +40,13 @@ public final class MigrateFinishCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     Migration migration = settings.builder().build();
+    MigrationSignals signals = parent.listenForSignals(migration);
     if (force) {
       migration.forceFinish();
     } else {
       migration.finish();
     }
-    output.print(MigrateStatusCommand.report(migration.report()));
+    signals.print(output, MigrateStatusCommand.report(migration.report()));
     return ExitCodes.DONE;
   }
 }

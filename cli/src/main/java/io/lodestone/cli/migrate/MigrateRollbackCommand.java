@@ -11,6 +11,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParentCommand;
 
 /**
  * Implements {@code migrate rollback}, which undoes a cutover: the source accepts writes again, and
@@ -34,6 +35,8 @@ import picocli.CommandLine.Option;
       "  lodestone migrate rollback --config migration.yaml --merge"
     })
 public final class MigrateRollbackCommand implements Callable<Integer> {
+  @ParentCommand private MigrateCommand parent;
+
   @Mixin private final MigrationSettings settings = new MigrationSettings();
   @Mixin private final OutputOption output = new OutputOption();
 
@@ -49,6 +52,7 @@ public final class MigrateRollbackCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     Migration migration = settings.builder().build();
+    MigrationSignals signals = parent.listenForSignals(migration);
     Optional<MergeReport> merged = Optional.empty();
     if (merge) {
       merged = migration.rollbackMerging();
@@ -57,7 +61,7 @@ public final class MigrateRollbackCommand implements Callable<Integer> {
     }
     Report report = MigrateStatusCommand.report(migration.report());
     merged.ifPresent(what -> add(what, report));
-    output.print(report);
+    signals.print(output, report);
     return ExitCodes.DONE;
   }
 

@@ -62,14 +62,15 @@ public final class MigrateRunCommand implements Callable<Integer> {
     }
     Optional<MetricsServer> metrics = settings.openMetricsPort();
     Migration migration;
+    MigrationSignals signals;
     try (MigrationProgress progress = new MigrationProgress()) {
       migration = builder.listener(progress).build();
-      parent.onStop(migration::stop);
+      signals = parent.listenForSignals(migration);
       migration.run();
     } finally {
       metrics.ifPresent(MetricsServer::close);
     }
-    output.print(MigrateStatusCommand.report(migration.report()));
+    signals.print(output, MigrateStatusCommand.report(migration.report()));
     return ExitCodes.DONE;
   }
 }
