@@ -91,7 +91,7 @@ final class ClusterSettingsReader {
     NotifySettings notifications = new AlarmSettingsReader(secrets).notifications(group, seal);
     Optional<DeletionPolicy> deletions = AlarmSettingsReader.deletions(group);
     Optional<ClientOptions> movesTo =
-        group.has("moves-to") ? source(group.group("moves-to")) : Optional.empty();
+        group.has("moves-to") ? cluster(group.group("moves-to"), source) : Optional.empty();
     if (movesTo.isPresent() && prefix.isPresent()) {
       group.mistake(
           "moves-to",
@@ -140,19 +140,41 @@ final class ClusterSettingsReader {
   }
 
   Optional<ClientOptions> source(SettingsGroup group) {
+    return cluster(group, Optional.empty());
+  }
+
+  /** Reads how to reach a cluster. What the group does not say is taken from {@code defaults}. */
+  private Optional<ClientOptions> cluster(SettingsGroup group, Optional<ClientOptions> defaults) {
     if (!group.has("endpoints")) {
       group.mistake("endpoints", "no endpoints are given", "write endpoints: [https://host:2379]");
     }
-    Optional<TlsOptions> tls = tls(group);
+    Optional<TlsOptions> tls =
+        tls(group).map(own -> defaults.map(other -> inherit(own, other.tls())).orElse(own));
     List<Endpoint> endpoints =
         group.list(
             "endpoints", text -> Endpoint.parse(text, tls.orElseGet(TlsOptions::ofPlatform)));
-    Optional<Credentials> login = login(group);
-    Duration timeout = group.value("command-timeout", Durations::positive).orElse(CALL_TIMEOUT);
+    Optional<Credentials> login =
+        login(group).or(() -> defaults.flatMap(ClientOptions::credentials));
+    Duration timeout =
+        group
+            .value("command-timeout", Durations::positive)
+            .or(() -> defaults.map(ClientOptions::callTimeout))
+            .orElse(CALL_TIMEOUT);
     group.checkNames();
     return endpoints.isEmpty() || tls.isEmpty()
         ? Optional.empty()
         : Optional.of(new ClientOptions(endpoints, tls.get(), login, timeout, timeout));
+  }
+
+  /** A cluster with a CA of its own inherits nothing about how its servers are verified. */
+  private static TlsOptions inherit(TlsOptions own, TlsOptions defaults) {
+    TlsOptions verification = own.caFile().isPresent() ? own : defaults;
+    return new TlsOptions(
+        verification.caFile(),
+        own.certificateFile().or(defaults::certificateFile),
+        own.keyFile().or(defaults::keyFile),
+        own.serverName().or(verification::serverName),
+        own.insecureSkipVerify() || verification.insecureSkipVerify());
   }
 
   private static Optional<TlsOptions> tls(SettingsGroup group) {

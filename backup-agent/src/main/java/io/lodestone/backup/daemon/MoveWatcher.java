@@ -3,12 +3,15 @@ package io.lodestone.backup.daemon;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.CorruptAlarm;
 import io.lodestone.backup.config.ClusterSettings;
+import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.objects.ObjectStore;
 import java.io.IOException;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
@@ -25,10 +28,22 @@ final class MoveWatcher implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MoveWatcher.class);
   private static final long LOOK_EVERY_MILLIS = 1_000;
 
+  /** Until the source is fenced, the other cluster is tried only to report wrong settings early. */
+  private static final int LOOKS_PER_PROBE = 30;
+
   private final ClusterSettings plan;
   private final RepositoryOpener repository;
   private final Move move;
   private final CountDownLatch closed = new CountDownLatch(1);
+
+  /** The hints of the failures that were logged. Confined to the watcher's thread. */
+  private final Set<String> reported = new HashSet<>();
+
+  private enum SourceState {
+    OPEN,
+    FENCED,
+    GONE
+  }
 
   /** Called once, on the watcher's thread. */
   interface Move {
@@ -47,13 +62,17 @@ final class MoveWatcher implements AutoCloseable {
 
   private void run() {
     try (EtcdConnection source = EtcdConnection.open(plan.source());
-        EtcdConnection other = EtcdConnection.open(plan.movesTo().orElseThrow())) {
-      while (!closed.await(LOOK_EVERY_MILLIS, TimeUnit.MILLISECONDS)) {
-        if (hasMoved(source, other)) {
+        EtcdConnection other = EtcdConnection.open(movesTo())) {
+      for (long look = 0; !closed.await(LOOK_EVERY_MILLIS, TimeUnit.MILLISECONDS); look++) {
+        SourceState state = stateOf(source);
+        if (state != SourceState.FENCED && look % LOOKS_PER_PROBE == 0) {
+          probe();
+        }
+        if (hasMoved(state, source, other)) {
           LOG.atInfo()
               .addKeyValue("cluster", plan.name())
               .addKeyValue("endpoints", other.endpoints())
-              .log("the clients have moved; the backup follows them");
+              .log("the clients have moved to the cluster of moves-to; the backup follows them");
           move.happened();
           return;
         }
@@ -61,25 +80,64 @@ final class MoveWatcher implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (LodestoneException e) {
-      FailureLogging.log(LOG, e)
-          .addKeyValue("cluster", plan.name())
-          .log("cannot watch for a migration");
+      warn(e, "cannot watch for a migration to the cluster of moves-to");
     }
   }
 
-  private boolean hasMoved(EtcdConnection source, EtcdConnection other) {
+  private ClientOptions movesTo() {
+    return plan.movesTo().orElseThrow();
+  }
+
+  private static SourceState stateOf(EtcdConnection source) {
     try {
       try {
-        return CorruptAlarm.isInStatus(source)
-            && !CorruptAlarm.isInStatus(other)
-            && other.revision() > source.revision();
+        return CorruptAlarm.isInStatus(source) ? SourceState.FENCED : SourceState.OPEN;
       } catch (UnavailableException e) {
-        return isGone(source) && !CorruptAlarm.isInStatus(other) && hasBackup(other.clusterId());
+        return isGone(source) ? SourceState.GONE : SourceState.OPEN;
       }
+    } catch (LodestoneException e) {
+      // The backup itself reports the failures of its source.
+      LOG.atDebug().setCause(e).log("cannot tell now whether the source is fenced");
+      return SourceState.OPEN;
+    }
+  }
+
+  private void probe() {
+    DestinationProbe.of(movesTo()).problem().ifPresentOrElse(this::reportOnce, reported::clear);
+  }
+
+  private boolean hasMoved(SourceState state, EtcdConnection source, EtcdConnection other) {
+    try {
+      return switch (state) {
+        case OPEN -> false;
+        case FENCED -> !CorruptAlarm.isInStatus(other) && other.revision() > source.revision();
+        case GONE -> !CorruptAlarm.isInStatus(other) && hasBackup(other.clusterId());
+      };
     } catch (IOException | LodestoneException e) {
-      LOG.atDebug().setCause(e).log("cannot tell now whether the clients have moved");
+      if (state == SourceState.FENCED) {
+        reportOnce(e);
+      } else {
+        // The probe reports the other cluster's failures, and the backup those of the repository.
+        LOG.atDebug().setCause(e).log("cannot tell now whether the clients have moved");
+      }
       return false;
     }
+  }
+
+  /** Messages vary with the member that was asked, so the hint tells failures apart. */
+  private void reportOnce(Exception failure) {
+    String kind =
+        failure instanceof LodestoneException known ? known.hint() : failure.getClass().getName();
+    if (reported.add(kind)) {
+      warn(failure, "cannot use the cluster of moves-to, so the backup cannot follow a migration");
+    }
+  }
+
+  private void warn(Exception failure, String message) {
+    FailureLogging.log(LOG, failure)
+        .addKeyValue("cluster", plan.name())
+        .addKeyValue("endpoints", movesTo().endpoints())
+        .log(message);
   }
 
   private static boolean isGone(EtcdConnection cluster) {

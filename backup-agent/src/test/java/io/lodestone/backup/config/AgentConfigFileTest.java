@@ -8,6 +8,8 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.FlushPolicy;
 import io.lodestone.backup.SourceHashPolicy;
 import io.lodestone.backup.config.Schedule.Missed;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.client.TlsOptions;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -64,6 +66,43 @@ class AgentConfigFileTest {
     assertThat(prod.schedules()).isEmpty();
     assertThat(config.listen()).isEmpty();
     assertThat(config.agentId()).contains(Long.toString(ProcessHandle.current().pid()));
+  }
+
+  private ClusterSettings movingTo(String destination) throws IOException {
+    return read(
+            "clusters:",
+            "  prod:",
+            "    source: {endpoints: old:2379, cacert: /ca, cert: /cert, key: /key,",
+            "      tls-server-name: etcd, user: root, password-env: BACKUP_SECRET}",
+            "    moves-to: " + destination,
+            "    repository: /backups")
+        .clusters()
+        .get(0);
+  }
+
+  @Test
+  void movesToInheritsTlsAndLoginOfSource() throws IOException {
+    ClusterSettings prod = movingTo("{endpoints: [new:2379, 'http://plain:2379']}");
+
+    ClientOptions destination = prod.movesTo().orElseThrow();
+    assertThat(destination.endpoints()).hasToString("[https://new:2379, http://plain:2379]");
+    assertThat(destination.tls()).isEqualTo(prod.source().tls());
+    assertThat(destination.credentials()).isEqualTo(prod.source().credentials());
+  }
+
+  @Test
+  void movesToKeepsItsOwnCaAndLogin() throws IOException {
+    ClientOptions destination =
+        movingTo(
+                "{endpoints: new:2379, cacert: /new-ca, user: backup, password-env: BACKUP_SECRET}")
+            .movesTo()
+            .orElseThrow();
+
+    assertThat(destination.tls())
+        .isEqualTo(
+            TlsOptions.trusting(Path.of("/new-ca"))
+                .withClientCertificate(Path.of("/cert"), Path.of("/key")));
+    assertThat(destination.credentials().orElseThrow().user()).isEqualTo("backup");
   }
 
   @Test

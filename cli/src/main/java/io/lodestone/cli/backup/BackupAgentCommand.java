@@ -6,7 +6,9 @@ import io.lodestone.backup.config.ClusterSettings;
 import io.lodestone.backup.config.SettingsLocation;
 import io.lodestone.backup.config.WritableFolders;
 import io.lodestone.backup.daemon.AgentDaemon;
+import io.lodestone.backup.daemon.DestinationProbe;
 import io.lodestone.backup.notify.Receivers;
+import io.lodestone.cli.hint.Hints;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
@@ -63,7 +65,7 @@ public final class BackupAgentCommand implements Callable<Integer> {
   @Option(
       names = "--check",
       description =
-          "validate the settings and directories, show when each schedule runs next, and exit")
+          "validate the settings and directories, try the cluster of moves-to, show when each schedule runs next, and exit")
   private boolean check;
 
   @Option(
@@ -159,7 +161,29 @@ public final class BackupAgentCommand implements Callable<Integer> {
                     plan.keep().map(RetentionPolicy::text).orElse("everything")));
     report.list("schedules");
     settings.clusters().forEach(plan -> addSchedules(plan, report));
+    settings.clusters().forEach(plan -> addMovesTo(plan, report));
     output.print(report);
+  }
+
+  /** A cluster that cannot be used does not make the settings invalid: the backup still works. */
+  private static void addMovesTo(ClusterSettings plan, Report report) {
+    if (plan.movesTo().isEmpty()) {
+      return;
+    }
+    DestinationProbe probe = DestinationProbe.of(plan.movesTo().get());
+    String state = probe.failure().isEmpty() ? "answers" : "does not serve yet";
+    report.row(
+        "movesTo",
+        "cluster",
+        plan.name(),
+        "endpoints",
+        plan.movesTo().get().endpoints(),
+        "usable",
+        probe.problem().isEmpty(),
+        "found",
+        probe.problem().map(e -> "moves-to cannot be used: " + e.getMessage()).orElse(state),
+        "hint",
+        probe.problem().map(Hints::of).orElse(""));
   }
 
   /**
