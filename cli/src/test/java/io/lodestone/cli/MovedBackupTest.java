@@ -3,6 +3,7 @@ package io.lodestone.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lodestone.backup.config.SettingsLocation;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,6 +57,9 @@ final class MovedBackupTest {
           destination.etcdctl("put", "revision", "3");
           destination.etcdctl("put", "revision", "4");
           awaitBackupOf(4);
+          assertThat(agent.output())
+              .containsPattern("clients have moved.*" + plan.endpoints().get(0));
+          assertRestoreKnowsDestination(settings, source);
 
           agent.close();
           source.member(0).kill();
@@ -69,6 +74,22 @@ final class MovedBackupTest {
     for (int revision = 2; revision <= 5; revision++) {
       assertThat(get("--at=" + revision).succeeded().out()).containsPattern("value +" + revision);
     }
+  }
+
+  private void assertRestoreKnowsDestination(Path settings, EtcdCluster source) throws IOException {
+    String warning = "make sure that it is the one you want";
+    assertThat(restore(settings)).doesNotContain(warning);
+
+    String ofNamesake =
+        Files.readString(settings).replace(source.endpoints().get(0), "127.0.0.1:1");
+    assertThat(restore(Files.writeString(folder.resolve("namesake.yaml"), ofNamesake)))
+        .contains(warning);
+  }
+
+  private String restore(Path settings) {
+    SettingsLocation location =
+        new SettingsLocation(Map.of("LODESTONE_CONFIG", settings.toString()), folder);
+    return Cli.run(location, "restore", "--output-file=" + settings + ".db").succeeded().err();
   }
 
   private ChildProcess startAgent(Path settings) throws IOException {

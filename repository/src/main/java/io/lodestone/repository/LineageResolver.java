@@ -277,7 +277,9 @@ public final class LineageResolver {
       return;
     }
     LineageOwner owner = repository.owner(lineage);
-    if (!owner.aliases().isEmpty() && !owner.recognizes(cluster.get())) {
+    if (!owner.aliases().isEmpty()
+        && !owner.recognizes(cluster.get())
+        && !hasMovedTo(lineage, owner, cluster.get())) {
       warnings.accept(
           "lineage "
               + lineage
@@ -286,6 +288,25 @@ public final class LineageResolver {
               + "; make sure that it is the one you want for "
               + cluster.get().describe());
     }
+  }
+
+  /**
+   * Whether the configured cluster has moved to the endpoints that {@code lineage} was backed up
+   * from: that has its name, and has taken over from one of its own lineages.
+   */
+  private boolean hasMovedTo(Lineage lineage, LineageOwner owner, ConfiguredCluster configured)
+      throws IOException {
+    if (owner.fit(configured) != LineageOwner.Fit.NAME) {
+      return false;
+    }
+    LineageOutline successor = LineageOutline.read(origins, lineage);
+    for (Lineage earlier : repository.lineages()) {
+      if (repository.owner(earlier).recognizes(configured)
+          && successor.hasTakenOverFrom(LineageOutline.read(origins, earlier))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** The lineage if there is nothing to decide: it is named, or is the only one. */

@@ -112,6 +112,14 @@ public record LineageOutline(
         || (other.fenced && !fenced && lastRevision() >= other.lastRevision());
   }
 
+  /** Whether this lineage supersedes {@code other} as a migration's destination does its source. */
+  public boolean hasTakenOverFrom(LineageOutline other) {
+    boolean continues =
+        origin.filter(known -> known.relation() == Relation.CONTINUES).isPresent()
+            && predecessor().equals(Optional.of(other.lineage));
+    return (continues || other.fenced) && supersedes(other);
+  }
+
   /** The name with revisions, times and, if that is cheap, the number of keys at the end. */
   public String describe() throws IOException {
     if (index.newest().isEmpty()) {
