@@ -11,6 +11,7 @@ final class ClientRemedies {
   static String text(ClientRemedy remedy) {
     return switch (remedy) {
       case NAME_ENDPOINTS -> "--endpoints";
+      case DESTINATION_LOGIN -> "--to-user and --to-password-file";
       case PROXY_ADDRESS -> "its --listen-addr";
       case PROXY_ADMIN_TOKEN -> "--admin-token-file";
       case FORCE_PROXY_SWITCH -> "--force";

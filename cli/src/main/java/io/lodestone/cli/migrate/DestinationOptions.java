@@ -7,12 +7,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
  * The options for the connection to the destination cluster, to which a source cluster is moved or
- * with which it is compared. The destination has the same users as the source. If an option is not
- * given, the source's value is used.
+ * with which it is compared. If an option is not given, the source's value is used.
  */
 final class DestinationOptions {
   @Option(
@@ -39,7 +39,10 @@ final class DestinationOptions {
   @Option(names = "--to-key", paramLabel = "FILE", description = "its private key; default: --key")
   private Optional<Path> keyFile = Optional.empty();
 
+  @Mixin private final DestinationLoginOptions login = new DestinationLoginOptions();
+
   ClientOptions toClientOptions(ClusterOptions source) throws IOException {
-    return source.toClientOptions("--to-endpoints", endpoints, caFile, certificateFile, keyFile);
+    return login.applyTo(
+        source.toClientOptions("--to-endpoints", endpoints, caFile, certificateFile, keyFile));
   }
 }

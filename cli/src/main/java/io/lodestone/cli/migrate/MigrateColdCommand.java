@@ -54,6 +54,7 @@ public final class MigrateColdCommand implements Callable<Integer> {
   private final RestoreSourceOptions source = new RestoreSourceOptions();
 
   @Mixin private final ClusterOptions destination = new ClusterOptions();
+  @Mixin private final DestinationLoginOptions login = new DestinationLoginOptions();
   @Mixin private final MigrationDirOption directory = new MigrationDirOption();
   @Mixin private final LineageOption lineage = new LineageOption();
   @Mixin private final KeysetOption keyset = new KeysetOption();
@@ -82,7 +83,8 @@ public final class MigrateColdCommand implements Callable<Integer> {
     Moved moved;
     try (MigrationProgress progress = new MigrationProgress()) {
       moved =
-          new ColdMigration(destination.toClientOptions(), directory.path(), timeout, progress)
+          new ColdMigration(
+                  login.applyTo(destination.toClientOptions()), directory.path(), timeout, progress)
               .run(restore.describe(), restore::openForNewCluster);
     }
     output.print(

@@ -8,6 +8,7 @@ import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.ProgressDisplay;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.client.ClusterSide;
 import io.lodestone.migrate.copy.KeyCopy;
 import io.lodestone.migrate.copy.KeyCopyOptions;
 import io.lodestone.migrate.copy.KeyCopyReport;
@@ -103,7 +104,7 @@ public final class MigrateCopyCommand implements Callable<Integer> {
     KeyMapping mapping = new KeyMapping(prefix, toPrefix.orElse(prefix));
     KeyCopyOptions options =
         new KeyCopyOptions(
-            source.toClientOptions(),
+            source.toClientOptions().forSide(ClusterSide.SOURCE),
             destination.toClientOptions(source),
             mapping,
             checkpointKey,

@@ -54,6 +54,7 @@ public final class MigrateInitCommand implements Callable<Integer> {
         new MigrationDraft(
             command,
             settings.source(),
+            settings.destination(),
             settings.chooseMethod(),
             DurableFiles.parent(file.toAbsolutePath()));
     Files.writeString(PrivateFiles.createFile(file), draft.text());

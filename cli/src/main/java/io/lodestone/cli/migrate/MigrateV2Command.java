@@ -94,6 +94,7 @@ public final class MigrateV2Command implements Callable<Integer> {
   private boolean again;
 
   @Mixin private final ClusterOptions destination = new ClusterOptions();
+  @Mixin private final DestinationLoginOptions login = new DestinationLoginOptions();
   @Mixin private final OutputOption output = new OutputOption();
 
   @Mixin
@@ -112,7 +113,8 @@ public final class MigrateV2Command implements Callable<Integer> {
             ? new TlsOptions(caFile, certificateFile, keyFile, Optional.empty(), false)
             : source.tls();
     V2Report report;
-    try (EtcdConnection cluster = EtcdConnection.open(destination.toClientOptions())) {
+    try (EtcdConnection cluster =
+        EtcdConnection.open(login.applyTo(destination.toClientOptions()))) {
       report =
           new V2Migration(urls, tls, cluster, new V2Mapping(directory(), prefix, keepDirectories))
               .run(again);

@@ -6,6 +6,7 @@ import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.client.ClusterSide;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.compare.ClusterComparison;
 import io.lodestone.compare.ComparisonResult;
@@ -102,7 +103,8 @@ public final class MigrateVerifyCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     try (ScratchDirectory work = ScratchDirectory.create("verify");
-        EtcdConnection theirs = EtcdConnection.open(source.toClientOptions());
+        EtcdConnection theirs =
+            EtcdConnection.open(source.toClientOptions().forSide(ClusterSide.SOURCE));
         EtcdConnection ours = EtcdConnection.open(destination.toClientOptions(source))) {
       WaitNotice notice = WaitNotice.start("the comparison of the clusters", theirs, ours);
       try (notice) {

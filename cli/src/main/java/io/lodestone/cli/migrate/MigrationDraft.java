@@ -2,6 +2,7 @@ package io.lodestone.cli.migrate;
 
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.lodestone.client.ClientOptions;
+import io.lodestone.client.Credentials;
 import io.lodestone.migrate.plan.MethodChoice;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ final class MigrationDraft {
   private static final Pattern PLAIN =
       Pattern.compile("true|false|(?=.*[/=])[\\w/.][\\w/.:=@-]*\\w");
   private static final Set<String> NOT_WRITTEN =
-      Set.of("config", "output", "output-file", "user", "password");
+      Set.of("config", "output", "output-file", "user", "password", "to-user");
   private static final List<String> METHODS =
       List.of("by-members", "by-log", "late-seed", "to-running", "to-store-dir");
   private final CommandSpec command;
@@ -39,11 +40,17 @@ final class MigrationDraft {
   /**
    * @param folder where the migration's directories go, unless the options name them
    */
-  MigrationDraft(CommandSpec command, ClientOptions source, MethodChoice choice, Path folder) {
+  MigrationDraft(
+      CommandSpec command,
+      ClientOptions source,
+      ClientOptions destination,
+      MethodChoice choice,
+      Path folder) {
     this.command = command;
     this.findings = new ArrayList<>(choice.findings());
     addSource(source);
     command.commandLine().getParseResult().matchedOptionsSet().forEach(this::addGiven);
+    destination.credentials().ifPresent(this::addDestinationLogin);
     if (METHODS.stream().anyMatch(settings::containsKey)) {
       findings.add("The method below was given on the command line.");
     } else {
@@ -72,6 +79,16 @@ final class MigrationDraft {
               (hasFile ? settings : suggestions).put("user", scalar(login.user()));
               suggestions.put("password-file", "/etc/lodestone/password");
             });
+  }
+
+  /** Without a password file, the login can only be suggested. */
+  private void addDestinationLogin(Credentials login) {
+    if (settings.containsKey("to-password-file")) {
+      settings.put("to-user", scalar(login.user()));
+    } else if (command.commandLine().getParseResult().hasMatchedOption("--to-user")) {
+      suggestions.put("to-user", scalar(login.user()));
+      suggestions.put("to-password-file", "/etc/lodestone/to-password");
+    }
   }
 
   private void addGiven(OptionSpec option) {

@@ -5,6 +5,7 @@ import io.lodestone.cli.option.CommaList;
 import io.lodestone.cli.option.Converters;
 import io.lodestone.cli.option.SettingsFileOption;
 import io.lodestone.client.ClientOptions;
+import io.lodestone.client.ClusterSide;
 import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.metrics.MetricsServer;
 import io.lodestone.migrate.FenceKind;
@@ -228,9 +229,9 @@ public final class MigrationSettings {
 
   /** Returns a builder with these options. Fails with a usage error if they do not fit together. */
   MigrationBuilder builder() throws IOException {
-    ClientOptions to = destination.toClientOptions(source);
+    ClientOptions to = destination();
     MigrationBuilder migration =
-        Migration.builder(source.toClientOptions(), to)
+        Migration.builder(source(), to)
             .directory(directory.path())
             .fence(fence)
             .hooks(
@@ -272,12 +273,15 @@ public final class MigrationSettings {
   }
 
   MethodChoice chooseMethod() throws IOException, InterruptedException {
-    return MethodChoice.inspect(
-        source.toClientOptions(), destination.toClientOptions(source), newMembers());
+    return MethodChoice.inspect(source(), destination(), newMembers());
   }
 
   ClientOptions source() throws IOException {
-    return source.toClientOptions();
+    return source.toClientOptions().forSide(ClusterSide.SOURCE);
+  }
+
+  ClientOptions destination() throws IOException {
+    return destination.toClientOptions(source);
   }
 
   /** One sentence for each option that has no effect. */

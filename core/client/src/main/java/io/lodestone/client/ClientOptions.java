@@ -54,6 +54,18 @@ public record ClientOptions(
         endpoints, tls, Optional.of(new Credentials(user, password)), connectTimeout, callTimeout);
   }
 
+  public ClientOptions withCredentials(Credentials login) {
+    return new ClientOptions(endpoints, tls, Optional.of(login), connectTimeout, callTimeout);
+  }
+
+  /** The same options, but a refused login names {@code side}. */
+  public ClientOptions forSide(ClusterSide side) {
+    return credentials
+        .map(login -> new Credentials(login.user(), login.secret(), Optional.of(side)))
+        .map(this::withCredentials)
+        .orElse(this);
+  }
+
   /** The same options for other endpoints. */
   public ClientOptions withEndpoints(List<Endpoint> others) {
     return new ClientOptions(others, tls, credentials, connectTimeout, callTimeout);

@@ -8,6 +8,8 @@ import org.jspecify.annotations.NullMarked;
 public enum ClientRemedy implements Remedy {
   /** Name the members' client addresses. */
   NAME_ENDPOINTS,
+  /** Give the destination a login of its own. */
+  DESTINATION_LOGIN,
   /** Name the address at which a proxy listens. */
   PROXY_ADDRESS,
   /** Give a proxy and its caller the same admin token. */

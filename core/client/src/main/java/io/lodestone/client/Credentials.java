@@ -3,8 +3,17 @@ package io.lodestone.client;
 import io.lodestone.tls.ReloadingSecret;
 import java.util.Optional;
 
-/** A user of the cluster and its password. Prints without the password. Thread-safe. */
-public record Credentials(String user, ReloadingSecret secret) {
+/**
+ * A user of the cluster and its password. Prints without the password. Thread-safe.
+ *
+ * @param side is named if the cluster refuses the login; empty for a job with one cluster
+ */
+public record Credentials(String user, ReloadingSecret secret, Optional<ClusterSide> side) {
+  /** A login for a job with one cluster. */
+  public Credentials(String user, ReloadingSecret secret) {
+    this(user, secret, Optional.empty());
+  }
+
   /** A login whose password never changes. */
   public Credentials(String user, String password) {
     this(user, ReloadingSecret.fixed(password));

@@ -577,6 +577,9 @@ public final class EtcdConnection implements AutoCloseable {
       if (e.code() == ErrorCode.AUTH_NOT_ENABLED) {
         return "";
       }
+      if (e.code() == ErrorCode.AUTHENTICATION_FAILED && credentials.side().isPresent()) {
+        throw credentials.side().get().refusedLogin(e);
+      }
       throw e;
     }
   }

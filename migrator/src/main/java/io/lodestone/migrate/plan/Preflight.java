@@ -71,6 +71,7 @@ public final class Preflight {
       alarms();
       access();
       checks.addAll(Fences.checks(options, source));
+      DestinationLoginCheck.of(options).ifPresent(checks::add);
     }
     options.proxies().map(ProxyControl::new).map(ProxyControl::checks).ifPresent(checks::addAll);
     if (!source.isKine()) {
