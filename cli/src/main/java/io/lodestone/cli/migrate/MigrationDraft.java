@@ -3,6 +3,7 @@ package io.lodestone.cli.migrate;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.Credentials;
+import io.lodestone.migrate.plan.LockChecks;
 import io.lodestone.migrate.plan.MethodChoice;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -58,6 +59,9 @@ final class MigrationDraft {
     }
     if (Stream.of("by-members", "to-running", "to-store-dir").noneMatch(this::isOn)) {
       settings.putIfAbsent("to-data-dir", scalar(folder.resolve("new-members")));
+    }
+    if ((isOn("by-log") || isOn("late-seed")) && isOn("to-data-dir") && !choice.fromKine()) {
+      findings.add("For the sake of locks, " + LockChecks.DESTINATION_FLAGS + ".");
     }
     settings.putIfAbsent("dir", scalar(folder.resolve("default.migration")));
     settings.putIfAbsent("keep-rollback", String.valueOf(!choice.fromKine()));

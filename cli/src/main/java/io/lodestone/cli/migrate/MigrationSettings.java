@@ -273,7 +273,9 @@ public final class MigrationSettings {
   }
 
   MethodChoice chooseMethod() throws IOException, InterruptedException {
-    return MethodChoice.inspect(source(), destination(), newMembers());
+    boolean allowsLateSeed = fence != FenceKind.AUTH && strategy.hosts() == 0;
+    MethodChoice choice = MethodChoice.inspect(source(), destination(), newMembers());
+    return allowsLateSeed ? choice : choice.withoutLateSeed();
   }
 
   ClientOptions source() throws IOException {

@@ -66,7 +66,8 @@ final class MigrationSetupTest {
       assertThat(configured.report("migrate plan").toString())
           .contains(destination.endpoints().get(0), "round trip")
           .contains(source.root().certificate() + " is valid until")
-          .doesNotContain("WARNING");
+          .containsOnlyOnce("WARNING")
+          .contains("exclude=CORRUPT");
       assertThat(
               configured
                   .report("migrate plan", "--to-cacert=" + source.caFile(), "--fence-command=true")

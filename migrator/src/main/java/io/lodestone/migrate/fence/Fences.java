@@ -47,9 +47,13 @@ public final class Fences {
       case AUTH -> List.of(explained(authFence(options, source)));
       case ALARM ->
           List.of(
-              PreflightCheck.fine(
+              PreflightCheck.warning(
                   "fence",
-                  "the cutover raises the source's CORRUPT alarm to stop writes; nothing is damaged"));
+                  "the cutover raises the source's CORRUPT alarm to stop writes. Nothing is damaged,"
+                      + " but /health and /readyz then fail: probes restart the source and load"
+                      + " balancers drop it, while a rollback needs all its members",
+                  "first add exclude=CORRUPT to every check of the source's /health, and"
+                      + " exclude=data_corruption to every check of its /readyz"));
       case HOOK, NONE -> List.of();
     };
   }

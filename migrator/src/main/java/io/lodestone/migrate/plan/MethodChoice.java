@@ -21,6 +21,9 @@ import java.util.Optional;
  */
 public record MethodChoice(
     Kind kind, List<String> findings, boolean fromKine, boolean copiesUsers) {
+  private static final String LOCKS_AT_RISK =
+      " Locks then depend on the migration's process: if that dies, a lock can get two holders.";
+
   /**
    * Replacing members is never chosen, since it depends on a network and a release that cannot be
    * seen from here.
@@ -63,10 +66,7 @@ public record MethodChoice(
                   .allMatch(
                       member ->
                           RoundTrip.toPort(Endpoint.parse(member.peerUrls().get(0))).isPresent());
-      Kind kind =
-          running
-              ? Kind.INTO_RUNNING
-              : peersAnswer ? Kind.BY_LOG : slow ? Kind.BY_API : Kind.LATE_SEED;
+      Kind kind = running ? Kind.INTO_RUNNING : peersAnswer ? Kind.BY_LOG : Kind.LATE_SEED;
       String found =
           "The source is etcd "
               + status.getVersion()
@@ -84,6 +84,14 @@ public record MethodChoice(
     }
   }
 
+  /** The choice for settings that rule a late seed out. kine has no other method. */
+  public MethodChoice withoutLateSeed() {
+    return kind != Kind.LATE_SEED || fromKine
+        ? this
+        : new MethodChoice(
+            Kind.BY_API, List.of(findings.get(0), reason(Kind.BY_API, true)), false, copiesUsers);
+  }
+
   private static boolean isRunning(EtcdConnection destination) {
     try {
       return destination.status(destination.endpoints().get(0)).hasHeader();
@@ -99,13 +107,19 @@ public record MethodChoice(
     return switch (kind) {
       case INTO_RUNNING ->
           "The destination runs already, so it is filled through its API."
-              + (slow
-                  ? ""
-                  : " That is too slow for this source: stop it and delete its data to ship the log.");
+              + (slow ? "" : " That is too slow for this source.")
+              + LOCKS_AT_RISK
+              + " To avoid that, begin with a destination that is stopped and has no data.";
       case BY_LOG ->
           "Nothing blocks the way to the new peer addresses, so the log can be shipped, which is fastest.";
-      case BY_API -> "The new peer addresses are not reachable, and the API is fast enough.";
-      case LATE_SEED -> "The new peer addresses are not reachable, and the API is too slow.";
+      case BY_API ->
+          "The new peer addresses are not reachable, and the other settings rule out a late seed,"
+              + " so the destination is filled through its API."
+              + LOCKS_AT_RISK;
+      case LATE_SEED ->
+          "The new peer addresses are not reachable, so the destination is seeded late. Unlike the"
+              + " API, that keeps locks safe if the migration's process dies. It needs a"
+              + " start-command, because writers wait until the destination runs.";
     };
   }
 }

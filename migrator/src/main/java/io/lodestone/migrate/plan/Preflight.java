@@ -71,6 +71,7 @@ public final class Preflight {
       alarms();
       access();
       checks.addAll(Fences.checks(options, source));
+      checks.addAll(LockChecks.ofTwoClusters(options, source));
       DestinationLoginCheck.of(options).ifPresent(checks::add);
     }
     options.proxies().map(ProxyControl::new).map(ProxyControl::checks).ifPresent(checks::addAll);
@@ -99,7 +100,16 @@ public final class Preflight {
         RaftIndexes.check(destination, source).ifPresent(checks::add);
       }
     }
+    checks.add(healthyTooEarly());
     return List.copyOf(checks);
+  }
+
+  private static PreflightCheck healthyTooEarly() {
+    return new PreflightCheck(
+        "destination",
+        PreflightCheck.Verdict.FINE,
+        "before the cutover it passes health checks, although it must get no clients",
+        "keep it out of the load balancer until the cutover");
   }
 
   /**
@@ -226,6 +236,7 @@ public final class Preflight {
 
   private void recommendMethod() {
     if (options.strategy().method() == MigrationMethod.BY_API
+        && !options.lateSeed()
         && options.seed().filter(NewEtcdDirectories.class::isInstance).isPresent()) {
       checks.add(
           new PreflightCheck(

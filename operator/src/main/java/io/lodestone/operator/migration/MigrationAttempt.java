@@ -9,6 +9,7 @@ import io.lodestone.migrate.MigrationDirectory;
 import io.lodestone.migrate.MigrationRequest;
 import io.lodestone.migrate.PreflightCheck;
 import io.lodestone.migrate.journal.MigrationState;
+import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.operator.access.SecretEntry;
 import io.lodestone.operator.crd.ConditionException;
 import io.lodestone.operator.crd.EtcdMigrationSpec;
@@ -102,9 +103,16 @@ final class MigrationAttempt {
   }
 
   private static String limitation(PreflightCheck check) {
-    return check.name().equals("rate") && check.verdict() != PreflightCheck.Verdict.FINE
-        ? "; an EtcdMigration cannot follow a faster source, so use 'lodestone migrate' with by-log"
-        : "";
+    if (check.verdict() == PreflightCheck.Verdict.FINE) {
+      return "";
+    }
+    if (check.name().equals("rate")) {
+      return "; an EtcdMigration cannot follow a faster source, so use 'lodestone migrate' with by-log";
+    }
+    if (check.name().equals("locks") && check.remedies().contains(MigrationRemedy.BY_LOG)) {
+      return "; an EtcdMigration has no other method, so use 'lodestone migrate' with by-log to avoid that";
+    }
+    return check.name().equals("fence") ? "; " + check.hint() : "";
   }
 
   /** What the checks have found; nothing if this run continues another. */

@@ -109,8 +109,9 @@ final class MigrationAttemptTest {
       assertThat(attempt.plan())
           .anyMatch(
               line ->
-                  line.startsWith("WARNING rate")
-                      && line.contains("cannot follow a faster source"));
+                  line.startsWith("WARNING rate") && line.contains("cannot follow a faster source"))
+          .anyMatch(line -> line.startsWith("WARNING locks") && line.contains("no other method"))
+          .anyMatch(line -> line.startsWith("WARNING fence") && line.contains("exclude=CORRUPT"));
     }
   }
 
