@@ -39,11 +39,7 @@ final class MovesToFailuresTest {
   void showsPlainTextToDestinationWithTls() throws Exception {
     try (ProductionCluster destination =
         new ProductionCluster(EtcdRelease.of("3.5"), folder.resolve("new"))) {
-      Files.createDirectories(destination.dataRoot());
-      destination.member(0).start();
-      await()
-          .atMost(TIMEOUT)
-          .until(() -> destination.member(0).log().contains("serving client traffic"));
+      destination.grow();
 
       JsonNode found =
           check(
