@@ -43,6 +43,16 @@ public final class PatroniNode implements AutoCloseable {
 
   /** Starts Patroni against the etcd at {@code host:port}, and returns at once. */
   public void start(String etcd) throws IOException {
+    startWith("hosts: '" + etcd + "'");
+  }
+
+  /** The same with a login, and through a load balancer that Patroni does not look behind. */
+  public void startBehindProxy(String proxy, String user, String password) throws IOException {
+    startWith(
+        "hosts: '" + proxy + "', use_proxies: true, username: " + user + ", password: " + password);
+  }
+
+  private void startWith(String etcd) throws IOException {
     Path settings =
         Files.writeString(
             folder.resolve("patroni.yaml"),
@@ -51,7 +61,7 @@ public final class PatroniNode implements AutoCloseable {
                 """
         scope: shop
         name: %1$s
-        etcd3: {hosts: '%2$s'}
+        etcd3: {%2$s}
         restapi: {listen: '127.0.0.1:%3$s', connect_address: '127.0.0.1:%3$s'}
         watchdog: {mode: 'off'}
         bootstrap:
