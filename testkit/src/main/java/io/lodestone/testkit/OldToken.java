@@ -1,11 +1,12 @@
 package io.lodestone.testkit;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.lodestone.api.etcdserverpb.AuthGrpc;
 import io.lodestone.api.etcdserverpb.AuthenticateRequest;
@@ -63,6 +64,6 @@ public record OldToken(String text) {
   }
 
   private static ManagedChannel connect(String endpoint) {
-    return NettyChannelBuilder.forTarget(endpoint).usePlaintext().build();
+    return Grpc.newChannelBuilder(endpoint, InsecureChannelCredentials.create()).build();
   }
 }
