@@ -77,6 +77,16 @@ final class ClusterRevisionStream implements RevisionStream {
   }
 
   @Override
+  public long receivedRevision() {
+    return spool.newestRevision();
+  }
+
+  @Override
+  public Optional<RuntimeException> pendingFailure() {
+    return spool.failure();
+  }
+
+  @Override
   public Optional<StreamItem> poll(Duration maxWait) throws IOException, InterruptedException {
     try {
       Optional<StreamItem> item = take(System.nanoTime() + maxWait.toNanos());

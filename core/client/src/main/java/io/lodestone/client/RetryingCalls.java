@@ -4,8 +4,9 @@ import io.lodestone.api.ErrorCode;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
+import io.lodestone.concurrent.Deadline;
+import io.lodestone.concurrent.Scheduler;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,12 +19,19 @@ public final class RetryingCalls {
   private static final Logger log = LoggerFactory.getLogger(RetryingCalls.class);
   private static final long PAUSE_MILLIS = 100;
 
+  private final Scheduler scheduler;
   private volatile Duration timeout;
 
   /**
    * @param timeout how long the cluster may be unreachable
    */
   public RetryingCalls(Duration timeout) {
+    this(timeout, Scheduler.system());
+  }
+
+  /** The same with another source of time. */
+  public RetryingCalls(Duration timeout, Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.timeout = timeout;
   }
 
@@ -33,18 +41,18 @@ public final class RetryingCalls {
   }
 
   public <A> A insist(Supplier<A> call) throws InterruptedException {
-    long deadline = System.nanoTime() + timeout.toNanos();
+    Deadline deadline = scheduler.deadlineAfter(timeout);
     while (true) {
       try {
         return call.get();
       } catch (LodestoneException e) {
-        if (!UnavailableException.isAbsence(e) || System.nanoTime() - deadline > 0) {
+        if (!UnavailableException.isAbsence(e) || deadline.hasPassed()) {
           throw e;
         }
         log.atWarn()
             .addKeyValue("reason", FailureText.reason(e))
             .log("the cluster is not responding; retrying");
-        TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+        scheduler.sleep(Duration.ofMillis(PAUSE_MILLIS));
       }
     }
   }

@@ -66,6 +66,8 @@ final class Spool implements AutoCloseable {
   @GuardedBy("lock")
   private boolean ended;
 
+  private volatile long newestRevision;
+
   Spool(Path directory, long memoryLimit, long diskLimit) {
     this.memoryLimit = memoryLimit;
     this.disk = new DiskSpool(directory, diskLimit);
@@ -75,6 +77,9 @@ final class Spool implements AutoCloseable {
   void append(StreamItem item) throws IOException {
     if (!fitsInMemory(new SpooledItem.Item(item))) {
       disk.append(SpoolFrame.encode(item));
+    }
+    if (item instanceof StreamItem.Complete mark) {
+      newestRevision = mark.revision();
     }
   }
 
@@ -132,6 +137,18 @@ final class Spool implements AutoCloseable {
       failure = failure.or(() -> Optional.of(cause));
       lock.notifyAll();
     }
+  }
+
+  /** The cause that {@link #fail} was given first. */
+  Optional<RuntimeException> failure() {
+    synchronized (lock) {
+      return failure;
+    }
+  }
+
+  /** The last complete revision that was appended; 0 for none. */
+  long newestRevision() {
+    return newestRevision;
   }
 
   /** Makes the present call and all later calls of {@link #poll} return nothing. */

@@ -21,8 +21,8 @@ public interface Scheduler {
   void sleep(Duration duration) throws InterruptedException;
 
   /**
-   * Runs {@code task} soon, and again {@code delay} after the end of each run, also of a failed one.
-   * The task must neither sleep nor wait for a server.
+   * Runs {@code task} soon, and again {@code delay} after the end of each run, also of a failed
+   * one. The task must neither sleep nor wait for a server.
    */
   Repetition repeat(String name, Duration delay, Runnable task);
 

@@ -21,6 +21,7 @@ import org.jspecify.annotations.NullMarked;
 public final class ProposalSender {
   private static final long NO_MEMBER = 0;
 
+  private final Optional<PeerTlsSettings> tls;
   private final BlockingPost post;
 
   /**
@@ -34,6 +35,7 @@ public final class ProposalSender {
    * @param timeout limits connecting, and again waiting for the response
    */
   public ProposalSender(Optional<PeerTlsSettings> tls, Duration timeout) {
+    this.tls = tls;
     this.post = new BlockingPost(tls.map(PeerTlsSettings::context), timeout);
   }
 
@@ -45,6 +47,41 @@ public final class ProposalSender {
     send(target, Message.newBuilder().setType(MessageType.MsgProp).addEntries(entry));
   }
 
+  /** Opens a sender for proposals of any size, which has threads. The caller closes it. */
+  public Batches openBatches() {
+    return new Batches(new PeerClient(tls));
+  }
+
+  /** Proposes several entries in one message, which the leader appends together or not at all. */
+  public static final class Batches implements AutoCloseable {
+    private final PeerClient client;
+
+    private Batches(PeerClient client) {
+      this.client = client;
+    }
+
+    /** Has the outcomes of {@link ProposalSender#propose}. */
+    public void propose(Target target, List<Entry> entries)
+        throws IOException, InterruptedException {
+      Message.Builder proposal =
+          Message.newBuilder().setType(MessageType.MsgProp).addAllEntries(entries);
+      client.send(encode(target, proposal), sender(target), target.peerUrl());
+    }
+
+    @Override
+    public void close() {
+      client.close();
+    }
+  }
+
+  private static byte[] encode(Target target, Message.Builder message) {
+    return message.setFrom(NO_MEMBER).setTo(target.memberId()).build().toByteArray();
+  }
+
+  private static PeerIdentity sender(Target target) {
+    return new PeerIdentity(target.clusterId(), NO_MEMBER, List.of());
+  }
+
   /** Fails unless the member would take a proposal. Changes nothing. */
   public void probe(Target target) throws IOException, InterruptedException {
     // The member checks the cluster and the recipient, and Raft drops a non-member's response.
@@ -53,10 +90,9 @@ public final class ProposalSender {
 
   private void send(Target target, Message.Builder message)
       throws IOException, InterruptedException {
-    byte[] body = message.setFrom(NO_MEMBER).setTo(target.memberId()).build().toByteArray();
+    byte[] body = encode(target, message);
     checkArgument(body.length <= BlockingPost.MOST_BYTES, "a message of %s bytes", body.length);
-    PeerIdentity sender = new PeerIdentity(target.clusterId(), NO_MEMBER, List.of());
-    int status = post.send(URI.create(target.peerUrl() + "/raft"), sender.headers(), body);
+    int status = post.send(URI.create(target.peerUrl() + "/raft"), sender(target).headers(), body);
     if (status != HttpURLConnection.HTTP_NO_CONTENT) {
       throw new PeerClient.RefusedException(target.peerUrl(), status);
     }

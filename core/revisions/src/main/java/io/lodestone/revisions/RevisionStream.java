@@ -39,6 +39,19 @@ public interface RevisionStream extends AutoCloseable {
   }
 
   /**
+   * The newest revision that has arrived for the reader, if the stream reads ahead; otherwise 0.
+   * From any thread.
+   */
+  default long receivedRevision() {
+    return 0;
+  }
+
+  /** The failure that the reader will meet after the items that wait. From any thread. */
+  default Optional<RuntimeException> pendingFailure() {
+    return Optional.empty();
+  }
+
+  /**
    * Asks for the end of leases that the reader knows from elsewhere, such as a snapshot. A stream
    * that polls leases may never have seen them. Other streams ignore this.
    */
