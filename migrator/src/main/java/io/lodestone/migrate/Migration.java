@@ -5,11 +5,11 @@ import io.lodestone.client.ClientOptions;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.concurrent.Interrupts;
 import io.lodestone.concurrent.RunningJob;
+import io.lodestone.concurrent.Scheduler;
 import io.lodestone.migrate.clients.ClientSwitches;
 import io.lodestone.migrate.clients.HookRunner;
-import io.lodestone.migrate.control.LocalControl;
-import io.lodestone.migrate.control.RemoteControl;
-import io.lodestone.migrate.control.StateChecks;
+import io.lodestone.migrate.control.EtcdBackend;
+import io.lodestone.migrate.control.MigrationControl;
 import io.lodestone.migrate.control.TransferMethods;
 import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.migrate.rollback.MergeFiles;
@@ -54,10 +54,8 @@ public final class Migration {
           + " new writes";
 
   private final MigrationOptions options;
-  private final ClientSwitches clients;
   private final MigrationDirectory directory;
-  private final LocalControl local;
-  private final RemoteControl remote;
+  private final MigrationControl control;
 
   /**
    * @deprecated use {@link #builder(MigrationOptions)}
@@ -82,11 +80,15 @@ public final class Migration {
       MigrationOptions options, MigrationListener listener, Optional<ClientSwitch> ownSwitch) {
     this.options = options;
     this.directory = new MigrationDirectory(options.directory());
-    this.clients =
+    ClientSwitches clients =
         new ClientSwitches(
             options, new HookRunner(directory.hooksLog(), Map.of(), options.timeout()), ownSwitch);
-    this.local = new LocalControl(options, listener, clients);
-    this.remote = new RemoteControl(directory, listener, options.leaseGrace());
+    this.control =
+        new MigrationControl(
+            clients,
+            listener,
+            () -> EtcdBackend.open(options, clients.hooks()),
+            Scheduler.system());
   }
 
   /**
@@ -113,6 +115,11 @@ public final class Migration {
     return MigrationReport.of(directory.entries());
   }
 
+  /** Works out from the two clusters alone which one is live, as when the directory is lost. */
+  public LiveSide findLiveSide() throws InterruptedException {
+    return control.findLiveSide();
+  }
+
   /** Checks whether the migration can succeed. Changes nothing. */
   public List<PreflightCheck> plan() throws IOException, InterruptedException {
     return TransferMethods.plan(options);
@@ -121,6 +128,7 @@ public final class Migration {
   /**
    * Begins, or continues where the last run ended, until the clients use the destination. Fails
    * with a message for the operator; the source then accepts writes, unless the cutover had begun.
+   * From then on, a failed step or a full disk does not end the run.
    *
    * @throws PreflightException if the migration cannot succeed
    * @throws VerificationException if both sides cannot be proved equal
@@ -133,7 +141,7 @@ public final class Migration {
    */
   public void run() throws IOException, InterruptedException {
     try {
-      local.run(options.cutoverWhenSteady());
+      control.run();
     } catch (SourceFencedException e) {
       throw e; // Writers are still blocked, which an interrupt must not hide.
     } catch (IOException | RuntimeException e) {
@@ -160,7 +168,7 @@ public final class Migration {
 
   /** Makes {@link #run} end soon, so that another run can continue. From any thread. */
   public void stop() {
-    local.stop();
+    control.stop();
   }
 
   /**
@@ -168,14 +176,12 @@ public final class Migration {
    * if there is none.
    */
   public void cutOver() throws IOException, InterruptedException {
-    if (!remote.tryRequest(MigrationRequest.CUTOVER)) {
-      local.run(true);
-    }
+    control.cutOver();
   }
 
   /** Like {@link #cutOver}, but fails if no other process runs the migration. */
   public void requestCutover() throws IOException, InterruptedException {
-    if (!remote.tryRequest(MigrationRequest.CUTOVER)) {
+    if (!control.tryRequest(MigrationRequest.CUTOVER)) {
       throw new LodestoneException("no process is running the migration", "start the migration")
           .remediedBy(MigrationRemedy.RUN);
     }
@@ -186,22 +192,17 @@ public final class Migration {
    * has begun.
    */
   public void abort() throws IOException, InterruptedException {
-    if (!StateChecks.checkAborted(report().state())) {
-      boolean unused = remote.tryRequest(MigrationRequest.ABORT);
-    }
-    if (!StateChecks.checkAborted(report().state())) {
-      local.abort();
-    }
+    control.abort();
   }
 
   /**
    * Takes a cutover back: when this returns, the source takes writes and the destination does not.
-   * If a process keeps the way back open, it repeats the destination's changes on the source, and
-   * keeps running if that fails. Without such a process, this is refused once the destination has
-   * been written to, and it waits until no client renews a lease there.
+   * With {@link MigrationBuilder#keepRollback}, the destination's changes are repeated on the
+   * source; without it, this is refused once the destination has been written to. If no other
+   * process runs the migration, this one waits until no client renews a lease at the destination.
    */
   public void rollback() throws IOException, InterruptedException {
-    rollBack(MigrationRequest.ROLLBACK);
+    control.rollBack(MigrationRequest.ROLLBACK);
   }
 
   /**
@@ -212,20 +213,8 @@ public final class Migration {
    * @return a report of the merged changes; empty if no merge was needed
    */
   public Optional<MergeReport> rollbackMerging() throws IOException, InterruptedException {
-    rollBack(MigrationRequest.MERGE);
+    control.rollBack(MigrationRequest.MERGE);
     return new MergeFiles(options.directory()).readReport();
-  }
-
-  private void rollBack(MigrationRequest request) throws IOException, InterruptedException {
-    StateChecks.requireCutover(report().state());
-    if (!remote.tryRequest(request) || !report().state().isRolledBack()) {
-      local.rollBack(request);
-    }
-    // The other process may have no rollback command, or its command may have failed.
-    if (directory.entries().stream()
-        .noneMatch(entry -> clients.fingerprint().equals(entry.facts().get("switch")))) {
-      clients.toSource();
-    }
   }
 
   /**
@@ -233,7 +222,7 @@ public final class Migration {
    * leases on the side that was left.
    */
   public void finish() throws IOException, InterruptedException {
-    requestEnd(MigrationRequest.FINISH);
+    control.finish(MigrationRequest.FINISH);
   }
 
   /**
@@ -241,19 +230,6 @@ public final class Migration {
    * leases that then expire.
    */
   public void forceFinish() throws IOException, InterruptedException {
-    requestEnd(MigrationRequest.FORCE_FINISH);
-  }
-
-  private void requestEnd(MigrationRequest request) throws IOException, InterruptedException {
-    if (!remote.tryRequest(request)) {
-      throw new LodestoneException(
-              "no process is recording writes for a rollback or waiting for clients",
-              "resume the migration, unless it is over")
-          .remediedBy(MigrationRemedy.RUN);
-    }
-    MigrationReport ended = report();
-    if (options.strategy().retiresSource() && !ended.sourceRetired() && ended.clientsMayMove()) {
-      clients.retireSource(); // The other process was started without these options.
-    }
+    control.finish(MigrationRequest.FORCE_FINISH);
   }
 }

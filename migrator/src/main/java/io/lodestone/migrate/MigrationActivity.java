@@ -3,6 +3,7 @@ package io.lodestone.migrate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
@@ -12,14 +13,30 @@ import org.jspecify.annotations.NullMarked;
  * @param waitingFor what it waits for, with the last error
  * @param clients empty before the cutover
  * @param rollback empty unless the destination's writes are recorded
+ * @param problems what else the process has found that needs the operator
  */
 @NullMarked
 public record MigrationActivity(
     Instant at,
     String waitingFor,
     Optional<RemainingClients> clients,
-    Optional<RollbackForecast> rollback) {
+    Optional<RollbackForecast> rollback,
+    List<String> problems) {
   private static final int LISTED_LOSSES = 5;
+
+  public MigrationActivity {
+    // A process of an earlier build stores none.
+    problems = List.copyOf(Objects.requireNonNullElse(problems, List.of()));
+  }
+
+  /** An activity without problems. */
+  public MigrationActivity(
+      Instant at,
+      String waitingFor,
+      Optional<RemainingClients> clients,
+      Optional<RollbackForecast> rollback) {
+    this(at, waitingFor, clients, rollback, List.of());
+  }
 
   /**
    * What a rollback would meet now.
@@ -31,18 +48,21 @@ public record MigrationActivity(
 
   /** What can go wrong unless the operator acts. */
   public List<String> warnings() {
-    List<String> warnings = new ArrayList<>();
+    List<String> warnings = new ArrayList<>(problems);
     rollback
         .flatMap(RollbackForecast::obstacle)
         .ifPresent(reason -> warnings.add("an exact rollback is impossible: " + reason));
-    if (rollback.isPresent()
-        && clients
-            .flatMap(RemainingClients::traffic)
-            .filter(traffic -> traffic.refusedWritesPerSecond() > 0)
-            .isPresent()) {
-      warnings.add(
-          "clients still try to write to the source; stop them before a rollback, or it may need a merge");
-    }
+    clients
+        .filter(
+            side -> side.traffic().filter(seen -> seen.refusedWritesPerSecond() > 0).isPresent())
+        .ifPresent(
+            side ->
+                warnings.add(
+                    "clients still try to write to the "
+                        + side.side()
+                        + (rollback.isPresent()
+                            ? "; stop them before a rollback, or it may need a merge"
+                            : ", which refuses them; move or restart them")));
     clients.stream()
         .flatMap(remaining -> remaining.leases().stream())
         .filter(RemainingClients.RenewedLease::lost)

@@ -2,12 +2,13 @@ package io.lodestone.migrate;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.google.common.collect.Lists;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.concurrent.Scheduler;
 import io.lodestone.json.JsonMappers;
 import io.lodestone.migrate.journal.Journal;
 import io.lodestone.migrate.journal.JournalEntry;
-import io.lodestone.migrate.journal.MigrationState;
+import io.lodestone.migrate.journal.Position;
+import io.lodestone.migrate.journal.Stage;
 import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.migrate.run.ActivityFile;
 import io.lodestone.revisions.files.DurableFiles;
@@ -24,8 +25,8 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.time.Clock;
 import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -34,6 +35,7 @@ import java.util.Optional;
  *
  * <pre>{@code
  * journal            the events so far, see docs/formats/migration-journal.md
+ * journal.reserve    space that the journal takes when the disk is full
  * lock               locked by the process that runs the migration
  * status.json        the progress that this process has written last
  * cutover.request    another process asks for the cutover
@@ -52,8 +54,15 @@ public final class MigrationDirectory {
   public static final String SPOOL = "spool";
 
   private final Path path;
+  private final Scheduler scheduler;
 
   public MigrationDirectory(Path path) {
+    this(path, Scheduler.system());
+  }
+
+  /** A directory whose times come from {@code scheduler}. */
+  public MigrationDirectory(Path path, Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.path = path;
   }
 
@@ -103,7 +112,7 @@ public final class MigrationDirectory {
 
     @Override
     public Journal journal() throws IOException {
-      return Journal.open(path.resolve("journal"), Clock.systemUTC());
+      return Journal.open(journalFile(), scheduler::now);
     }
 
     @Override
@@ -126,7 +135,12 @@ public final class MigrationDirectory {
 
   /** The journal's entries so far; none if no migration was begun in this directory. */
   public List<JournalEntry> entriesIfBegun() throws IOException {
-    return Journal.read(path.resolve("journal"));
+    return Journal.read(journalFile());
+  }
+
+  /** The journal's file, which need not exist. */
+  public Path journalFile() {
+    return path.resolve("journal");
   }
 
   /** Leaves a request for the run that is under way, and returns at once. A new run drops it. */
@@ -145,7 +159,7 @@ public final class MigrationDirectory {
 
   /** What the process that runs the migration is doing; empty if there is none. */
   public Optional<MigrationActivity> activity() throws IOException {
-    return new ActivityFile(path).read();
+    return new ActivityFile(path, scheduler).read();
   }
 
   /** What can go wrong unless the operator acts. */
@@ -154,37 +168,25 @@ public final class MigrationDirectory {
     if (activity.isPresent()) {
       return activity.get().warnings();
     }
-    if (hasInterruptedRollback()) {
-      return List.of(
-          "a rollback did not finish, so both sides may refuse writes, and no process protects the leases; resume the migration now");
+    Position position = Position.of(entriesIfBegun());
+    List<String> risks = new ArrayList<>();
+    if (position.stage().live() == Stage.Live.CHANGING) {
+      risks.add(position.describeWrites());
     }
-    MigrationReport report = MigrationReport.of(entriesIfBegun());
-    boolean unfinished =
-        (report.state().opened() && report.state().outcome().isEmpty()) || awaitsReturn();
-    return unfinished && !report.sameCluster()
-        ? List.of(
-            "no process protects the leases of clients that have not moved, or records writes for a rollback; resume the migration now")
-        : List.of();
+    position.describeRisk().ifPresent(risks::add);
+    return risks.isEmpty()
+        ? List.of()
+        : List.of(String.join("; ", risks) + "; resume the migration now");
   }
 
   /** Whether a rollback began to fence the destination, and no run has completed or undone it. */
   public boolean hasInterruptedRollback() throws IOException {
-    List<JournalEntry> entries = entriesIfBegun();
-    return MigrationState.of(entries).outcome().isEmpty()
-        && Lists.reverse(entries).stream()
-            .map(JournalEntry::event)
-            .takeWhile(
-                event -> event != JournalEntry.Event.REFUSED && event != JournalEntry.Event.ENTERED)
-            .anyMatch(JournalEntry.Event.FENCING_DESTINATION::equals);
+    return Position.of(entriesIfBegun()).stage() == Stage.ROLLING_BACK;
   }
 
   /** Whether the migration was rolled back, and clients may still use the destination. */
   public boolean awaitsReturn() throws IOException {
-    List<JournalEntry> entries = entriesIfBegun();
-    List<JournalEntry.Event> events = entries.stream().map(JournalEntry::event).toList();
-    return MigrationState.of(entries).isRolledBack()
-        && events.contains(JournalEntry.Event.FENCING_DESTINATION)
-        && !events.contains(JournalEntry.Event.CLIENTS_LEFT);
+    return Position.of(entriesIfBegun()).stage().awaitsReturn();
   }
 
   /** Deletes requests from before this run. */
@@ -212,7 +214,7 @@ public final class MigrationDirectory {
 
   public void write(MigrationStatus status) throws IOException {
     Path temporary = path.resolve("status.json.new");
-    JSON.writeValue(temporary.toFile(), status.toMap());
+    Files.write(temporary, JSON.writeValueAsBytes(status.toMap()));
     Files.move(
         temporary,
         path.resolve("status.json"),

@@ -22,7 +22,8 @@ import java.util.OptionalLong;
  * @param rehearsedMillis how long the comparison of both clusters took that was made before writes
  *     were stopped; empty if there was none
  * @param proof how both clusters were proved equal: {@code HASH_KV}, {@code DIGEST}, or {@code
- *     RUNNING_DIGEST} until HashKV has followed; or {@link #FAILED_PROOF}
+ *     RUNNING_DIGEST} until HashKV has followed; or {@link #FAILED_PROOF}, or {@link
+ *     #INCOMPLETE_PROOF}
  * @param lastFailure the failure of the newest run; empty if it has not failed
  * @param rollbackWaitedMillis how long writers waited for the rollback
  * @param rollbackReplayMillis how much of that the replay of the destination's writes took
@@ -45,6 +46,9 @@ public record MigrationReport(
 
   /** The proof of a migration whose sides were found to differ after the cutover. */
   public static final String FAILED_PROOF = "FAILED";
+
+  /** The proof of a migration whose HashKV could not be compared after the cutover. */
+  public static final String INCOMPLETE_PROOF = "INCOMPLETE";
 
   public MigrationReport {
     phases = List.copyOf(phases);
@@ -131,18 +135,20 @@ public record MigrationReport(
   }
 
   private static OptionalLong waited(List<JournalEntry> entries) {
-    // A rollback that fails fences the source again.
-    Optional<JournalEntry> fenced =
-        last(
-            entries.stream().takeWhile(entry -> entry.event() != Event.OPENED).toList(),
-            Event.FENCING);
-    Optional<JournalEntry> opened = last(entries, Event.OPENED);
-    if (opened.isPresent() && last(entries, Event.REPLACING_MEMBERS).isPresent()) {
-      return OptionalLong.of(0);
+    // A run that resumes behind the fence raises it again, and the writers have waited meanwhile.
+    Optional<Instant> fenced = Optional.empty();
+    for (JournalEntry entry : entries) {
+      switch (entry.event()) {
+        case FENCING -> fenced = fenced.or(() -> Optional.of(entry.at()));
+        case UNFENCED -> fenced = Optional.empty();
+        case OPENED -> {
+          return OptionalLong.of(
+              Duration.between(fenced.orElse(entry.at()), entry.at()).toMillis());
+        }
+        default -> {}
+      }
     }
-    return fenced.isPresent() && opened.isPresent()
-        ? OptionalLong.of(Duration.between(fenced.get().at(), opened.get().at()).toMillis())
-        : OptionalLong.empty();
+    return OptionalLong.empty();
   }
 
   private static OptionalLong rehearsed(List<JournalEntry> entries) {

@@ -8,7 +8,12 @@ public final class StoppedException extends LodestoneException {
   private static final long serialVersionUID = 1L;
 
   public StoppedException() {
-    super("the migration was stopped", "run it again to resume");
+    this("the migration was stopped");
+  }
+
+  /** A stop whose message also says which side takes writes, and what is at risk. */
+  public StoppedException(String message) {
+    super(message, "run it again to resume");
     remediedBy(MigrationRemedy.RUN);
   }
 }

@@ -16,6 +16,7 @@ final class MigrationRemedies {
       case ABORT -> "lodestone migrate abort";
       case ROLLBACK -> "lodestone migrate rollback";
       case MERGE -> "lodestone migrate rollback --merge";
+      case FINISH -> "lodestone migrate finish";
       case FORCE_FINISH -> "'lodestone migrate finish --force' takes that risk";
       case VERIFY -> "lodestone migrate verify";
       case COPY -> "lodestone migrate copy";

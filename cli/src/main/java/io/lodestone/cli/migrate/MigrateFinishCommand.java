@@ -21,7 +21,7 @@ import picocli.CommandLine.ParentCommand;
       "Completes a migration, which ends the option to roll back that --keep-rollback"
           + " provides.",
       "Refuses while clients renew leases at the source. Then retires the source, with --retire-command or --source-hosts;",
-      "otherwise it stays fenced, and you stop it."
+      "otherwise it stays fenced, and you stop it. If 'migrate run' is not running, this command does its work."
     },
     footerHeading = "%nExample:%n",
     footer = "  lodestone migrate finish --config migration.yaml")
@@ -34,7 +34,7 @@ public final class MigrateFinishCommand implements Callable<Integer> {
   @Option(
       names = "--force",
       description =
-          "finish although clients remain; unless the source is retired, a lock can then get two holders")
+          "finish although clients remain or the late proof is incomplete; unless the source is retired, a lock can then get two holders")
   private boolean force;
 
   @Override

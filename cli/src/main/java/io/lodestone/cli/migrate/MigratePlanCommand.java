@@ -4,10 +4,7 @@ import io.lodestone.cli.hint.Hints;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
-import io.lodestone.migrate.MigrationBuilder;
-import io.lodestone.migrate.MigrationMethod;
 import io.lodestone.migrate.PreflightCheck;
-import io.lodestone.migrate.plan.LockChecks;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,11 +34,7 @@ public final class MigratePlanCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    MigrationBuilder migration = settings.builder();
-    List<PreflightCheck> checks = new ArrayList<>(migration.build().plan());
-    if (migration.options().strategy().method() == MigrationMethod.BY_MEMBERS) {
-      checks.add(LockChecks.ofOneCluster());
-    }
+    List<PreflightCheck> checks = new ArrayList<>(settings.builder().build().plan());
     settings
         .unusedOptions()
         .forEach(unused -> checks.add(PreflightCheck.warning("options", unused, "remove it")));

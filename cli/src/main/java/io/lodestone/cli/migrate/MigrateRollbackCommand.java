@@ -24,7 +24,7 @@ import picocli.CommandLine.ParentCommand;
       "Reverts a cutover: fences the destination, reopens the source for writes, and"
           + " runs --rollback-command.",
       "With --keep-rollback, writes made on the destination since the cutover are"
-          + " first replayed on the source and verified.",
+          + " first replayed on the source and verified, also if 'migrate run' is not running.",
       "Without it, or if clients kept writing to the source, the rollback is refused."
           + " Then use --merge to copy the destination's",
       "changes to the source key by key."

@@ -1,19 +1,25 @@
 package io.lodestone.cli.migrate;
 
+import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Remedy;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.migrate.LiveSide;
 import io.lodestone.migrate.Migration;
 import io.lodestone.migrate.MigrationActivity;
 import io.lodestone.migrate.MigrationDirectory;
 import io.lodestone.migrate.MigrationReport;
 import io.lodestone.migrate.MigrationReport.PhaseTime;
 import io.lodestone.migrate.MigrationStatus;
+import io.lodestone.migrate.journal.JournalEntry;
 import io.lodestone.migrate.journal.MigrationState;
 import io.lodestone.migrate.journal.Phase;
+import io.lodestone.migrate.journal.Position;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -21,10 +27,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.Spec;
 
 /**
  * Implements {@code migrate status}, which shows the state of a migration. It reads the migration's
- * journal and the numbers of the running process, and asks neither cluster.
+ * journal and the numbers of the running process. It asks the clusters only if there is no journal.
  */
 @Command(
     name = "status",
@@ -32,12 +40,14 @@ import picocli.CommandLine.Model.OptionSpec;
     mixinStandardHelpOptions = true,
     description = {
       "Shows the phase of a migration, and how far the destination lags behind.",
-      "Includes the duration of each phase and the replay rate. Does not contact"
-          + " either cluster."
+      "Includes the duration of each phase and the replay rate. If the directory is lost, works out"
+          + " from both clusters which side is live."
     },
     footerHeading = "%nExample:%n",
     footer = "  lodestone migrate status --config migration.yaml --output json")
 public final class MigrateStatusCommand implements Callable<Integer> {
+  @Spec private CommandSpec command;
+
   @Mixin private final MigrationDirOption directory = new MigrationDirOption();
   @Mixin private final OutputOption output = new OutputOption();
 
@@ -46,11 +56,18 @@ public final class MigrateStatusCommand implements Callable<Integer> {
   private final MigrationFileOption config = new MigrationFileOption();
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, InterruptedException {
     MigrationDirectory opened = new MigrationDirectory(directory.path());
-    MigrationReport journal = MigrationReport.of(opened.entries());
+    ParseResult given = command.commandLine().getParseResult();
+    if (opened.entriesIfBegun().isEmpty() && given.hasMatchedOption("--to-endpoints")) {
+      throw withoutJournal(
+          opened, MigrationSettings.givenTo(given).builder().build().findLiveSide());
+    }
+    List<JournalEntry> entries = opened.entries();
+    MigrationReport journal = MigrationReport.of(entries);
     Optional<MigrationActivity> activity = opened.activity();
     Report report = report(journal, activity.isPresent());
+    report.fact("liveSide", Position.of(entries).liveSide());
     Optional<MigrationStatus> status = opened.status();
     if (status.isPresent()) {
       add(report, status.get());
@@ -59,6 +76,16 @@ public final class MigrateStatusCommand implements Callable<Integer> {
     opened.warnings().forEach(warning -> report.row("warnings", "warning", warning));
     output.print(report);
     return ExitCodes.DONE;
+  }
+
+  private static LodestoneException withoutJournal(MigrationDirectory directory, LiveSide found) {
+    String hint =
+        found.finding() == LiveSide.Finding.NOT_CUT_OVER
+            ? "if you have just started it, try again in a few seconds; otherwise check the directory"
+            : found.hint();
+    return new LodestoneException(
+            "no migration found in " + directory + "; " + found.summary(), hint)
+        .remediedBy(found.remedies().toArray(Remedy[]::new));
   }
 
   /** The part of the report that comes from a journal. */
@@ -90,13 +117,12 @@ public final class MigrateStatusCommand implements Callable<Integer> {
               : Migration.BACKUP_REMINDER);
       report.fact("sourceIsRetired", told.sourceRetired());
       if (state.outcome().isEmpty()) {
-        report.fact(
-            "next",
-            "keep 'migrate run' running, and move the clients that 'migrate status' lists"
-                + (state.phase().equals(Optional.of(Phase.REVERSE_SYNC))
-                    ? "; then run 'migrate finish'"
-                    : ""));
+        report.fact("next", nextStep(told));
       }
+    } else if (state.isRolledBack() && !told.sameCluster()) {
+      report.fact(
+          "reminder",
+          "move every client back to the source: the destination refuses writes, and serves old values");
     }
     report.list("phases");
     for (PhaseTime phase : told.phases()) {
@@ -114,6 +140,16 @@ public final class MigrateStatusCommand implements Callable<Integer> {
           current ? Duration.between(phase.begun(), Instant.now()).toMillis() : phase.millis());
     }
     return report;
+  }
+
+  private static String nextStep(MigrationReport told) {
+    String move =
+        told.sameCluster()
+            ? "give every client the new members' addresses"
+            : "keep 'migrate run' running, and move the clients that 'migrate status' lists";
+    return told.state().phase().equals(Optional.of(Phase.REVERSE_SYNC))
+        ? move + "; then run 'migrate finish'"
+        : move;
   }
 
   private static void add(Report report, MigrationStatus status) {

@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -200,13 +201,8 @@ public final class MigrationSettings {
 
   /** Reads a settings file as {@code migrate run --config} does. */
   public static MigrationOptions read(Path file) {
-    MigrationSettings settings = new MigrationSettings();
-    CommandLine line = new CommandLine(new MigrateRunCommand(settings));
-    line.setCaseInsensitiveEnumValuesAllowed(true).setExpandAtFiles(false);
-    Converters.register(line, line.getErr());
     try {
-      line.parseArgs("--config", file.toString());
-      return settings.builder().options();
+      return parse(List.of("--config", file.toString())).builder().options();
     } catch (ParameterException | IOException e) {
       if (e.getCause() instanceof InvalidConfigException mistakes) {
         throw mistakes;
@@ -214,6 +210,32 @@ public final class MigrationSettings {
       throw new InvalidConfigException(
           e.getMessage(), "check it with: lodestone migrate plan --config " + file, e);
     }
+  }
+
+  /** The settings among the options of a command that only accepts those of {@code migrate run}. */
+  static MigrationSettings givenTo(CommandLine.ParseResult given) {
+    List<String> arguments = new ArrayList<>();
+    for (CommandLine.Model.OptionSpec option : given.matchedOptionsSet()) {
+      if (option.hidden() && !option.inherited()) {
+        List<String> values =
+            option.typeInfo().isBoolean()
+                ? List.of(option.<Boolean>getValue().toString())
+                : option.originalStringValues();
+        values.forEach(value -> arguments.add(option.longestName() + "=" + value));
+      }
+    }
+    return parse(arguments);
+  }
+
+  private static MigrationSettings parse(List<String> arguments) {
+    MigrationSettings settings = new MigrationSettings();
+    CommandLine line = new CommandLine(new MigrateRunCommand(settings));
+    line.setCaseInsensitiveEnumValuesAllowed(true)
+        .setExpandAtFiles(false)
+        .setOverwrittenOptionsAllowed(true);
+    Converters.register(line, line.getErr());
+    line.parseArgs(arguments.toArray(String[]::new));
+    return settings;
   }
 
   /** Serves the migration's metrics if that is requested. */

@@ -34,6 +34,11 @@ public record ClientSwitches(MigrationOptions options, HookRunner hooks, Optiona
     }
   }
 
+  /** Whether {@link #toDestination} runs a shell command, which may restart clients. */
+  public boolean hasCutoverCommand() {
+    return own.isEmpty() && options.hooks().cutover().isPresent();
+  }
+
   /** Stops the source or disconnects its clients, if the options say how. */
   public void retireSource() throws IOException, InterruptedException {
     hooks.run("retire", options.strategy().retireCommand());

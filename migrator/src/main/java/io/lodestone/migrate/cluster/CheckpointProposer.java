@@ -31,7 +31,7 @@ final class CheckpointProposer {
   private Optional<Route> lastRoute = Optional.empty();
 
   /** The client port and the peer port of one member. */
-  private record Route(Endpoint member, PeerPorts.Port port) {}
+  record Route(Endpoint member, PeerPorts.Port port) {}
 
   CheckpointProposer(EtcdConnection cluster, LeaderSearch leader, List<TlsOptions> peerTls) {
     this.cluster = cluster;
@@ -54,7 +54,7 @@ final class CheckpointProposer {
     lastRoute = Optional.of(route);
   }
 
-  private Route findRoute() throws InterruptedException {
+  Route findRoute() throws InterruptedException {
     LeaderSearch.Answer answer = PeerPorts.answerOf(leader.search());
     ports.requireNoKine();
     PeerPorts.requireNoStore(answer.status());

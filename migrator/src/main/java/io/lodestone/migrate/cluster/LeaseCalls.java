@@ -10,7 +10,6 @@ import io.lodestone.api.etcdserverpb.LeaseKeepAliveRequest;
 import io.lodestone.api.etcdserverpb.LeaseRevokeRequest;
 import io.lodestone.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.lodestone.api.etcdserverpb.LeaseTimeToLiveResponse;
-import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.RetryingCalls;
 import java.time.Duration;
@@ -75,27 +74,6 @@ public final class LeaseCalls {
             .insist(() -> cluster.read(LeaseGrpc.getLeaseKeepAliveMethod(), renewal(lease)))
             .getTTL()
         > 0;
-  }
-
-  public LeaseTimeToLiveResponse pollLeader(LeaseId lease, boolean withKeys) {
-    return cluster.ask(
-        leader.member(), LeaseGrpc.getLeaseTimeToLiveMethod(), request(lease, withKeys), TIMEOUT);
-  }
-
-  /**
-   * Returns the new TTL. Uses a stream of its own, so that a lease that has run out blocks no
-   * other.
-   */
-  public long renewAtLeader(LeaseId lease) {
-    Endpoint member = leader.member();
-    ownStreams.recordOpened(member);
-    try {
-      return cluster
-          .ask(member, LeaseGrpc.getLeaseKeepAliveMethod(), renewal(lease), TIMEOUT)
-          .getTTL();
-    } finally {
-      ownStreams.recordClosed(member);
-    }
   }
 
   /**

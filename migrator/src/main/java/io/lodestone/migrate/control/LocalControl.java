@@ -1,186 +1,226 @@
 package io.lodestone.migrate.control;
 
 import io.lodestone.api.LodestoneException;
-import io.lodestone.client.EtcdConnection;
+import io.lodestone.concurrent.Deadline;
+import io.lodestone.concurrent.Scheduler;
 import io.lodestone.migrate.AbortedException;
 import io.lodestone.migrate.MigrationDirectory;
 import io.lodestone.migrate.MigrationDirectory.Lock;
 import io.lodestone.migrate.MigrationListener;
 import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.MigrationRequest;
+import io.lodestone.migrate.StoppedException;
 import io.lodestone.migrate.clients.ClientSwitches;
 import io.lodestone.migrate.fence.Fences;
 import io.lodestone.migrate.follow.SourceTooFastException;
 import io.lodestone.migrate.journal.Journal;
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.journal.MigrationOutcome;
-import io.lodestone.migrate.journal.MigrationState;
-import io.lodestone.migrate.lateseed.LateSeed;
+import io.lodestone.migrate.journal.Position;
+import io.lodestone.migrate.journal.Stage;
 import io.lodestone.migrate.run.ActivityReporter;
-import io.lodestone.migrate.run.MigrationContext;
 import io.lodestone.migrate.run.MigrationStateTracker;
+import io.lodestone.migrate.run.RunContext;
 import io.lodestone.migrate.run.TransferMethod;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Locks a migration's directory, and works on it in this process. {@link #stop} may be called from
  * any thread.
  */
-public final class LocalControl {
+final class LocalControl {
   private static final Logger LOG = LoggerFactory.getLogger(LocalControl.class);
   private final MigrationOptions options;
   private final MigrationListener listener;
   private final ClientSwitches clients;
+  private final Supplier<Backend> backends;
+  private final Scheduler scheduler;
   private volatile Optional<MigrationStateTracker> running = Optional.empty();
   private volatile boolean stopped;
 
   private interface Work {
-    void run(MigrationContext migration) throws IOException, InterruptedException;
+    void run(RunContext run, Backend backend) throws IOException, InterruptedException;
   }
 
-  public LocalControl(
-      MigrationOptions options, MigrationListener listener, ClientSwitches clients) {
-    this.options = options;
+  LocalControl(
+      ClientSwitches clients,
+      MigrationListener listener,
+      Supplier<Backend> backends,
+      Scheduler scheduler) {
+    this.options = clients.options();
     this.listener = listener;
     this.clients = clients;
+    this.backends = backends;
+    this.scheduler = scheduler;
   }
 
   /** Runs the migration to its end. */
-  public void run(boolean cutoverAtOnce) throws IOException, InterruptedException {
-    locked(cutoverAtOnce, this::runToEnd);
+  void run(boolean cutoverAtOnce) throws IOException, InterruptedException {
+    locked(
+        MigrationRequest.CUTOVER,
+        (run, backend) -> {
+          StateChecks.requireNotOver(run.tracker().stage());
+          runToEnd(run, backend, cutoverAtOnce, Optional.empty());
+        });
   }
 
-  public void stop() {
+  /** Finishes or rolls back, and then runs the migration to its end. */
+  void carryOut(MigrationRequest request) throws IOException, InterruptedException {
+    locked(
+        request,
+        (run, backend) -> {
+          StateChecks.requirePossible(request, run.tracker().stage());
+          runToEnd(run, backend, false, Optional.of(request));
+        });
+  }
+
+  /** Gives the migration up, unless another process has done so. */
+  void abort() throws IOException, InterruptedException {
+    locked(
+        MigrationRequest.ABORT,
+        (run, backend) -> {
+          if (!StateChecks.checkAborted(run.tracker().stage())) {
+            StateChecks.requireSource(run);
+            giveUp(run, backend);
+          }
+        });
+  }
+
+  void stop() {
     stopped = true;
     running.ifPresent(MigrationStateTracker::stop);
   }
 
-  /** Gives the migration up, unless another process has done so. */
-  public void abort() throws IOException, InterruptedException {
-    locked(
-        false,
-        migration -> {
-          if (!StateChecks.checkAborted(migration.journal().state())) {
-            StateChecks.requireSource(migration);
-            giveUp(migration);
-          }
-        });
-  }
-
-  /**
-   * Rolls back without a record of the destination's writes, and waits for the clients to return.
-   */
-  public void rollBack(MigrationRequest request) throws IOException, InterruptedException {
-    locked(
-        false,
-        migration -> {
-          StateChecks.requireCutover(migration.journal().state());
-          StateChecks.requireSource(migration);
-          try (TransferMethod method = TransferMethods.choose(migration)) {
-            method.transition().rollBack(request);
-            new ClientWait(migration, method.transition()).awaitReturn();
-          }
-        });
-  }
-
-  private void locked(boolean cutoverAtOnce, Work work) throws IOException, InterruptedException {
-    MigrationDirectory directory = new MigrationDirectory(options.directory());
+  private void locked(MigrationRequest request, Work work)
+      throws IOException, InterruptedException {
+    MigrationDirectory directory = new MigrationDirectory(options.directory(), scheduler);
     try (Lock lock = directory.lock();
-        Journal journal = lock.journal();
-        EtcdConnection source = TransferMethods.connectToSource(options);
-        EtcdConnection destination = EtcdConnection.open(options.destination())) {
+        Backend backend = backends.get()) {
       directory.clearRequests();
-      MigrationStateTracker tracker = new MigrationStateTracker(journal, directory, listener);
-      MigrationContext migration =
-          new MigrationContext(
-              options,
-              directory,
-              source,
-              destination,
-              Fences.of(options, source, clients.hooks()),
-              clients.hooks(),
-              clients,
-              cutoverAtOnce,
-              tracker);
-      running = Optional.of(tracker);
-      ActivityReporter reporter = ActivityReporter.start(migration);
-      try (reporter) {
-        work.run(migration);
+      new LostJournal(options, directory, backend, scheduler).rebuildIfNeeded(request);
+      try (Journal journal = lock.journal()) {
+        journal.reserveSpace();
+        MigrationStateTracker tracker =
+            new MigrationStateTracker(journal, directory, listener, scheduler);
+        running = Optional.of(tracker);
+        ActivityReporter reporter =
+            ActivityReporter.start(tracker, options.directory(), backend::lastError);
+        try (reporter) {
+          work.run(
+              new RunContext(
+                  options,
+                  tracker,
+                  backend.source(),
+                  backend.destination(),
+                  backend.fence(),
+                  clients),
+              backend);
+          journal.flush();
+          journal.releaseSpace();
+        }
       }
     }
   }
 
-  private void runToEnd(MigrationContext migration) throws IOException, InterruptedException {
-    if (!migration.directory().awaitsReturn()) {
-      StateChecks.requireNotOver(migration.journal().state());
-    }
-    StateChecks.requireSourceUnlessRetired(migration);
+  private void runToEnd(
+      RunContext run, Backend backend, boolean cutoverAtOnce, Optional<MigrationRequest> own)
+      throws IOException, InterruptedException {
+    MigrationStateTracker tracker = run.tracker();
+    StateChecks.requireSourceUnlessRetired(run);
     if (stopped) {
-      migration.tracker().stop();
+      tracker.stop();
     }
-    TransferMethod method = TransferMethods.choose(migration);
+    TransferMethod method = backend.method(run, cutoverAtOnce);
     try {
-      advance(migration, method);
+      advance(run, backend, method, cutoverAtOnce, own);
     } catch (AbortedException e) {
-      giveUp(migration);
+      giveUp(run, backend);
       throw e;
+    } catch (StoppedException e) {
+      recordFailure(run, e);
+      throw new StoppedException(e.getMessage() + "; " + situation(tracker));
     } catch (IOException | InterruptedException | RuntimeException e) {
-      recordFailure(migration, e);
+      recordFailure(run, e);
+      LOG.atLevel(tracker.stage() == Stage.PREPARING ? Level.INFO : Level.WARN)
+          .addKeyValue("state", situation(tracker))
+          .log("this run of the migration ends");
       throw e;
     }
   }
 
-  private void advance(MigrationContext migration, TransferMethod method)
+  /** Which side takes writes, and what is at risk once this process has ended. */
+  private static String situation(MigrationStateTracker tracker) {
+    Position position = tracker.position();
+    return position.describeWrites()
+        + position
+            .describeRisk()
+            .map(
+                risk ->
+                    tracker.remainingClients().map(seen -> "; " + seen.summary()).orElse("")
+                        + "; "
+                        + risk)
+            .orElse("");
+  }
+
+  private void advance(
+      RunContext run,
+      Backend backend,
+      TransferMethod method,
+      boolean cutoverAtOnce,
+      Optional<MigrationRequest> own)
       throws IOException, InterruptedException {
     try (method) {
-      if (migration.journal().last(Event.ROLLING_BACK).isEmpty()) {
-        new MigrationStateMachine(migration).advance(method);
-      } else if (migration.journal().state().opened()) {
-        method.transition().rollBack(MigrationRequest.ROLLBACK);
-      } else {
-        giveUp(migration);
+      if (run.tracker().stage() == Stage.ABORTING) {
+        giveUp(run, backend);
+        return;
       }
+      if (run.tracker().stage().isBeforeCutover()) {
+        new MigrationStateMachine(run).advanceToCutover(method);
+      }
+      new AfterCutover(run, method.transition(), own).run();
     } catch (SourceTooFastException e) {
       LOG.atWarn()
           .addKeyValue("writtenPerSecond", e.writtenPerSecond())
           .addKeyValue("replayedPerSecond", e.replayedPerSecond())
           .log("the source is too fast for the destination; switching to a late seed");
-      advance(
-          migration,
-          new LateSeed(
-              migration,
+      run.tracker()
+          .recordIntent(
+              Event.SEEDING_LATE,
               Map.of(
                   "writtenPerSecond",
                   Long.toString(e.writtenPerSecond()),
                   "replayedPerSecond",
-                  Long.toString(e.replayedPerSecond()))));
+                  Long.toString(e.replayedPerSecond())));
+      advance(run, backend, backend.method(run, cutoverAtOnce), cutoverAtOnce, own);
     }
   }
 
-  private void giveUp(MigrationContext migration) throws IOException, InterruptedException {
-    try (TransferMethod method = TransferMethods.choose(migration)) {
-      reopenSource(migration);
+  private void giveUp(RunContext run, Backend backend) throws IOException, InterruptedException {
+    try (TransferMethod method = backend.method(run, false)) {
+      reopenSource(run);
       method.abort();
     }
-    migration.journal().record(Event.ENDED, Map.of("outcome", MigrationOutcome.ABORTED.name()));
+    run.tracker().recordIntent(Event.ENDED, Map.of("outcome", MigrationOutcome.ABORTED.name()));
   }
 
   /**
    * Allows writes again, and records the failure. Whatever failed, writers must not wait for the
    * next run. So a pending interrupt, which would cancel both steps, waits until they are done.
    */
-  private void recordFailure(MigrationContext migration, Exception failure)
+  private void recordFailure(RunContext run, Exception failure)
       throws IOException, InterruptedException {
     boolean interrupted = Thread.interrupted();
     try {
-      reopenSource(migration);
-      migration.journal().record(Event.FAILED, JournaledFailure.facts(failure));
+      reopenSource(run);
+      run.tracker().recordResult(Event.FAILED, JournaledFailure.facts(failure));
     } catch (LodestoneException e) {
-      migration.journal().record(Event.FAILED, JournaledFailure.facts(e));
+      run.tracker().recordResult(Event.FAILED, JournaledFailure.facts(e));
       e.addSuppressed(failure);
       throw e;
     } finally {
@@ -190,15 +230,14 @@ public final class LocalControl {
     }
   }
 
-  private void reopenSource(MigrationContext migration) throws IOException, InterruptedException {
-    MigrationState state = migration.journal().state();
-    if (!state.fenced() || state.opened()) {
+  private void reopenSource(RunContext run) throws IOException, InterruptedException {
+    if (run.tracker().stage() != Stage.FENCED) {
       return;
     }
-    migration.tracker().waitFor("the source's fence to be lifted");
-    long deadline = System.nanoTime() + options.timeout().toNanos();
-    Fences.lift(migration.fence(), () -> stopped || System.nanoTime() - deadline > 0);
+    run.tracker().waitFor("the source's fence to be lifted");
+    Deadline deadline = scheduler.deadlineAfter(options.timeout());
+    Fences.lift(run.fence(), () -> stopped || deadline.hasPassed(), scheduler);
     clients.releaseWrites();
-    migration.journal().record(Event.UNFENCED, Map.of());
+    run.tracker().recordResult(Event.UNFENCED, Map.of());
   }
 }

@@ -1,69 +1,86 @@
 package io.lodestone.migrate.control;
 
 import io.lodestone.api.LodestoneException;
-import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.UnavailableException;
+import io.lodestone.migrate.MigrationRequest;
 import io.lodestone.migrate.journal.Journal;
-import io.lodestone.migrate.journal.MigrationOutcome;
-import io.lodestone.migrate.journal.MigrationState;
+import io.lodestone.migrate.journal.Lifecycle;
+import io.lodestone.migrate.journal.Stage;
 import io.lodestone.migrate.remedy.MigrationRemedy;
-import io.lodestone.migrate.run.MigrationContext;
+import io.lodestone.migrate.run.RunContext;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Refuses requests that do not fit the state of a migration. Stateless. */
-public final class StateChecks {
+/** Refuses requests for which {@link Lifecycle} has no transition. Stateless. */
+final class StateChecks {
   private StateChecks() {}
 
-  /** Whether the migration was aborted already. Fails if it is too late to abort. */
-  public static boolean checkAborted(MigrationState state) {
-    if (state.outcome().equals(Optional.of(MigrationOutcome.ABORTED))) {
-      return true;
-    }
-    requireNotOver(state);
-    requireNotOpened(state);
-    return false;
+  static boolean isRollback(MigrationRequest request) {
+    return request == MigrationRequest.ROLLBACK || request == MigrationRequest.MERGE;
   }
 
-  static void requireNotOpened(MigrationState state) {
-    if (state.opened()) {
+  /** Whether the request has anything to do in this stage, which comes after the cutover. */
+  static boolean isPossible(MigrationRequest request, Stage stage) {
+    return switch (request) {
+      case CUTOVER -> Lifecycle.allows(stage, Lifecycle.Step.CLIENTS_SENT);
+      case ROLLBACK, MERGE ->
+          !stage.isBeforeCutover()
+              && (Lifecycle.allows(stage, Lifecycle.Step.FENCE_DESTINATION)
+                  || Lifecycle.allows(stage, Lifecycle.Step.REMOVE_NEW_MEMBERS));
+      case FINISH, FORCE_FINISH -> !stage.isBeforeCutover() && !stage.isFinal();
+      case ABORT -> false;
+    };
+  }
+
+  /** Fails unless a process can carry this request to finish or to roll back out. */
+  static void requirePossible(MigrationRequest request, Stage stage) {
+    if (isPossible(request, stage) || (isRollback(request) && stage == Stage.RETURNING)) {
+      return;
+    }
+    if (isRollback(request)) {
+      throw new LodestoneException("there is no cutover to undo", "check the migration's status")
+          .remediedBy(MigrationRemedy.STATUS);
+    }
+    throw new LodestoneException(
+            "no process is recording writes for a rollback or waiting for clients",
+            stage.isFinal() ? "the migration is over" : "it has not cut over yet; resume it")
+        .remediedBy(stage.isFinal() ? MigrationRemedy.STATUS : MigrationRemedy.RUN);
+  }
+
+  /** Whether the migration was aborted already. Fails if it is too late to abort. */
+  static boolean checkAborted(Stage stage) {
+    if (stage == Stage.ABORTED) {
+      return true;
+    }
+    requireNotOver(stage.awaitsReturn() ? Stage.ROLLED_BACK : stage);
+    if (!stage.isBeforeCutover()) {
       throw new LodestoneException(
               "the cutover has started: clients may already be writing to the destination",
               "resume the migration, which can then be rolled back")
           .remediedBy(MigrationRemedy.RUN);
     }
+    return false;
   }
 
-  public static void requireCutover(MigrationState state) {
-    if (!state.opened() || state.isRolledBack()) {
-      throw new LodestoneException("there is no cutover to undo", "check the migration's status")
-          .remediedBy(MigrationRemedy.STATUS);
+  static void requireNotOver(Stage stage) {
+    if (stage.isFinal()) {
+      throw new LodestoneException(
+              "this migration is over: " + stage, "start a new one in another directory")
+          .remediedBy(MigrationRemedy.DIRECTORY);
     }
   }
 
-  static void requireNotOver(MigrationState state) {
-    state
-        .outcome()
-        .ifPresent(
-            outcome -> {
-              throw new LodestoneException(
-                      "this migration is over: " + outcome, "start a new one in another directory")
-                  .remediedBy(MigrationRemedy.DIRECTORY);
-            });
-  }
-
   /** Fails if the journal is of another source, whose fence must not be applied to this one. */
-  static void requireSource(MigrationContext migration) throws IOException {
-    Journal journal = migration.journal();
-    EtcdConnection cluster = migration.source();
-    String source = Long.toHexString(cluster.clusterId());
+  static void requireSource(RunContext run) throws IOException {
+    Journal journal = run.tracker().journal();
+    String source = Long.toHexString(run.source().id());
     Optional<String> begunWith = journal.state().source();
     if (begunWith.isEmpty()) {
       journal.begin(source);
     } else if (!begunWith.get().equals(source)) {
       throw new LodestoneException(
               "the migration in "
-                  + migration.directory()
+                  + run.options().directory()
                   + " moves cluster "
                   + begunWith.get()
                   + ", but the endpoints belong to cluster "
@@ -76,15 +93,15 @@ public final class StateChecks {
   /**
    * The same, but accepts a source that is down after the cutover, since it may have been retired.
    */
-  static void requireSourceUnlessRetired(MigrationContext migration) throws IOException {
-    MigrationState state = migration.journal().state();
+  static void requireSourceUnlessRetired(RunContext run) throws IOException {
     try {
-      requireSource(migration);
+      requireSource(run);
     } catch (UnavailableException e) {
-      if (!state.opened()) {
+      if (run.tracker().stage().isBeforeCutover()) {
         throw e;
       }
-      migration.source().expectCluster(Long.parseUnsignedLong(state.source().orElseThrow(), 16));
+      String id = run.tracker().journal().state().source().orElseThrow();
+      run.source().expectId(Long.parseUnsignedLong(id, 16));
     }
   }
 }

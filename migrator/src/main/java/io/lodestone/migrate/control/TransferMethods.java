@@ -6,7 +6,6 @@ import io.lodestone.migrate.MigrationMethod;
 import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.PreflightCheck;
 import io.lodestone.migrate.journal.Journal;
-import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.lateseed.LateSeed;
 import io.lodestone.migrate.members.MemberReplacement;
 import io.lodestone.migrate.members.MemberReplacementChecks;
@@ -18,7 +17,6 @@ import io.lodestone.migrate.run.WaitNotice;
 import io.lodestone.migrate.shipping.LogShipping;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** Chooses the method that the options and the journal call for. Stateless. */
@@ -59,7 +57,7 @@ public final class TransferMethods {
       return new MemberReplacement(migration);
     }
     if (LateSeed.isNeeded(migration)) {
-      return new LateSeed(migration, Map.of());
+      return new LateSeed(migration);
     }
     boolean shipsLog =
         migration.journal().state().seeded().isPresent()
@@ -70,7 +68,7 @@ public final class TransferMethods {
 
   private static void requireSameMethod(MigrationContext migration, MigrationMethod wanted) {
     Journal journal = migration.journal();
-    boolean replacing = journal.last(Event.REPLACING_MEMBERS).isPresent();
+    boolean replacing = journal.position().sameCluster();
     if ((replacing || journal.state().seeded().isPresent())
         && replacing != (wanted == MigrationMethod.BY_MEMBERS)) {
       throw new LodestoneException(

@@ -1,6 +1,7 @@
 /**
- * Runs a migration ({@link MigrationStateMachine}), or sends requests to the process that does
- * ({@link RemoteControl}).
+ * Carries out the operator's commands; start at {@link MigrationControl}. {@link
+ * MigrationStateMachine} has the steps up to the cutover, and {@link AfterCutover} the rest. Only
+ * {@link EtcdBackend} and {@link TransferMethods} know real clusters.
  */
 @NullMarked
 package io.lodestone.migrate.control;

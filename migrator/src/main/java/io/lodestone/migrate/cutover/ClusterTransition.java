@@ -1,34 +1,34 @@
 package io.lodestone.migrate.cutover;
 
-import com.google.common.base.Stopwatch;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.api.etcdserverpb.AlarmMember;
-import io.lodestone.client.RetryingCalls;
-import io.lodestone.concurrent.PreparedTask;
-import io.lodestone.migrate.MigrationOptions;
+import io.lodestone.api.Quantities;
+import io.lodestone.api.etcdserverpb.AlarmType;
+import io.lodestone.client.UnavailableException;
+import io.lodestone.concurrent.Deadline;
 import io.lodestone.migrate.MigrationRequest;
 import io.lodestone.migrate.RemainingClients;
-import io.lodestone.migrate.fence.AlarmFence;
-import io.lodestone.migrate.follow.CatchUpReplication;
-import io.lodestone.migrate.follow.DestinationReplay;
-import io.lodestone.migrate.follow.RunningDestination;
+import io.lodestone.migrate.VerificationException;
+import io.lodestone.migrate.cluster.LeaseChannel;
 import io.lodestone.migrate.journal.JournalEntry.Event;
-import io.lodestone.migrate.journal.MigrationState;
+import io.lodestone.migrate.journal.MigrationOutcome;
 import io.lodestone.migrate.journal.Phase;
-import io.lodestone.migrate.leases.LeaseBridge;
-import io.lodestone.migrate.proof.LateComparison;
+import io.lodestone.migrate.journal.Stage;
+import io.lodestone.migrate.leases.LeaseGuard;
+import io.lodestone.migrate.remedy.MigrationRemedy;
+import io.lodestone.migrate.rollback.DataPath;
 import io.lodestone.migrate.rollback.Rollback;
 import io.lodestone.migrate.rollback.RollbackRecording;
-import io.lodestone.migrate.run.MigrationContext;
 import io.lodestone.migrate.run.MigrationStateTracker;
+import io.lodestone.migrate.run.RunContext;
 import io.lodestone.migrate.run.Transition;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,244 +40,314 @@ public final class ClusterTransition implements Transition, Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterTransition.class);
   private static final Duration READING = Duration.ofSeconds(30);
   private static final Duration SETTLING = Duration.ofSeconds(3);
+  private static final Duration RELEASE_STALL = Duration.ofSeconds(20);
 
-  /**
-   * The clients' first requests should not compete with the bridge's. Their leases are held
-   * meanwhile.
-   */
-  private static final long HEAD_START_MILLIS = 100;
-
-  private final MigrationContext migration;
-  private final MigrationOptions options;
+  private final RunContext run;
   private final MigrationStateTracker tracker;
+  private final DataPath data;
   private final Closeable following;
-  private final StatusAfterCutover status;
-  private final Optional<RollbackRecording> recording;
-  private final PreparedTask<Boolean> startingRelay;
-  private volatile LeaseBridge bridge;
-  private volatile boolean fromKine;
-  private Optional<RunningDestination> destination = Optional.empty();
-  private boolean begun;
-  private Optional<LateComparison> comparison = Optional.empty();
-  private long cutoverRevision;
-  private boolean resumed;
+  private final LateComparison comparison;
+
+  /** Made on first use, since an abort needs none of it. */
+  private Optional<Parts> parts = Optional.empty();
+
+  /** Keeps the destination's leases alive until the guard knows them. */
+  private Optional<Closeable> keeper = Optional.empty();
+
+  private Optional<Rollback> completedRollback = Optional.empty();
+  private boolean comparisonDue = true;
+
+  private record Parts(
+      LeaseGuard guard, Optional<RollbackRecording> recording, StatusAfterCutover status) {}
+
+  /** Follows the source while the cutover is prepared. */
+  @FunctionalInterface
+  public interface Follower {
+    /** Returns once {@code done}, and the destination is close behind the source. */
+    void followUntil(BooleanSupplier done) throws IOException, InterruptedException;
+  }
 
   /**
    * @param following is closed once the clients were switched
    */
-  ClusterTransition(MigrationContext migration, Closeable following) {
-    this.migration = migration;
-    this.options = migration.options();
-    this.tracker = migration.tracker();
+  public ClusterTransition(RunContext run, DataPath data, Closeable following) {
+    this.run = run;
+    this.tracker = run.tracker();
+    this.data = data;
     this.following = following;
-    this.status = new StatusAfterCutover(migration.destination(), tracker);
-    this.bridge = new LeaseBridge("source", migration.source(), migration.destination());
-    this.recording =
-        options.keepWayBack()
-            ? Optional.of(new RollbackRecording(migration, bridge))
-            : Optional.empty();
-    this.startingRelay = new PreparedTask<>("migrate-relay", this::startRelay);
+    this.comparison = new LateComparison(run, data);
   }
 
-  /** Takes over the destination, which holds all its leases until the end of the grace period. */
-  public void adopt(RunningDestination running) {
-    destination = Optional.of(running);
+  /** Starts the threads, which then idle. On a busy machine, writers would wait for that. */
+  private Parts parts() {
+    if (parts.isEmpty()) {
+      LeaseChannel source =
+          run.source().isKine() ? new NoLeases() : run.source().openLeaseChannel();
+      LeaseGuard guard =
+          new LeaseGuard(source, run.destination().openLeaseChannel(), run.scheduler());
+      Optional<RollbackRecording> recording =
+          run.options().keepWayBack()
+              ? Optional.of(new RollbackRecording(run, data, guard))
+              : Optional.empty();
+      parts = Optional.of(new Parts(guard, recording, new StatusAfterCutover(run, guard)));
+      guard.start();
+      recording.ifPresent(RollbackRecording::startTask);
+    }
+    return parts.orElseThrow();
+  }
+
+  private LeaseGuard guard() {
+    return parts().guard();
   }
 
   /**
-   * Holds the source's leases, if an expiry would spoil the proof or a rollback. That begins before
-   * the fence, so that etcd can still revoke those that have just run out. Abandoned leases pile up
-   * from then on, so call it last.
+   * Takes over what keeps the destination's leases alive before the cutover, and closes it later.
    */
-  public void prepare(CatchUpReplication replication) throws IOException, InterruptedException {
-    if (migration.source().isKine()
-        || (!options.keepWayBack() && migration.fence().stopsReplay())) {
+  public void adopt(Closeable destination) {
+    keeper = Optional.of(destination);
+  }
+
+  /**
+   * Keeps the source's leases alive, if an expiry would spoil the proof or a rollback. That begins
+   * before the fence, so that etcd can still revoke those that have just run out. Abandoned leases
+   * pile up from then on, so call it last.
+   */
+  public void prepare(Follower follower) throws IOException, InterruptedException {
+    LeaseGuard guard = guard();
+    if (run.source().isKine() || (!run.options().keepWayBack() && run.fence().stopsReplay())) {
       return;
     }
     tracker.waitFor("the source's leases to be read");
-    bridge.start();
-    Stopwatch waited = Stopwatch.createStarted();
-    replication.followUntil(
-        () -> bridge.knowsAllLeases() || waited.elapsed().compareTo(READING) > 0);
-    replication.closeUp();
-    bridge.hold(LeaseBridge.Hold.ALL);
-    waited.reset().start();
-    replication.followUntil(() -> bridge.isSettled() || waited.elapsed().compareTo(SETTLING) > 0);
+    guard.watch();
+    Deadline reading = run.scheduler().deadlineAfter(READING);
+    follower.followUntil(() -> guard.knowsFencedLeases() || reading.hasPassed());
+    guard.keepAll(true);
+    Deadline settling = run.scheduler().deadlineAfter(SETTLING);
+    follower.followUntil(() -> guard.isSettled() || settling.hasPassed());
   }
 
   @Override
-  public void begin() throws IOException, InterruptedException {
-    MigrationState state = migration.journal().state();
-    fromKine = migration.source().isKine();
-    if (state.isRolledBack()) {
-      turnAround();
+  public void begin() {
+    LeaseGuard guard = guard();
+    if (tracker.stage().awaitsReturn()) {
+      guard.turnAround();
+    } else {
+      guard.keepAll(run.options().keepWayBack());
+      setGrace(false);
+      guard.switchClients();
+      parts().recording().ifPresent(changes -> changes.begin(/* resumed= */ keeper.isEmpty()));
+    }
+    parts().status().postpone();
+    tracker.showClients(guard::clients);
+    tracker.showWarnings(
+        () -> Stream.concat(comparison.warning().stream(), guard.warnings().stream()).toList());
+  }
+
+  @Override
+  public void requireSourceUnchanged() {
+    if (!run.fence().stopsReplay()) {
+      return; // Leases go on expiring behind such a fence, so its revision proves nothing.
+    }
+    try {
+      if (run.source().alarms().contains(AlarmType.CORRUPT)
+          || (run.source().revision() == run.cutoverRevision()
+              && run.source().fence() == run.cutoverRevision())) {
+        return;
+      }
+    } catch (UnavailableException e) {
+      LOG.atWarn().addKeyValue("reason", e.getMessage()).log("cannot check the source's fence");
       return;
     }
-    cutoverRevision = state.finalRevision().orElseThrow();
-    resumed = destination.isEmpty();
-    if (resumed) {
-      new Rollback(migration, bridge, Optional.empty()).undoIfInterrupted();
-    }
-    startingRelay.release();
-    begun = true;
-    if (resumed && !state.hasReached(Phase.REVERSE_SYNC)) {
-      adopt(DestinationReplay.connect(migration));
-    }
-    status.begin(
-        destination.isPresent()
-            ? destination.get().leases()
-            : migration.destination().leases().size());
+    throw new LodestoneException(
+            "somebody has lifted the source's fence, and it has taken writes since the cutover",
+            "roll back with a merge, which keeps the writes of both sides")
+        .remediedBy(MigrationRemedy.MERGE);
   }
 
-  private boolean startRelay() throws InterruptedException {
-    TimeUnit.MILLISECONDS.sleep(HEAD_START_MILLIS);
-    recording.ifPresent(changes -> changes.start(cutoverRevision, resumed));
-    bridge.hold(options.keepWayBack() ? LeaseBridge.Hold.ALL : LeaseBridge.Hold.LIVE);
-    relayLeases();
-    return true;
-  }
-
-  /** kine has no leases that a client could renew. */
-  private void relayLeases() {
-    if (!fromKine) {
-      bridge.startRelay();
-      tracker.showClients(this::clients);
-    }
+  /** A migration that was finished has released its leases, and must leave no new hold behind. */
+  @Override
+  public void setGrace(boolean inGrace) {
+    boolean finished =
+        tracker.journal().state().outcome().equals(Optional.of(MigrationOutcome.DONE));
+    LeaseGuard.Protection usual =
+        inGrace ? LeaseGuard.Protection.ALL : LeaseGuard.Protection.TRUSTED;
+    guard().protect(finished ? LeaseGuard.Protection.NONE : usual);
   }
 
   @Override
-  public void refreshStatus() throws IOException {
-    startingRelay.throwIfFailed();
-    if (destination.isPresent() && comparison.isEmpty()) {
+  public void refresh() throws IOException, InterruptedException {
+    if (completedRollback.isPresent() && tracker.stage() == Stage.RETURNED) {
+      Rollback completed = completedRollback.get();
+      completedRollback = Optional.empty();
+      cleanUpAfter(completed);
+    }
+    if (comparisonDue
+        && tracker.stage() != Stage.ROLLING_BACK
+        && tracker.stage() != Stage.FINISHING) {
+      comparisonDue = false;
       following.close();
-      comparison = Optional.of(LateComparison.start(migration, cutoverRevision));
+      comparison.start();
     }
-    if (!migration.journal().state().isRolledBack()) {
-      status.refreshIfDue();
+    comparison.collect();
+    if (keeper.isPresent() && guard().knowsActiveLeases()) {
+      closeKeeper();
     }
+    if (!tracker.stage().awaitsReturn()) {
+      parts().status().refreshIfDue();
+    }
+  }
+
+  private void cleanUpAfter(Rollback rollback) throws IOException, InterruptedException {
+    try {
+      rollback.cleanUp();
+    } catch (LodestoneException e) {
+      LOG.atWarn()
+          .addKeyValue("reason", e.getMessage())
+          .log(
+              "cannot clean up after the rollback; the source's surplus leases expire by themselves");
+    } finally {
+      closeRecording();
+    }
+    parts().status().refresh(Phase.AWAIT_CLIENTS);
   }
 
   @Override
-  public void endGrace() throws IOException, InterruptedException {
-    awaitBridge();
-    tracker.waitFor("the destination's leases to get their own TTLs");
-    destination.orElseThrow().releaseLeases();
-    finishComparison();
-    closeDestination();
+  public boolean isProving() {
+    return comparison.isRunning();
   }
 
-  /** Whatever else keeps the leases alive must not stop before the bridge knows them. */
-  private void awaitBridge() throws InterruptedException {
-    tracker.waitFor("the leases to be read");
-    Stopwatch waited = Stopwatch.createStarted();
-    while (!bridge.knowsAllLeases()
-        && !clients().haveLeft()
-        && waited.elapsed().compareTo(options.timeout()) < 0
-        && !tracker.isAsked(MigrationRequest.FORCE_FINISH)) {
-      clients().error().ifPresent(error -> tracker.waitFor("the leases to be read: " + error));
-      tracker.pause();
-    }
+  @Override
+  public Optional<VerificationException> proofFailure() {
+    return comparison.failure();
   }
 
-  private void finishComparison() throws IOException, InterruptedException {
-    tracker.waitFor("the comparison of both sides; clients may move");
-    while (!comparison.orElseThrow().isDone()) {
-      tracker.pause();
-      refreshStatus();
-    }
-    comparison.orElseThrow().finish();
+  @Override
+  public void retryProof() {
+    comparison.start();
   }
 
   @Override
   public RemainingClients clients() {
-    return fromKine ? RemainingClients.none("source") : bridge.clients();
+    return guard().clients();
+  }
+
+  @Override
+  public String adviceOnRemainingClients() {
+    return "move these clients off the "
+        + clients().side()
+        + " first; if you finish anyway, a lock can get two holders";
   }
 
   @Override
   public void rollBack(MigrationRequest request) throws IOException, InterruptedException {
-    if (!begun) {
-      fromKine = migration.source().isKine();
-      relayLeases();
-    } else {
-      boolean unused = startingRelay.result();
+    following.close();
+    closeKeeper();
+    Rollback rollback = new Rollback(run, data, guard(), parts().recording());
+    comparisonDue |= comparison.isRunning();
+    if (comparison.isRunning()) {
+      comparison.close(); // Its downloads would slow the replay.
     }
-    Rollback rollback = new Rollback(migration, bridge, begun ? recording : Optional.empty());
-    rollback.reopenSource(request);
+    rollback.run(request);
+    guard().turnAround();
     tracker.showRollback(Optional.empty());
-    turnAround();
-    try {
-      OptionalLong equalAt = rollback.cleanUp();
-      closeRecording();
-      if (equalAt.isPresent()) {
-        status.refresh(Phase.REVERSE_SYNC, equalAt.getAsLong());
-        comparison = Optional.of(LateComparison.start(migration, equalAt.getAsLong()));
-        finishComparison();
-      }
-    } catch (LodestoneException e) {
-      tracker.checkStopRequest();
-      LOG.atError()
-          .addKeyValue("reason", e.getMessage())
-          .log("the check after the rollback has failed");
-      closeRecording();
-    }
+    comparison.close();
+    comparisonDue = true;
+    completedRollback = Optional.of(rollback);
   }
 
-  /** Sends the clients back, and protects those that stay at the destination. */
-  private void turnAround() throws IOException, InterruptedException {
-    LeaseBridge forward = bridge;
-    try (forward) {
-      bridge = new LeaseBridge("destination", migration.destination(), migration.source());
-      if (migration.journal().last(Event.RETURNED).isEmpty()) {
-        Rollback.switchClients(migration);
-      }
-      bridge.takeOverFrom(forward);
-      relayLeases();
-      awaitBridge();
-    }
-  }
-
-  /**
-   * Only checks that the destination takes writes. It may be full, or fenced by a rollback that was
-   * killed.
-   */
   @Override
-  public void detachSource() throws InterruptedException {
-    if (tracker.isAsked(MigrationRequest.FORCE_FINISH) && !options.strategy().retiresSource()) {
+  public void reopenSource() throws IOException, InterruptedException {
+    if (completedRollback.filter(Rollback::hasLiftedFence).isEmpty()) {
+      tracker.waitFor("the source's fence to be lifted");
+      run.fence().lower();
+      tracker.noteResult(Event.UNFENCED, Map.of());
+    }
+    if (completedRollback.isPresent()) {
+      completedRollback.get().revokeExpiredLeases();
+    }
+  }
+
+  @Override
+  public void undoRollback(boolean forced) throws IOException, InterruptedException {
+    tracker.waitFor("the destination to be reopened after an interrupted rollback");
+    new Rollback(run, data, guard(), parts().recording()).undo("it was interrupted", forced);
+    LOG.atWarn()
+        .log("a rollback was interrupted; the destination takes writes again until you repeat it");
+  }
+
+  /** Only checks that the destination takes writes. It may be full, for example. */
+  @Override
+  public void detachSource(boolean forced) throws InterruptedException {
+    if (forced && !run.options().strategy().retiresSource()) {
       return;
     }
-    List<AlarmMember> alarms =
-        new RetryingCalls(options.timeout())
-            .insist(() -> AlarmFence.alarms(migration.destination()));
+    Set<AlarmType> alarms = run.retries(RELEASE_STALL).insist(run.destination()::alarms);
     if (!alarms.isEmpty()) {
       throw new LodestoneException(
-          "the destination has a " + alarms.get(0).getAlarm() + " alarm and refuses writes",
-          "if a rollback was broken off, roll back again; otherwise fix the cause, run etcdctl alarm disarm there, and try again");
+          "the destination has a " + alarms.iterator().next() + " alarm and refuses writes",
+          "fix the cause, run etcdctl alarm disarm there, and try again");
     }
   }
 
   @Override
-  public void end() throws IOException, InterruptedException {
-    if (!clients().haveLeft() && migration.journal().last(Event.RETIRED).isEmpty()) {
+  public void end(boolean forced) throws IOException, InterruptedException {
+    RemainingClients clients = clients();
+    if (!tracker.position().retired() && (!clients.haveLeft() || clients.error().isPresent())) {
       LOG.atWarn()
-          .addKeyValue("reason", clients().summary())
+          .addKeyValue("reason", clients.error().orElse(clients.summary()))
           .log(
-              "leases are no longer protected; stop that cluster now, or a lock can get two holders");
+              "leases are no longer protected; stop the "
+                  + clients.side()
+                  + " and keep it stopped, or a lock can get two holders");
     }
-    bridge.renewLastTime(new RetryingCalls(options.timeout()));
-    if (!migration.journal().state().isRolledBack()) {
-      status.refresh(Phase.DONE, cutoverRevision);
+    closeKeeper();
+    try {
+      releaseLeases();
+    } catch (LodestoneException e) {
+      tracker.checkStopRequest();
+      if (!forced) {
+        setGrace(false);
+        throw e;
+      }
+      LOG.atWarn()
+          .addKeyValue("reason", e.getMessage())
+          .log("finishing anyway; revoke those leases when their clients end");
+    }
+    if (!tracker.stage().awaitsReturn()) {
+      parts().status().refresh(Phase.DONE);
     }
   }
 
-  private void closeDestination() throws IOException {
-    Optional<RunningDestination> open = destination;
-    destination = Optional.empty();
+  private void releaseLeases() throws InterruptedException {
+    LeaseGuard guard = guard();
+    tracker.waitFor("the leases to get their own TTLs");
+    guard.protect(LeaseGuard.Protection.NONE);
+    guard.tick();
+    for (long left = guard.unreleased(); left > 0; left = guard.unreleased()) {
+      long before = left;
+      if (!tracker.pauseUntil(
+          () -> guard.unreleased() < before || guard.unreleased() == 0, RELEASE_STALL)) {
+        throw new LodestoneException(
+                "cannot give "
+                    + Quantities.count(left, "lease")
+                    + " their own TTLs back, so they may never expire"
+                    + guard.releaseObstacle().map(reason -> ": " + reason).orElse(""),
+                "check that the cluster in use answers; restart its members with lease checkpointing, or open their peer ports to this machine")
+            .remediedBy(MigrationRemedy.FORCE_FINISH);
+      }
+    }
+  }
+
+  private void closeKeeper() throws IOException {
+    Optional<Closeable> open = keeper;
+    keeper = Optional.empty();
     if (open.isPresent()) {
       open.get().close();
     }
   }
 
   private void closeRecording() throws IOException {
+    Optional<RollbackRecording> recording = parts.flatMap(Parts::recording);
     if (recording.isPresent()) {
       recording.get().close();
     }
@@ -285,13 +355,12 @@ public final class ClusterTransition implements Transition, Closeable {
 
   @Override
   public void close() throws IOException {
-    startingRelay.close();
-    comparison.ifPresent(LateComparison::close);
-    bridge.close();
+    comparison.close();
+    parts.map(Parts::guard).ifPresent(LeaseGuard::close);
     try {
       closeRecording();
     } finally {
-      closeDestination();
+      closeKeeper();
     }
   }
 }

@@ -5,13 +5,10 @@ import io.lodestone.concurrent.PreparedTask;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.migrate.fence.Fence;
 import io.lodestone.migrate.follow.CatchUpReplication;
-import io.lodestone.migrate.journal.JournalEntry.Event;
-import io.lodestone.migrate.run.MigrationStateTracker;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -34,12 +31,10 @@ public final class FenceAndDrain {
 
   private final Fence fence;
   private final CatchUpReplication replication;
-  private final MigrationStateTracker tracker;
 
-  public FenceAndDrain(Fence fence, CatchUpReplication replication, MigrationStateTracker tracker) {
+  public FenceAndDrain(Fence fence, CatchUpReplication replication) {
     this.fence = fence;
     this.replication = replication;
-    this.tracker = tracker;
   }
 
   /** Replicates the revisions up to the source's last. */
@@ -58,8 +53,6 @@ public final class FenceAndDrain {
    * Replication continues while the fence is being raised, so that little is left to do afterwards.
    */
   public long fence() throws IOException, InterruptedException {
-
-    tracker.journal().record(Event.FENCING, Map.of());
     FutureTask<Long> raising = new FutureTask<>(raiseCall);
     Thread thread = Threads.named("migrate-fence", raising);
     thread.start();
@@ -70,9 +63,7 @@ public final class FenceAndDrain {
     } finally {
       thread.join(); // a fence that is still on its way up could not be lowered
     }
-    long last = outcome(raising);
-    tracker.journal().note(Event.FENCED, Map.of("revision", Long.toString(last)));
-    return last;
+    return outcome(raising);
   }
 
   private long raise() throws IOException, InterruptedException {

@@ -40,7 +40,7 @@ public abstract class FollowingMethod extends NewClusterMethod {
     long seeded = migration.journal().state().seeded().orElseThrow();
     tracker.waitFor("the destination to answer");
     RunningDestination started = startDestination();
-    transition.adopt(started);
+    transition.adopt(started::close);
     if (!resumed) {
       requireAt(started.revision(), seeded);
     } else if (started instanceof DestinationReplay replay) {

@@ -6,6 +6,7 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.journal.Phase;
 import io.lodestone.migrate.plan.Preflight;
+import io.lodestone.migrate.rollback.EtcdDataPath;
 import io.lodestone.migrate.run.MigrationContext;
 import io.lodestone.migrate.run.MigrationStateTracker;
 import io.lodestone.migrate.run.TransferMethod;
@@ -35,7 +36,8 @@ public abstract class NewClusterMethod implements TransferMethod {
     this.tracker = migration.tracker();
     this.source = migration.source();
     this.destination = migration.destination();
-    this.transition = new ClusterTransition(migration, resources);
+    this.transition =
+        new ClusterTransition(migration.run(), new EtcdDataPath(migration), resources);
   }
 
   @Override

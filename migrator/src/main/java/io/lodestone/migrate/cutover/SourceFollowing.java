@@ -63,7 +63,7 @@ final class SourceFollowing implements FencedSteps, Closeable {
     this.users = new UserTransfer(migration, destination);
     this.raftIndex = new RaftIndexLead(migration, destination);
     this.warmUp = new FenceWarmUp(migration.source(), migration.destination());
-    this.fencing = new FenceAndDrain(migration.fence(), replication, tracker);
+    this.fencing = new FenceAndDrain(migration.fence(), replication);
     this.usersUnchanged = new PreparedTask<>("migrate-users", users::areUnchanged);
   }
 
@@ -123,6 +123,11 @@ final class SourceFollowing implements FencedSteps, Closeable {
   }
 
   @Override
+  public boolean holdsLeases() {
+    return destination.holdsLeases();
+  }
+
+  @Override
   public void open() throws IOException, InterruptedException {
     destination.open();
   }
@@ -143,7 +148,7 @@ final class SourceFollowing implements FencedSteps, Closeable {
     if (copyUsers()) {
       verification.rehearse(replication);
     }
-    transition.prepare(replication);
+    transition.prepare(replication::closeUpAfter);
     migration.hooks().prepare(migration.options().hooks().cutover());
     raftIndex.secure(replication); // The steps above can take minutes.
     destination.hurry();

@@ -2,13 +2,12 @@ package io.lodestone.migrate.cutover;
 
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.client.EtcdConnection;
+import io.lodestone.concurrent.Deadline;
 import io.lodestone.migrate.MigrationStatus;
 import io.lodestone.migrate.journal.Phase;
-import io.lodestone.migrate.run.MigrationStateTracker;
-import java.io.IOException;
+import io.lodestone.migrate.leases.LeaseGuard;
+import io.lodestone.migrate.run.RunContext;
 import java.time.Duration;
-import java.time.Instant;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,37 +19,46 @@ final class StatusAfterCutover {
   private static final Logger log = LoggerFactory.getLogger(StatusAfterCutover.class);
   private static final Duration INTERVAL = Duration.ofMillis(500);
 
-  private final EtcdConnection destination;
-  private final MigrationStateTracker tracker;
-  private int leases;
-  private long dueNanos;
+  private final RunContext run;
+  private final LeaseGuard guard;
+  private Deadline due;
 
-  StatusAfterCutover(EtcdConnection destination, MigrationStateTracker tracker) {
-    this.destination = destination;
-    this.tracker = tracker;
+  StatusAfterCutover(RunContext run, LeaseGuard guard) {
+    this.run = run;
+    this.guard = guard;
+    this.due = run.scheduler().deadlineAfter(INTERVAL);
   }
 
-  /** Must be called at the cutover, with the number of the destination's leases. */
-  void begin(int leaseCount) {
-    leases = leaseCount;
-    dueNanos = System.nanoTime() + INTERVAL.toNanos();
+  /** Leaves the destination to the clients' first requests. */
+  void postpone() {
+    due = run.scheduler().deadlineAfter(INTERVAL);
   }
 
-  void refreshIfDue() throws IOException {
-    if (System.nanoTime() - dueNanos >= 0) {
-      refresh(tracker.phase(), tracker.journal().state().finalRevision().orElseThrow());
+  void refreshIfDue() {
+    if (due.hasPassed()) {
+      refresh(run.tracker().phase());
     }
   }
 
   /** Leaves the status as it is, with its time, if the destination does not answer. */
-  void refresh(Phase phase, long sourceRevision) throws IOException {
+  void refresh(Phase phase) {
     try {
-      long reached = destination.revision();
-      tracker.store(
-          new MigrationStatus(Instant.now(), phase, sourceRevision, reached, 0, 0, leases, false));
+      long reached = run.destination().revision();
+      long ofSource = run.tracker().stage().awaitsReturn() ? reached : run.cutoverRevision();
+      run.tracker()
+          .store(
+              new MigrationStatus(
+                  run.scheduler().now(),
+                  phase,
+                  ofSource,
+                  reached,
+                  0,
+                  0,
+                  guard.activeLeases(),
+                  false));
     } catch (LodestoneException e) {
       log.atDebug().addKeyValue("reason", FailureText.reason(e)).log("cannot refresh the status");
     }
-    dueNanos = System.nanoTime() + INTERVAL.toNanos();
+    postpone();
   }
 }

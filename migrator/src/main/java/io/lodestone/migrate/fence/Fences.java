@@ -5,15 +5,16 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.client.Credentials;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.UnavailableException;
+import io.lodestone.concurrent.Scheduler;
 import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.PreflightCheck;
 import io.lodestone.migrate.SourceFencedException;
 import io.lodestone.migrate.clients.HookRunner;
 import io.lodestone.migrate.clients.ProxyControl;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -81,7 +82,7 @@ public final class Fences {
   }
 
   /** Lowers the fence. Retries while the source cannot be reached, until {@code givesUp}. */
-  public static void lift(Fence fence, BooleanSupplier givesUp)
+  public static void lift(Fence fence, BooleanSupplier givesUp, Scheduler scheduler)
       throws IOException, InterruptedException {
     while (true) {
       boolean lastAttempt = givesUp.getAsBoolean();
@@ -99,7 +100,7 @@ public final class Fences {
             .addKeyValue("reason", FailureText.reason(e))
             .log("cannot reach the fenced source to lift its fence; retrying");
       }
-      TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+      scheduler.sleep(Duration.ofMillis(RETRY_MILLIS));
     }
   }
 }

@@ -155,6 +155,12 @@ public final class CatchUpReplication {
     }
   }
 
+  /** Replicates changes until {@code done}, and then until the lag is small. */
+  public void closeUpAfter(BooleanSupplier done) throws IOException, InterruptedException {
+    followUntil(done);
+    closeUp();
+  }
+
   private void reportLag() {
     tracker.waitFor(
         "the destination to catch up; it is "
@@ -233,7 +239,7 @@ public final class CatchUpReplication {
     }
   }
 
-  private void measure() throws IOException {
+  private void measure() {
     last = nextPoll();
     if (last.nanos() - windowStart.nanos() >= POLL_NANOS) {
       sourceRate = last.perSecond(last.source() - windowStart.source(), windowStart);

@@ -96,9 +96,10 @@ public record DestinationReplay(RevisionReplaySink sink) implements RunningDesti
   @Override
   public void open() {}
 
+  /** Returns false, since the API grants leases only with their own TTLs. */
   @Override
-  public void releaseLeases() throws InterruptedException {
-    sink.releaseLeases();
+  public boolean holdsLeases() {
+    return false;
   }
 
   @Override

@@ -51,11 +51,11 @@ public interface RunningDestination extends RevisionReceiver, AutoCloseable {
   /** Called before writers are stopped. From then on it may be away for {@code timeout} at most. */
   void enterFence(Duration timeout);
 
-  /** Lets it take clients' writes. Its leases are kept alive until it is closed. */
+  /** Lets it take clients' writes. Leases that are not held are renewed until it is closed. */
   void open() throws IOException, InterruptedException;
 
-  /** Gives each lease its granted TTL from now on. */
-  void releaseLeases() throws InterruptedException;
+  /** Whether every lease is held when it opens, so that none needs a renewal. */
+  boolean holdsLeases();
 
   @Override
   void close() throws IOException;

@@ -8,19 +8,17 @@ import io.lodestone.api.UnsupportedFormatException;
 import io.lodestone.json.JsonMappers;
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.revisions.files.DurableFiles;
-import io.lodestone.revisions.files.PrivateFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.time.Clock;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,6 +27,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 
 /**
@@ -61,28 +60,42 @@ public final class Journal implements AutoCloseable {
   private static final Pattern SYNCED_AT_END =
       Pattern.compile("\"" + SYNCED + "\":\"(\\d{1,18})\"}$");
 
-  private final FileChannel channel;
-  private final Clock clock;
+  private final JournalFile file;
+  private final InstantSource clock;
   private final List<JournalEntry> entries;
-  private long syncedBytes;
 
-  private Journal(FileChannel channel, Clock clock, List<JournalEntry> entries, long syncedBytes) {
-    this.syncedBytes = syncedBytes;
-    this.channel = channel;
+  /** The newest entries, which the disk has refused so far. */
+  private final Deque<JournalEntry> unwritten = new ArrayDeque<>();
+
+  private MigrationState state;
+  private Position position;
+
+  private Journal(JournalFile file, InstantSource clock, List<JournalEntry> entries) {
+    this.file = file;
     this.clock = clock;
     this.entries = entries;
+    this.state = MigrationState.of(entries);
+    this.position = Position.of(entries);
   }
 
   /** Opens the journal in {@code file}, which need not exist, to be continued. */
-  public static Journal open(Path file, Clock clock) throws IOException {
+  public static Journal open(Path file, InstantSource clock) throws IOException {
     Content content = Content.of(file);
-    FileChannel channel =
-        PrivateFiles.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-    channel.truncate(content.bytes());
-    channel.position(content.bytes());
-    channel.force(true);
-    DurableFiles.syncDirectory(DurableFiles.parent(file));
-    return new Journal(channel, clock, content.entries(), content.bytes());
+    return new Journal(new JournalFile(file, content.bytes()), clock, content.entries());
+  }
+
+  /** The first entry of a journal; {@code source} is the id of the cluster that is moved. */
+  public static JournalEntry beginning(Instant at, String source) {
+    return new JournalEntry(at, Event.BEGUN, Map.of("version", VERSION, "source", source));
+  }
+
+  /** Writes a whole journal, which must not be open. After a crash it is complete or absent. */
+  public static void replace(Path file, List<JournalEntry> entries) throws IOException {
+    DurableFiles.replace(
+        file,
+        entries.stream()
+            .map(entry -> new String(line(entry, OptionalLong.empty()), StandardCharsets.UTF_8))
+            .collect(Collectors.joining()));
   }
 
   /** The entries in {@code file}; none if it does not exist. A torn end is left out. */
@@ -91,7 +104,11 @@ public final class Journal implements AutoCloseable {
   }
 
   public MigrationState state() {
-    return MigrationState.of(entries);
+    return state;
+  }
+
+  public Position position() {
+    return position;
   }
 
   /** The newest entry of this type. */
@@ -105,26 +122,58 @@ public final class Journal implements AutoCloseable {
 
   /** Begins a journal; {@code source} is the id of the cluster that is moved. */
   public void begin(String source) throws IOException {
-    record(Event.BEGUN, Map.of("version", VERSION, "source", source));
+    record(Event.BEGUN, beginning(clock.instant(), source).facts());
   }
 
-  /** Adds an entry. When this returns, it is on disk. */
+  /** Adds an entry. When this returns, it is on disk; if this fails, it was not added. */
   public void record(Event event, Map<String, String> facts) throws IOException {
-    note(event, facts);
-    channel.force(false);
-    syncedBytes = channel.position();
+    add(new JournalEntry(clock.instant(), event, facts), /* sync= */ true);
   }
 
   /** Adds an entry that may be lost in a power loss, but not if the process dies. */
   public void note(Event event, Map<String, String> facts) throws IOException {
+    add(new JournalEntry(clock.instant(), event, facts), /* sync= */ false);
+  }
+
+  private void add(JournalEntry entry, boolean sync) throws IOException {
+    flush();
+    file.append(line(entry, file.syncedLength()), sync);
+    remember(entry);
+  }
+
+  /** Adds an entry that the disk has refused. It is written before any later one. */
+  public void defer(Event event, Map<String, String> facts) {
     JournalEntry entry = new JournalEntry(clock.instant(), event, facts);
-    OptionalLong synced =
-        syncedBytes < channel.position() ? OptionalLong.of(syncedBytes) : OptionalLong.empty();
-    ByteBuffer line = ByteBuffer.wrap(line(entry, synced));
-    while (line.hasRemaining()) {
-      channel.write(line);
-    }
+    unwritten.add(entry);
+    remember(entry);
+  }
+
+  private void remember(JournalEntry entry) {
     entries.add(entry);
+    state = state.after(entry);
+    position = position.after(entry);
+  }
+
+  /** Writes the deferred entries. When this returns, they are on disk. */
+  public void flush() throws IOException {
+    while (!unwritten.isEmpty()) {
+      file.append(line(unwritten.element(), file.syncedLength()), /* sync= */ true);
+      unwritten.remove();
+    }
+  }
+
+  /** Sets some space aside, so that entries can be added when the disk is full. */
+  public void reserveSpace() {
+    file.reserveSpace();
+  }
+
+  public void releaseSpace() throws IOException {
+    file.releaseSpace();
+  }
+
+  /** Whether its file was deleted or replaced, so that no other process sees its entries. */
+  public boolean isLost() {
+    return file.isLost();
   }
 
   /** Makes a line and drops it, so that the code is compiled. May be called from any thread. */
@@ -156,7 +205,7 @@ public final class Journal implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    channel.close();
+    file.close();
   }
 
   /**
@@ -299,8 +348,8 @@ public final class Journal implements AutoCloseable {
     private static CorruptDataException damaged(Path file, int number, Exception cause) {
       return new CorruptDataException(
           "line " + number + " of " + file + " is damaged",
-          "the disk is faulty: if the source is fenced, lift the fence by hand (etcdctl"
-              + " alarm disarm), then start over with another directory",
+          "the disk is faulty: change neither cluster, and ask for the migration's status with"
+              + " another directory, which finds out which side is live",
           cause);
     }
 

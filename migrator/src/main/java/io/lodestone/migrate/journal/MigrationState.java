@@ -48,7 +48,7 @@ public record MigrationState(
     return state;
   }
 
-  private MigrationState after(JournalEntry entry) {
+  MigrationState after(JournalEntry entry) {
     return switch (entry.event()) {
       case BEGUN -> with(Optional.of(entry.fact("source")));
       case ENTERED -> entered(Phase.valueOf(entry.fact("phase")));

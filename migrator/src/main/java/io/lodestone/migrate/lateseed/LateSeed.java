@@ -31,7 +31,6 @@ import java.util.OptionalLong;
  * again. Confined to the migration's thread.
  */
 public final class LateSeed extends NewClusterMethod implements FencedSteps {
-  private final Map<String, String> rates;
   private Optional<Copy> copy = Optional.empty();
   private Optional<CutoverVerification> verification = Optional.empty();
   private boolean cutoverDue;
@@ -42,12 +41,8 @@ public final class LateSeed extends NewClusterMethod implements FencedSteps {
       CatchUpReplication replication,
       FenceAndDrain fencing) {}
 
-  /**
-   * @param rates for the journal: how fast both sides are, if the source turned out to be too fast
-   */
-  public LateSeed(MigrationContext migration, Map<String, String> rates) {
+  public LateSeed(MigrationContext migration) {
     super(migration);
-    this.rates = rates;
   }
 
   /**
@@ -80,10 +75,7 @@ public final class LateSeed extends NewClusterMethod implements FencedSteps {
     copy =
         Optional.of(
             new Copy(
-                writer,
-                leases,
-                replication,
-                new FenceAndDrain(migration.fence(), replication, tracker)));
+                writer, leases, replication, new FenceAndDrain(migration.fence(), replication)));
     replication.takeBase();
   }
 
@@ -92,10 +84,10 @@ public final class LateSeed extends NewClusterMethod implements FencedSteps {
     MigrationState state = migration.journal().state();
     if (state.fenced()) {
       migration.fence().lower();
-      migration.journal().record(Event.UNFENCED, Map.of());
+      tracker.recordResult(Event.UNFENCED, Map.of());
     }
     if (!state.late()) {
-      migration.journal().record(Event.SEEDING_LATE, rates);
+      migration.journal().record(Event.SEEDING_LATE, Map.of());
     }
     if (state.hasReached(Phase.SEED)) {
       stopDestination(migration.hooks(), options.hooks().stop());
@@ -149,7 +141,7 @@ public final class LateSeed extends NewClusterMethod implements FencedSteps {
   public Optional<FencedSteps> prepareCutover() throws IOException, InterruptedException {
     Copy files = copy.orElseThrow();
     migration.fence().prepare();
-    transition.prepare(files.replication());
+    transition.prepare(files.replication()::closeUpAfter);
     do {
       files.replication().closeUp(); // users that were changed come with a new base, within seconds
     } while (!hasTheUsers(files.writer()));
@@ -177,7 +169,7 @@ public final class LateSeed extends NewClusterMethod implements FencedSteps {
     files.writer().finish();
     startMembers();
     DestinationReplay replay = DestinationReplay.connect(migration);
-    transition.adopt(replay);
+    transition.adopt(replay::close);
     verification = Optional.of(resources.register(new CutoverVerification(migration, replay)));
     requireAt(replay.revision(), last);
     replay.enterFence(FenceAndDrain.TIMEOUT);
@@ -198,6 +190,12 @@ public final class LateSeed extends NewClusterMethod implements FencedSteps {
   public void prove(long last) throws IOException, InterruptedException {
     verification.orElseThrow().requireRoom();
     verification.orElseThrow().prove(last);
+  }
+
+  /** Returns true, since every lease was written to the data with a checkpoint. */
+  @Override
+  public boolean holdsLeases() {
+    return true;
   }
 
   /** Does nothing, since the destination takes writes from its start. */

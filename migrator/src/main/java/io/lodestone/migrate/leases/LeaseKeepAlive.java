@@ -7,19 +7,14 @@ import io.grpc.Status;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LeaseId;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.client.RetryingCalls;
 import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
-import io.lodestone.migrate.cluster.LeaseBatch;
 import io.lodestone.migrate.cluster.LeaseCalls;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
@@ -40,7 +35,6 @@ public final class LeaseKeepAlive implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(LeaseKeepAlive.class);
   private static final Duration TICK = Duration.ofMillis(100);
-  private static final Duration STALL = Duration.ofSeconds(4);
   private static final long AMPLE_MILLIS = 30_000;
   private static final long ASSUMED_TTL_SECONDS = 10;
   private static final long MILLIS_BETWEEN_WARNINGS = 4_000;
@@ -55,13 +49,12 @@ public final class LeaseKeepAlive implements AutoCloseable {
   private final Stopwatch clock = Stopwatch.createStarted();
   private final LeaseCalls calls;
   private final Map<Lane, RenewalStreams> lanes;
-  private final Set<LeaseId> preferred = ConcurrentHashMap.newKeySet();
 
   private volatile long nextWarning;
 
   /** Each has streams of its own, so that none queues behind another. */
   private enum Lane {
-    /** Short leases, and preferred ones. */
+    /** Short leases. */
     URGENT(RenewalStreams.USUAL_BATCH / 4, RenewalStreams.MOST_STREAMS),
     USUAL(RenewalStreams.USUAL_BATCH, RenewalStreams.MOST_STREAMS),
     /** Leases with much time left, which must not crowd a busy member. */
@@ -121,36 +114,7 @@ public final class LeaseKeepAlive implements AutoCloseable {
         (id, old) -> new Renewal(old == null ? ASSUMED_TTL_SECONDS : old.ttlSeconds(), now()));
   }
 
-  /** Renews each of these leases once more and drops it. Returns when all are answered. */
-  public void renewAndDrop(Collection<LeaseId> leases, RetryingCalls retries)
-      throws InterruptedException {
-    Set<LeaseId> pending = new HashSet<>(leases);
-    leases.forEach(this::keep);
-    long asked = now();
-    Stopwatch stalled = Stopwatch.createStarted();
-    while (!pending.isEmpty() && stalled.elapsed().compareTo(STALL) < 0) {
-      TimeUnit.MILLISECONDS.sleep(TICK.toMillis());
-      if (pending.removeIf(lease -> !isDueBy(lease, asked))) {
-        stalled.reset().start();
-      }
-    }
-    leases.forEach(this::drop);
-    // Single calls try every member, and report why they fail.
-    LeaseBatch.forEach(pending, lease -> calls.renew(lease, retries));
-  }
-
-  private boolean isDueBy(LeaseId lease, long millis) {
-    Renewal renewal = renewals.get(lease);
-    return renewal != null && renewal.dueMillis() <= millis;
-  }
-
-  /** Renews this lease ahead of the others, until it is dropped. */
-  void prefer(LeaseId lease) {
-    preferred.add(lease);
-  }
-
   public void drop(LeaseId lease) {
-    preferred.remove(lease);
     renewals.remove(lease);
   }
 
@@ -173,19 +137,17 @@ public final class LeaseKeepAlive implements AutoCloseable {
         .sorted(Comparator.comparingLong(entry -> entry.getValue().expiryMillis()))
         .collect(
             Collectors.groupingBy(
-                entry -> laneOf(entry.getKey(), entry.getValue(), now),
+                entry -> laneOf(entry.getValue(), now),
                 TreeMap::new,
                 Collectors.mapping(Map.Entry::getKey, Collectors.toList())))
         .forEach((lane, due) -> Objects.requireNonNull(lanes.get(lane)).send(due));
   }
 
-  private Lane laneOf(LeaseId lease, Renewal renewal, long now) {
+  private Lane laneOf(Renewal renewal, long now) {
     if (renewal.expiryMillis() - now > AMPLE_MILLIS) {
       return Lane.RELAXED;
     }
-    return renewal.ttlSeconds() < ASSUMED_TTL_SECONDS || preferred.contains(lease)
-        ? Lane.URGENT
-        : Lane.USUAL;
+    return renewal.ttlSeconds() < ASSUMED_TTL_SECONDS ? Lane.URGENT : Lane.USUAL;
   }
 
   private long now() {

@@ -1,9 +1,8 @@
 package io.lodestone.migrate.leases;
 
-import io.lodestone.api.KeyText;
-import io.lodestone.api.etcdserverpb.LeaseTimeToLiveResponse;
+import io.lodestone.migrate.cluster.LeaseTtl;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.SplittableRandom;
 
 /**
  * Infers from a lease's remaining TTL whether a client renews it, which etcd does not report.
@@ -12,7 +11,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * answered at 100.1 puts the expiry between 107.0 and 108.1. If a later answer puts it after 108.1,
  * and neither this process nor an election has extended it, a client has.
  *
- * <p>Times are positive milliseconds on one monotonic clock. Thread-safe.
+ * <p>Times are positive milliseconds on one monotonic clock. Guarded by the {@link LeaseGuard}.
  */
 final class WatchedLease {
   private static final long SECOND = 1_000;
@@ -24,11 +23,9 @@ final class WatchedLease {
   /** A renewal of ours can hide one of the client's, so a very short lease gets several chances. */
   private static final long LEAST_TRUST = 4 * SECOND;
 
-  /** Covers Patroni's loop, which keeps no stream open between its renewals. */
-  private static final long SILENCE_OF_UNSEEN = 12 * SECOND;
+  /** The client of a longer lease counts as gone after this silence, before its TTL is over. */
+  private static final long LONGEST_SILENCE = 60 * SECOND;
 
-  private static final long SILENCE_OF_SEEN = 60 * SECOND;
-  private static final int NAMED_KEYS = 5;
   private static final long IN_FLIGHT = Long.MAX_VALUE;
 
   /** Shorter leases leave no time to wait for a batch. */
@@ -48,12 +45,18 @@ final class WatchedLease {
    * The part of the TTL that is left at our renewal. It varies, so that leases are not all due at
    * once, and our renewals cannot keep step with a client's and hide them all.
    */
-  private double reserve = randomReserve(0.5);
+  private double reserve;
+
+  private final SplittableRandom random;
 
   private long ownRenewalBegan = NEVER;
   private long ownRenewalEnded = NEVER;
 
   private long ttl;
+
+  /** The time that a renewal gives the lease: its TTL, or years if it is held. */
+  private long span;
+
   private long term;
   private long polledAt = NEVER;
   private long earliestExpiry = NEVER;
@@ -64,16 +67,26 @@ final class WatchedLease {
   private boolean polledWhenDue;
   private List<String> keys = List.of();
 
-  synchronized void observe(LeaseTimeToLiveResponse answer, long sent, long received) {
-    ttl = answer.getGrantedTTL() * SECOND;
-    expired = answer.getTTL() < 0;
+  /**
+   * @param seed makes the times of our renewals differ from those of other leases
+   */
+  WatchedLease(long seed) {
+    random = new SplittableRandom(seed);
+    reserve = randomReserve(0.5);
+  }
+
+  void observe(LeaseTtl answer, long sent, long received) {
+    ttl = answer.grantedSeconds() * SECOND;
+    expired = answer.isExpired();
     if (sent < ownRenewalEnded) {
       return; // The answer may or may not include our renewal.
     }
+    long remaining = answer.remainingSeconds() * SECOND;
+    long spanNow = answer.isHeld() ? LeaseTtl.HOLD_SECONDS * SECOND : ttl;
     // etcd rounds towards zero, so 0 also stands for the first second after the expiry.
-    long earliest = sent + (answer.getTTL() > 0 ? answer.getTTL() : answer.getTTL() - 1) * SECOND;
-    long latest = received + (answer.getTTL() + 1) * SECOND;
-    boolean comparable = isPolled() && term == answer.getHeader().getRaftTerm();
+    long earliest = sent + (remaining > 0 ? remaining : remaining - SECOND);
+    long latest = received + remaining + SECOND;
+    boolean comparable = isPolled() && term == answer.term() && span == spanNow;
     long expected = latestExpiry + 1 + (sent - polledAt) / DRIFT;
     // The answer may move the due time a little, which is not worth another poll.
     polledWhenDue = comparable && earliest <= expected && sent >= renewalDue();
@@ -81,28 +94,29 @@ final class WatchedLease {
       latestExpiry = Math.min(expected, latest);
       earliestExpiry = earliestExpiry > latest ? earliest : Math.max(earliestExpiry, earliest);
     } else {
-      // Only a new leader gives a lease more than its TTL.
-      if (comparable && answer.getTTL() <= answer.getGrantedTTL()) {
-        renewedAfter = earliest - ttl;
+      // Only a new leader gives a lease more than a renewal does.
+      if (comparable && remaining <= spanNow) {
+        renewedAfter = earliest - spanNow;
       }
-      renewedBefore = Math.min(received, latest - ttl);
+      renewedBefore = Math.min(received, latest - spanNow);
       latestExpiry = latest;
       earliestExpiry = earliest;
     }
-    term = answer.getHeader().getRaftTerm();
+    span = spanNow;
+    term = answer.term();
     polledAt = sent;
     polledWhenDue |= sent >= renewalDue();
-    if (answer.getKeysCount() > 0) {
-      keys = answer.getKeysList().stream().limit(NAMED_KEYS).map(KeyText::of).toList();
+    if (!answer.keys().isEmpty()) {
+      keys = answer.keys();
     }
   }
 
-  private static double randomReserve(double most) {
-    return ThreadLocalRandom.current().nextDouble(0.4, most);
+  private double randomReserve(double most) {
+    return random.nextDouble(0.4, most);
   }
 
   /** Records that this process sends a renewal. Returns false if one is in flight. */
-  synchronized boolean tryBeginRenewal(long now) {
+  boolean tryBeginRenewal(long now) {
     if (ownRenewalEnded == IN_FLIGHT) {
       return false;
     }
@@ -112,7 +126,7 @@ final class WatchedLease {
   }
 
   /** Records the end of that renewal. One that is not confirmed may have had its effect too. */
-  synchronized void endRenewal(long now, boolean confirmed) {
+  void endRenewal(long now, boolean confirmed) {
     boolean pollIsLate = now - polledAt > Math.max(SECOND, ttl / 10);
     if (isTrusted() && pollIsLate) {
       renewedBefore = now; // It hides whatever a client has done since the last poll.
@@ -130,21 +144,21 @@ final class WatchedLease {
   }
 
   /** Whether a poll can wait, since it is neither periodic nor the one before our renewal. */
-  synchronized boolean canPostponePoll(long now, long interval) {
+  boolean canPostponePoll(long now, long interval) {
     return fitsInBatch(now)
         && (ownRenewalEnded == IN_FLIGHT
             || (now < polledAt + interval && (now < renewalDue() || polledWhenDue)));
   }
 
   /** Whether it is surely alive, so that its renewal will block no others on their stream. */
-  synchronized boolean fitsInBatch(long now) {
+  boolean fitsInBatch(long now) {
     return ttl >= SHORT_TTL_SECONDS * SECOND && !expired && isAliveAt(now + SECOND);
   }
 
   /**
    * Whether to renew it in a batch now: after the poll that was due, or without it if that is late.
    */
-  synchronized boolean isDueForBatch(long now, boolean polling) {
+  boolean isDueForBatch(long now, boolean polling) {
     return ownRenewalEnded != IN_FLIGHT
         && fitsInBatch(now)
         && (polledWhenDue
@@ -152,30 +166,35 @@ final class WatchedLease {
             || earliestExpiry - now < ttl * LAST_RESERVE);
   }
 
-  synchronized boolean isPolled() {
+  boolean isPolled() {
     return polledAt != NEVER;
   }
 
-  synchronized boolean isPolledAfter(long time) {
+  boolean isPolledAfter(long time) {
     return polledAt > time;
   }
 
   /** Whether it has run out, and waits for the fence to be lifted to be revoked. */
-  synchronized boolean isExpired() {
+  boolean isExpired() {
     return expired;
   }
 
-  synchronized boolean isAliveAt(long time) {
+  boolean isAliveAt(long time) {
     return earliestExpiry > time;
   }
 
   /** Whether a client may still rely on it. Only an answer of the cluster ends that. */
-  synchronized boolean isTrusted() {
-    return isPolled() && !expired && polledAt < renewedBefore + Math.max(ttl, LEAST_TRUST);
+  boolean isTrusted() {
+    return isPolled() && !expired && untilTrustEnds() > 0;
+  }
+
+  /** How long after the last poll another one can show that no client relies on it. */
+  long untilTrustEnds() {
+    return renewedBefore + Math.max(ttl, LEAST_TRUST) - polledAt;
   }
 
   /** When this process should renew it: late enough that a client's renewal comes first. */
-  synchronized long renewalDue() {
+  long renewalDue() {
     return earliestExpiry
         - (ttl < SHORT_TTL_SECONDS * SECOND ? SECOND - 1 : (long) (ttl * reserve));
   }
@@ -186,7 +205,7 @@ final class WatchedLease {
    * @param switchedAt when the clients were sent away
    * @param streamsOpen whether any client has a stream for renewals open
    */
-  synchronized Holder holder(long switchedAt, boolean streamsOpen) {
+  Holder holder(long switchedAt, boolean streamsOpen) {
     if (!isPolled()) {
       return Holder.UNDECIDED;
     }
@@ -198,9 +217,9 @@ final class WatchedLease {
     if (renewedAfter > switchedAt) {
       boolean seenLately = polledAt - renewedAfter < Math.max(ttl, LEAST_TRUST) + 2 * SECOND;
       Holder likely = seenLately ? Holder.PRESENT : Holder.UNDECIDED;
-      return renewalToCome || silence < SILENCE_OF_SEEN ? likely : Holder.GONE;
+      return renewalToCome || silence < LONGEST_SILENCE ? likely : Holder.GONE;
     }
-    boolean tooEarly = renewalToCome || (ttl <= SILENCE_OF_SEEN && silence < SILENCE_OF_UNSEEN);
+    boolean tooEarly = renewalToCome || ttl <= LONGEST_SILENCE;
     return polledAt < switchedAt || (tooEarly && !keys.isEmpty()) ? Holder.UNDECIDED : Holder.GONE;
   }
 
@@ -209,19 +228,19 @@ final class WatchedLease {
     return keys.isEmpty() && (ttl == 5 * SECOND || ttl == 6 * SECOND);
   }
 
-  synchronized long earliestExpiry() {
+  long earliestExpiry() {
     return earliestExpiry;
   }
 
-  synchronized long renewedAfter() {
+  long renewedAfter() {
     return renewedAfter;
   }
 
-  synchronized long ttlSeconds() {
+  long ttlSeconds() {
     return ttl / SECOND;
   }
 
-  synchronized List<String> keys() {
+  List<String> keys() {
     return keys;
   }
 }

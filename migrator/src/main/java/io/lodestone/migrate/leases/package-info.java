@@ -1,6 +1,6 @@
 /**
  * Keeps leases alive while their clients and their keys are on different clusters. Start at {@link
- * LeaseBridge}.
+ * LeaseGuard}; docs/internals/adr/0029 has the reasons.
  */
 @NullMarked
 package io.lodestone.migrate.leases;

@@ -75,9 +75,6 @@ final class ReplayedLeases implements AutoCloseable {
             keeper.keep(lease, found.getGrantedTTL());
           }
         });
-    if (!keptAlive.isEmpty()) {
-      warnUnlessReleasable(keptAlive.keySet().iterator().next());
-    }
   }
 
   /** Renews only the leases that are granted from now on. The caller keeps the others alive. */
@@ -129,9 +126,13 @@ final class ReplayedLeases implements AutoCloseable {
 
   /**
    * Warns if a renewal does not restore the granted TTL. Without lease checkpointing, etcd renews a
-   * lease to the years that it has left.
+   * lease to the years that it has left. The trial ends one lease's hold.
    */
-  private void warnUnlessReleasable(LeaseId lease) throws InterruptedException {
+  void warnUnlessReleasable() throws InterruptedException {
+    if (keptAlive.isEmpty()) {
+      return;
+    }
+    LeaseId lease = keptAlive.keySet().iterator().next();
     leaseCalls.renew(lease, calls);
     LeaseTimeToLiveResponse renewed = timeToLive(lease);
     if (isHeld(renewed)) {
@@ -231,21 +232,6 @@ final class ReplayedLeases implements AutoCloseable {
             .remediedBy(MigrationRemedy.VERIFY);
       }
     }
-  }
-
-  /**
-   * Gives every lease with a TTL of years its granted TTL from now on, so that its client has to
-   * keep it alive; returns how many there were.
-   */
-  int release() throws InterruptedException {
-    int released = keptAlive.size();
-    if (released > 0) {
-      keptAlive.forEach(keeper::keep);
-      keeper.renewAndDrop(keptAlive.keySet(), calls);
-
-      keptAlive.clear();
-    }
-    return released;
   }
 
   int count() {

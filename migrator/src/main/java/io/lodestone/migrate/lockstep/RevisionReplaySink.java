@@ -11,6 +11,8 @@ import io.lodestone.api.etcdserverpb.KVGrpc;
 import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.RetryingCalls;
+import io.lodestone.migrate.cluster.LeaseBatch;
+import io.lodestone.migrate.cluster.LeaseCalls;
 import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionSink;
@@ -49,7 +51,7 @@ import java.util.Set;
  * revision, and can continue once the cause is corrected. Confined to one thread; another one keeps
  * leases alive.
  */
-public final class RevisionReplaySink implements RevisionSink {
+public final class RevisionReplaySink implements RollbackSink {
   private final EtcdConnection destination;
   private final RetryingCalls calls;
   private final ReplayDirection direction;
@@ -170,6 +172,7 @@ public final class RevisionReplaySink implements RevisionSink {
   }
 
   /** The revision that the destination has. */
+  @Override
   public long revision() {
     return revision;
   }
@@ -420,6 +423,7 @@ public final class RevisionReplaySink implements RevisionSink {
   }
 
   /** Compacts the destination at {@code target}, if it is not compacted that far yet. */
+  @Override
   public void compact(long target) throws InterruptedException {
     if (target <= Math.max(0, compacted)) {
       return;
@@ -442,15 +446,13 @@ public final class RevisionReplaySink implements RevisionSink {
     leases.align(live);
   }
 
-  /**
-   * Gives each lease from the source's snapshot its granted TTL from now on, so that its client has
-   * to keep it alive. Returns how many there were.
-   */
-  public int releaseLeases() throws InterruptedException {
-    return leases.release();
+  /** Warns if a client's renewal would not give a lease from the snapshot its granted TTL. */
+  public void warnUnlessLeasesAreReleasable() throws InterruptedException {
+    leases.warnUnlessReleasable();
   }
 
   /** Grants those of {@code live} that the destination lacks. */
+  @Override
   public void grantLeases(Set<LeaseId> live) throws InterruptedException {
     leases.requireAll(live, Map.of());
   }
@@ -459,16 +461,26 @@ public final class RevisionReplaySink implements RevisionSink {
    * Revokes the leases without keys that are not among {@code live}. Leaves those that other
    * clients have granted.
    */
+  @Override
   public void revokeOtherLeases(Set<LeaseId> live) throws InterruptedException {
     leases.revokeOthers(live);
   }
 
+  @Override
+  public void revokeLeases(Set<LeaseId> expired) throws InterruptedException {
+    LeaseCalls requests = new LeaseCalls(destination);
+    LeaseBatch.forEach(expired, lease -> requests.revoke(lease, calls));
+    reloadLeases();
+  }
+
   /** Reads again which leases the destination has. The caller keeps those alive. */
+  @Override
   public void reloadLeases() throws InterruptedException {
     leases.reloadIds();
   }
 
   /** Leaves the leases that were granted so far to the caller. */
+  @Override
   public void stopRenewingLeases() {
     leases.stopRenewing();
   }

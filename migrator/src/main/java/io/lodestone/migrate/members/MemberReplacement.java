@@ -18,8 +18,10 @@ import io.lodestone.migrate.RemainingClients;
 import io.lodestone.migrate.VerificationException;
 import io.lodestone.migrate.journal.Journal;
 import io.lodestone.migrate.journal.JournalEntry.Event;
+import io.lodestone.migrate.journal.Lifecycle;
 import io.lodestone.migrate.journal.MigrationOutcome;
 import io.lodestone.migrate.journal.Phase;
+import io.lodestone.migrate.journal.Stage;
 import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.migrate.run.EtcdVersion;
 import io.lodestone.migrate.run.FencedSteps;
@@ -74,14 +76,14 @@ public final class MemberReplacement implements TransferMethod, Transition {
   @Override
   public void seed() throws IOException, InterruptedException {
     Membership members = membership(tracker::checkRequests);
-    if (journal.last(Event.REPLACING_MEMBERS).isEmpty()) {
+    if (tracker.stage() == Stage.PREPARING) {
       tracker.enter(Phase.PREFLIGHT);
       tracker.require(new MemberReplacementChecks(options).run());
       String ids =
           members.list().stream()
               .map(one -> Long.toHexString(one.getID()))
               .collect(Collectors.joining(","));
-      journal.record(Event.REPLACING_MEMBERS, Map.of("members", ids));
+      tracker.recordIntent(Event.REPLACING_MEMBERS, Map.of("members", ids));
     }
     List<MemberSpec> specs = options.strategy().newMembers();
     for (int i = 0; i < specs.size(); i++) {
@@ -216,8 +218,10 @@ public final class MemberReplacement implements TransferMethod, Transition {
 
   @Override
   public void begin() throws InterruptedException {
-    membership(tracker::checkStopRequest).moveLeaderOff(oldMembers());
-    watchClients("source", options.source());
+    if (tracker.stage().live() == Stage.Live.DESTINATION && !tracker.stage().isFinal()) {
+      membership(tracker::checkStopRequest).moveLeaderOff(oldMembers());
+      watchClients("source", options.source());
+    }
   }
 
   private void watchClients(String side, ClientOptions members) {
@@ -231,29 +235,57 @@ public final class MemberReplacement implements TransferMethod, Transition {
     return remaining.map(MemberClients::current).orElse(RemainingClients.none("source"));
   }
 
+  @Override
+  public String adviceOnRemainingClients() {
+    return "the members' metrics do not name them. Clients that also know the new addresses move by themselves"
+        + " when the old members leave, after a few failed requests; any other loses its lease";
+  }
+
+  /** Does nothing, since one cluster has no fence. */
+  @Override
+  public void requireSourceUnchanged() {}
+
+  /** Does nothing, since every renewal reaches the one cluster. */
+  @Override
+  public void setGrace(boolean inGrace) {}
+
   /** Does nothing, since one cluster has no lag. */
   @Override
-  public void refreshStatus() {}
-
-  /** Does nothing, since the leases were never held. */
-  @Override
-  public void endGrace() {}
+  public void refresh() {}
 
   @Override
-  public void detachSource() throws IOException, InterruptedException {
-    if (journal.last(Event.ROLLING_BACK).isPresent()) {
-      throw new LodestoneException(
-              "a rollback has begun, so the old members must stay", "complete the rollback")
-          .remediedBy(MigrationRemedy.ROLLBACK);
-    }
-    tracker.enter(Phase.REMOVE_MEMBERS);
+  public boolean isProving() {
+    return false;
+  }
+
+  /** Returns nothing, since each member was compared before the cutover. */
+  @Override
+  public Optional<VerificationException> proofFailure() {
+    return Optional.empty();
+  }
+
+  @Override
+  public void retryProof() {}
+
+  /** Does nothing, since the old members have always taken writes. */
+  @Override
+  public void reopenSource() {}
+
+  @Override
+  public void undoRollback(boolean forced) {
+    throw new IllegalStateException("replacing members never fences the destination");
+  }
+
+  @Override
+  public void detachSource(boolean forced) throws IOException, InterruptedException {
+    tracker.commitTo(Phase.REMOVE_MEMBERS, Map.of());
     membership(tracker::checkStopRequest).remove(oldMembers());
     close();
   }
 
   /** Does nothing, since every renewal has reached the one cluster. */
   @Override
-  public void end() {}
+  public void end(boolean forced) {}
 
   /**
    * Sends the clients back, gives them the grace period to leave the new members, and removes
@@ -261,13 +293,13 @@ public final class MemberReplacement implements TransferMethod, Transition {
    */
   @Override
   public void rollBack(MigrationRequest request) throws IOException, InterruptedException {
-    if (journal.state().hasReached(Phase.REMOVE_MEMBERS)) {
+    if (!Lifecycle.allows(tracker.stage(), Lifecycle.Step.REMOVE_NEW_MEMBERS)) {
       throw new LodestoneException(
               "old members have already been removed, and cannot rejoin",
               "complete this migration; another one can then move the cluster back")
           .remediedBy(MigrationRemedy.RUN);
     }
-    journal.record(Event.ROLLING_BACK, Map.of());
+    tracker.recordIntent(Event.ROLLING_BACK, Map.of());
     tracker.waitFor("the rollback command");
     migration.clients().toSource();
     watchClients("destination", options.destination());
@@ -278,15 +310,16 @@ public final class MemberReplacement implements TransferMethod, Transition {
     }
     removeNewMembers();
     close();
-    journal.record(Event.ENDED, Map.of("outcome", MigrationOutcome.ROLLED_BACK.name()));
-    journal.record(
+    tracker.enter(Phase.DONE);
+    tracker.recordResult(Event.ENDED, Map.of("outcome", MigrationOutcome.ROLLED_BACK.name()));
+    tracker.recordResult(
         Event.RETURNED, Map.of("millis", "0", "switch", migration.clients().fingerprint()));
   }
 
   @Override
   public void abort() throws IOException, InterruptedException {
-    journal.record(Event.ROLLING_BACK, Map.of());
-    if (journal.last(Event.REPLACING_MEMBERS).isPresent()) {
+    tracker.recordIntent(Event.ROLLING_BACK, Map.of());
+    if (tracker.position().sameCluster()) {
       removeNewMembers();
     }
   }

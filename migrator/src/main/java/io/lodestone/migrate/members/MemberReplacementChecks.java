@@ -9,6 +9,7 @@ import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.PreflightCheck;
 import io.lodestone.migrate.fence.AlarmFence;
 import io.lodestone.migrate.plan.KineChecks;
+import io.lodestone.migrate.plan.LockChecks;
 import io.lodestone.migrate.plan.TlsChecks;
 import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.migrate.run.EtcdVersion;
@@ -43,10 +44,11 @@ public final class MemberReplacementChecks {
       checks.addAll(TlsChecks.ofBothSides(options));
       checks.addAll(TlsChecks.ofOldPeers(options, members));
     }
+    checks.add(LockChecks.ofOneCluster());
     checks.add(
         PreflightCheck.fine(
             "wait",
-            "writers do not wait; clients must have the new endpoints by the end of the cutover"));
+            "writers do not wait, but a few requests fail at a learner and at each member that leaves; clients must have the new endpoints by the end of the cutover"));
     return List.copyOf(checks);
   }
 

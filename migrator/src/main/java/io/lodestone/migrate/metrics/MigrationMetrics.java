@@ -8,6 +8,7 @@ import io.lodestone.migrate.journal.JournalEntry;
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.journal.MigrationState;
 import io.lodestone.migrate.journal.Phase;
+import io.lodestone.migrate.journal.Position;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
@@ -128,11 +129,7 @@ final class MigrationMetrics implements MultiCollector {
     if (report.writersWaitedMillis().isPresent()) {
       return report.writersWaitedMillis().getAsLong() / MILLIS;
     }
-    return entries.stream()
-        .filter(entry -> state.fenced() && entry.event() == Event.FENCING)
-        .reduce((first, second) -> second)
-        .map(entry -> secondsSince(entry.at()))
-        .orElse(0.0);
+    return state.fenced() ? secondsSince(Position.of(entries).writersStoppedAt()) : 0;
   }
 
   private double secondsSince(Instant then) {

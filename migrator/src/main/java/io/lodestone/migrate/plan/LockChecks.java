@@ -102,8 +102,8 @@ public final class LockChecks {
   private static PreflightCheck unreachablePeers(String reason) {
     return PreflightCheck.warning(
             NAME,
-            "a rollback cannot hold the source's leases through its peer port, so locks then depend"
-                + " on the migration's process: "
+            "a rollback cannot use the source's peer port, so it must lift the fence to replay,"
+                + " and locks then depend on the migration's process: "
                 + reason,
             "let this machine reach the source's peer URLs, with a certificate that they accept")
         .remediedBy(MigrationRemedy.PEER_CERTIFICATE);

@@ -1,16 +1,23 @@
 package io.lodestone.migrate.plan;
 
+import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Quantities;
+import io.lodestone.api.etcdserverpb.AlarmType;
 import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.migrate.DestinationSeed;
+import io.lodestone.migrate.LiveSide;
 import io.lodestone.migrate.MigrationMethod;
 import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.NewEtcdDirectories;
 import io.lodestone.migrate.PreflightCheck;
 import io.lodestone.migrate.clients.ProxyControl;
+import io.lodestone.migrate.cluster.Cluster;
+import io.lodestone.migrate.cluster.LiveSideProbe;
+import io.lodestone.migrate.cluster.RemoteCluster;
+import io.lodestone.migrate.cluster.SharedHistory;
 import io.lodestone.migrate.fence.AlarmFence;
 import io.lodestone.migrate.fence.Fences;
 import io.lodestone.migrate.follow.RaftIndexes;
@@ -65,6 +72,11 @@ public final class Preflight {
       return learners; // they would refuse the other checks
     }
     long bytes = members();
+    Optional<PreflightCheck> earlier = earlierCutover();
+    if (earlier.isPresent()) {
+      checks.add(earlier.get());
+      return List.copyOf(checks); // The other hints assume that only the source has data.
+    }
     if (source.isKine()) {
       checks.addAll(KineChecks.of(options));
     } else {
@@ -154,6 +166,46 @@ public final class Preflight {
     return bytes;
   }
 
+  /** A problem if the clusters show a cutover, whose journal may be lost. */
+  private Optional<PreflightCheck> earlierCutover() throws InterruptedException {
+    if (source.isKine()) {
+      return Optional.empty();
+    }
+    Cluster old = new RemoteCluster(source, List.of());
+    boolean alarmed = old.alarms().contains(AlarmType.CORRUPT);
+    if (!alarmed && destination.endpoints().stream().noneMatch(this::answers)) {
+      return Optional.empty();
+    }
+    LiveSide found =
+        new LiveSideProbe(
+                old,
+                new RemoteCluster(destination, List.of()),
+                options.fence(),
+                new SharedHistory(source, destination)::reaches)
+            .inspect();
+    boolean harmless =
+        found.finding() == LiveSide.Finding.NOT_CUT_OVER
+            || (found.finding() == LiveSide.Finding.UNKNOWN && !alarmed)
+            || (synthesis.isPresent() && !alarmed);
+    return harmless
+        ? Optional.empty()
+        : Optional.of(
+            new PreflightCheck(
+                "cutover",
+                PreflightCheck.Verdict.PROBLEM,
+                found.summary(),
+                found.hint(),
+                found.remedies()));
+  }
+
+  private boolean answers(Endpoint member) {
+    try {
+      return destination.status(member).hasHeader();
+    } catch (LodestoneException e) {
+      return false; // The destination's own checks report why.
+    }
+  }
+
   private void alarms() {
     AlarmFence.alarms(source)
         .forEach(
@@ -164,8 +216,7 @@ public final class Preflight {
                           PreflightCheck.problem(
                               "alarm",
                               "the source has a CORRUPT alarm and refuses writes",
-                              "find out whether it is damaged or was fenced by another migration; then run:"
-                                  + " etcdctl alarm disarm");
+                              "find out whether it is damaged, or was fenced by a migration whose destination has taken over");
                       case NOSPACE, NONE, UNRECOGNIZED ->
                           PreflightCheck.warning(
                               "alarm",
@@ -305,15 +356,15 @@ public final class Preflight {
               : PreflightCheck.problem(
                   "destination",
                   endpoint + " is already running, as cluster " + Long.toHexString(cluster),
-                  "stop it and move its data away: the destination must start on the data that the"
-                      + " migration writes"));
+                  "make sure that no client has written to it, then stop it and keep its data aside: the"
+                      + " destination must start on the data that the migration writes"));
     } catch (UnavailableException e) {
       checks.add(
           TlsChecks.isTlsFailure(e)
               ? PreflightCheck.problem(
                   "destination",
                   endpoint + " is already running, and " + e.getMessage(),
-                  "stop it and move its data away; " + e.hint())
+                  "find out whether clients have written to it before you stop it; " + e.hint())
               : PreflightCheck.fine("destination", endpoint + " is not running yet"));
     }
   }

@@ -16,6 +16,8 @@ public enum MigrationRemedy implements Remedy {
   ROLLBACK,
   /** Take the cutover back key by key. */
   MERGE,
+  /** End the migration. */
+  FINISH,
   /** End the migration although clients remain. */
   FORCE_FINISH,
   /** Compare source and destination. */

@@ -31,7 +31,7 @@ public final class ApiReplay extends FollowingMethod {
     preflight(migration.journal().state().synthesizing());
     RevisionStream stream = openAtBase(sourceChanges());
     DestinationReplay replay = DestinationReplay.connect(migration);
-    transition.adopt(replay);
+    transition.adopt(replay::close);
     filledThroughApi = Optional.of(replay);
     long seeded = new CatchUpReplication(stream, replay, source::revision, tracker).takeBase();
     migration.journal().record(Event.SEEDED, Map.of("revision", Long.toString(seeded)));
@@ -44,6 +44,11 @@ public final class ApiReplay extends FollowingMethod {
       return filledThroughApi.get();
     }
     startMembers();
-    return DestinationReplay.connect(migration);
+    DestinationReplay replay = DestinationReplay.connect(migration);
+    transition.adopt(replay::close);
+    if (!migration.journal().state().fenced()) {
+      replay.sink().warnUnlessLeasesAreReleasable();
+    }
+    return replay;
   }
 }

@@ -50,7 +50,7 @@ public record MergeFiles(Path directory) {
     if (Files.notExists(reportFile())) {
       return Optional.empty();
     }
-    JsonNode json = JSON.readTree(reportFile().toFile());
+    JsonNode json = JSON.readTree(Files.readAllBytes(reportFile()));
     return Optional.of(
         new MergeReport(
             json.path("puts").asLong(),

@@ -3,6 +3,7 @@ package io.lodestone.migrate.rollback;
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Quantities;
@@ -11,11 +12,19 @@ import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.FollowOptions;
+import io.lodestone.compare.ComparisonResult;
+import io.lodestone.migrate.HashTiming;
+import io.lodestone.migrate.cluster.FencedLog;
 import io.lodestone.migrate.cluster.LeaseBatch;
 import io.lodestone.migrate.cluster.LeaseCalls;
+import io.lodestone.migrate.cluster.PeerFiles;
+import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.lockstep.DivergedException;
+import io.lodestone.migrate.lockstep.FencedReplaySink;
 import io.lodestone.migrate.lockstep.RevisionReplaySink;
+import io.lodestone.migrate.lockstep.RollbackSink;
 import io.lodestone.migrate.proof.ReplayProof;
+import io.lodestone.migrate.proof.RunningProof;
 import io.lodestone.migrate.run.MigrationContext;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionSource;
@@ -24,7 +33,6 @@ import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Compaction;
 import io.lodestone.revisions.StreamItem.LeaseGone;
 import io.lodestone.revisions.StreamItem.LeaseState;
-import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,9 +44,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Records the destination's changes on disk, and replays them on the source for an exact rollback.
- * Confined to one thread at a time, except for {@link #revision} and {@link #gap}.
+ * Confined to one thread at a time.
  */
-final class ReverseReplication implements Closeable {
+final class ReverseReplication implements Recording {
   private static final Duration WAIT = Duration.ofMillis(50);
   private static final int BATCH_ITEMS = 512;
   private static final long BATCH_BYTES = 1 << 20;
@@ -49,8 +57,9 @@ final class ReverseReplication implements Closeable {
   private final AtomicBoolean broken;
   private final OptionalLong authRevision;
   private final ReplayTtls ttls;
-  private Optional<RevisionReplaySink> sink = Optional.empty();
-  private volatile long revision;
+  private Optional<RollbackSink> sink = Optional.empty();
+  private Optional<ReplayProof> digests = Optional.empty();
+  private long revision;
   private long compaction;
 
   /** The changes that were last given to the source. */
@@ -88,38 +97,74 @@ final class ReverseReplication implements Closeable {
         common);
   }
 
-  /** The revision at which the source must be. */
-  long revision() {
+  @Override
+  public long revision() {
     return revision;
   }
 
-  /** Why the recorded changes do not lead to the destination's state. */
-  Optional<String> gap() {
+  @Override
+  public long recordedRevision() {
+    return Math.max(revision, stream.receivedRevision());
+  }
+
+  @Override
+  public Optional<String> failure() {
+    return stream.pendingFailure().map(FailureText::reason);
+  }
+
+  @Override
+  public Optional<String> gap() {
     return broken.get() || !authRevision.equals(destination.authRevision())
         ? Optional.of(
             "the destination has changed its users, or compacted changes that were not recorded")
         : Optional.empty();
   }
 
-  /** Reads the source's leases, and fails if the replay cannot succeed. */
-  void prepare() throws IOException, InterruptedException {
+  @Override
+  public void prepare() throws IOException, InterruptedException {
     Optional<String> gap = gap();
     if (gap.isPresent()) {
       throw Rollback.needsMerge(gap.get());
     }
+    if (sink.isPresent()) {
+      sink.get().reloadLeases();
+      revision = sink.get().revision();
+    }
     if (source.revision() != revision) {
       throw diverged();
     }
-    if (sink.isPresent()) {
+    if (sink.isEmpty()) {
+      sink = Optional.of(openSink());
       sink.get().reloadLeases();
-    } else {
-      sink = Optional.of(RevisionReplaySink.rollingBack(source, ttls, Rollback.TIMEOUT));
+    }
+    if (digests.isEmpty()) {
+      digests = Optional.of(ReplayProof.start(source, revision));
     }
     ttls.prefetch(Sets.difference(destination.leases(), source.leasesOfLastMember()));
   }
 
-  /** The leases that the replay has granted although they are over. They may still have keys. */
-  Set<LeaseId> expiredLeases() throws InterruptedException {
+  private RollbackSink openSink() throws InterruptedException {
+    Optional<FencedLog> log =
+        migration.fence().stopsReplay()
+            ? FencedLog.open(source, PeerFiles.ofSource(migration.options()))
+            : Optional.empty();
+    return log.isPresent()
+        ? new FencedReplaySink(source, log.get(), ttls, Rollback.TIMEOUT, revision)
+        : RevisionReplaySink.rollingBack(source, ttls, Rollback.TIMEOUT);
+  }
+
+  @Override
+  public boolean passesAlarm() {
+    return sink.orElseThrow() instanceof FencedReplaySink;
+  }
+
+  @Override
+  public void revoke(Set<LeaseId> expired) throws InterruptedException {
+    sink.orElseThrow().revokeLeases(expired);
+  }
+
+  @Override
+  public Set<LeaseId> expiredLeases() throws InterruptedException {
     // An election at the destination may have revived them since.
     return Maps.filterValues(
             LeaseBatch.map(ttls.expired(), new LeaseCalls(destination)::describe),
@@ -127,11 +172,11 @@ final class ReverseReplication implements Closeable {
         .keySet();
   }
 
-  /** Brings the source to the fenced destination's revision and leases. */
-  void replay(long last, Set<LeaseId> live, ReplayProof proof)
-      throws IOException, InterruptedException {
+  @Override
+  public void replay(long last, Set<LeaseId> live) throws IOException, InterruptedException {
+    ReplayProof proof = digests.orElseThrow();
     ttls.limitTo(live);
-    RevisionReplaySink writer = sink.orElseThrow();
+    RollbackSink writer = sink.orElseThrow();
     Stopwatch stalled = Stopwatch.createStarted();
     try {
       while (writer.revision() < last) {
@@ -164,7 +209,7 @@ final class ReverseReplication implements Closeable {
   }
 
   /** Leaves out the history of leases: the source needs only those with keys, and the live ones. */
-  private void acceptBatch(RevisionReplaySink writer, ReplayProof proof)
+  private void acceptBatch(RollbackSink writer, ReplayProof proof)
       throws IOException, InterruptedException {
     batch.removeIf(change -> change.main() <= revision);
     long bytes = 0;
@@ -187,14 +232,31 @@ final class ReverseReplication implements Closeable {
     }
   }
 
-  /** Does what writers need not wait for: ends the leases that have ended at the destination. */
-  void revokeOtherLeases(Set<LeaseId> live) throws InterruptedException {
+  @Override
+  public void revokeOtherLeases(Set<LeaseId> live) throws InterruptedException {
     sink.orElseThrow().revokeOtherLeases(live);
   }
 
-  /** Call it after a failed attempt, or these renewals would be taken for a client's. */
-  void stopRenewingLeases() {
-    sink.ifPresent(RevisionReplaySink::stopRenewingLeases);
+  @Override
+  public Optional<String> prove(long last) throws IOException, InterruptedException {
+    try (ReplayProof running = digests.orElseThrow()) {
+      digests = Optional.empty();
+      if (migration.options().strategy().hashTiming() != HashTiming.IN_FENCE
+          && migration.journal().last(Event.DIFFERED).isEmpty()
+          && running.finishAt(last)) {
+        return Optional.of(RunningProof.NAME);
+      }
+    }
+    ComparisonResult result = migration.comparison().keysAtRest(last);
+    return result.equal() ? Optional.of(result.proof().name()) : Optional.empty();
+  }
+
+  /** Also stops the replay's renewals, which would be taken for a client's. */
+  @Override
+  public void endAttempt() {
+    digests.ifPresent(ReplayProof::close);
+    digests = Optional.empty();
+    sink.ifPresent(RollbackSink::stopRenewingLeases);
   }
 
   private LodestoneException diverged() throws IOException, InterruptedException {
@@ -254,6 +316,7 @@ final class ReverseReplication implements Closeable {
 
   @Override
   public void close() throws IOException {
+    endAttempt();
     try (stream) {
       if (sink.isPresent()) {
         sink.get().close();

@@ -1,108 +1,109 @@
 package io.lodestone.migrate.rollback;
 
-import com.google.common.base.Stopwatch;
+import com.google.common.collect.Maps;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Quantities;
 import io.lodestone.api.etcdserverpb.AlarmType;
-import io.lodestone.api.etcdserverpb.LeaseTimeToLiveResponse;
-import io.lodestone.client.Endpoint;
-import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.RetryingCalls;
-import io.lodestone.compare.ComparisonResult;
-import io.lodestone.concurrent.BackgroundTask;
-import io.lodestone.migrate.HashTiming;
 import io.lodestone.migrate.MergeReport;
 import io.lodestone.migrate.MigrationRequest;
-import io.lodestone.migrate.fence.AlarmFence;
-import io.lodestone.migrate.journal.Journal;
+import io.lodestone.migrate.cluster.Cluster;
+import io.lodestone.migrate.cluster.LeaseTtl;
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.journal.MigrationOutcome;
-import io.lodestone.migrate.leases.LeaseBridge;
-import io.lodestone.migrate.proof.ReplayProof;
-import io.lodestone.migrate.proof.RunningProof;
+import io.lodestone.migrate.journal.Phase;
+import io.lodestone.migrate.journal.Position;
+import io.lodestone.migrate.journal.Stage;
+import io.lodestone.migrate.leases.LeaseGuard;
 import io.lodestone.migrate.remedy.MigrationRemedy;
-import io.lodestone.migrate.run.MigrationContext;
-import io.lodestone.revisions.RevisionSource;
+import io.lodestone.migrate.run.MigrationStateTracker;
+import io.lodestone.migrate.run.RunContext;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a cutover back: fences the destination, gives the source its changes and leases, and
- * switches the clients. If that fails, the destination takes writes as before, and the source does
- * not. Used once, on the migration's thread.
+ * Makes the source the live side again: fences the destination, and gives the source its changes
+ * and leases. Wherever possible, the source stays fenced until the journal has the decision. If
+ * anything fails before, the destination takes writes as before, and the source does not. Used
+ * once, on the migration's thread.
  */
 public final class Rollback {
   public static final String MERGE_HINT =
       "stay on the destination; or roll back with a merge, which copies its changes to"
           + " the source key by key and saves conflicts in a file";
 
+  /** The fact of a rollback's end that has the revision at which both sides should be equal. */
+  public static final String EQUAL_AT = "equalAt";
+
   /** How long a member may be away. */
   static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  /** How long writers may wait for the last leases to be held. */
+  private static final Duration HOLD_WAIT = Duration.ofSeconds(3);
 
   private static final Logger LOG = LoggerFactory.getLogger(Rollback.class);
   private static final int MERGES = 3;
 
-  private final MigrationContext migration;
-  private final EtcdConnection source;
-  private final EtcdConnection destination;
-  private final Journal journal;
+  private final RunContext run;
+  private final MigrationStateTracker tracker;
+  private final Cluster source;
+  private final Cluster destination;
+  private final DataPath data;
   private final Optional<RollbackRecording> recording;
+  private final LeaseGuard guard;
   private final SourceLeases leases;
-  private final LeaseBridge bridge;
-  private final AlarmFence destinationFence;
   private final MergeFiles files;
-  private final RetryingCalls calls = new RetryingCalls(TIMEOUT);
-  private boolean fencing;
-  private boolean lifting;
+  private final RetryingCalls calls;
+
+  /** Whether the source may take writes. The journal learns of that only afterwards. */
+  private boolean sourceMayBeOpen;
+
+  private boolean lifted;
   private Set<LeaseId> live = Set.of();
-  private OptionalLong replayedTo = OptionalLong.empty();
+  private Optional<Recording> replayed = Optional.empty();
 
   /**
-   * @param bridge from the source to the destination; it is running
-   * @param recording empty if the destination's changes were not recorded
+   * @param guard it is running
+   * @param recording empty if the destination's changes are not recorded
    */
   public Rollback(
-      MigrationContext migration, LeaseBridge bridge, Optional<RollbackRecording> recording) {
-    this.migration = migration;
-    this.source = migration.source();
-    this.destination = migration.destination();
-    this.journal = migration.journal();
+      RunContext run, DataPath data, LeaseGuard guard, Optional<RollbackRecording> recording) {
+    this.run = run;
+    this.tracker = run.tracker();
+    this.source = run.source();
+    this.destination = run.destination();
+    this.data = data;
     this.recording = recording;
-    this.bridge = bridge;
-    this.leases = new SourceLeases(migration, bridge);
-    this.destinationFence = new AlarmFence(destination);
-    this.files = new MergeFiles(migration.options().directory());
+    this.guard = guard;
+    this.leases = new SourceLeases(run, guard);
+    this.files = new MergeFiles(run.options().directory());
+    this.calls = run.retries(TIMEOUT);
+    this.sourceMayBeOpen = tracker.stage() == Stage.ROLLING_BACK;
   }
 
-  /**
-   * When this returns, the source takes writes in place of the destination, and the journal says
-   * so.
-   */
-  public void reopenSource(MigrationRequest request) throws IOException, InterruptedException {
+  /** When this returns, the source has all writes, and the journal says that it takes over. */
+  public void run(MigrationRequest request) throws IOException, InterruptedException {
     if (request != MigrationRequest.MERGE && recording.isPresent()) {
       awaitMembers();
     }
     long unused = calls.insist(source::revision);
     try {
+      guard.beginReturn();
       if (!source.isKine()) {
-        if (recording.isPresent()) {
-          bridge.pausePolling();
-        }
+        data.raiseSourceIndex();
         leases.revive();
+        leases.tryHold(calls.insist(source::leases), TIMEOUT);
       }
-      destinationFence.chooseMember();
+      destination.prepareFence();
       if (request == MigrationRequest.MERGE) {
         replayOrMerge();
       } else if (recording.isPresent()) {
@@ -110,126 +111,119 @@ public final class Rollback {
       } else {
         reopenUnchanged();
       }
+      commit();
     } catch (IOException | InterruptedException | RuntimeException e) {
-      stayOnDestination(String.valueOf(e.getMessage()));
+      undo(String.valueOf(e.getMessage()), /* forced= */ false);
       throw e;
     }
-    journal.record(Event.ENDED, Map.of("outcome", MigrationOutcome.ROLLED_BACK.name()));
   }
 
-  /**
-   * Sends the clients back. A failure is left to the requester, which tries again, so that leases
-   * stay protected.
-   */
-  public static void switchClients(MigrationContext migration)
-      throws IOException, InterruptedException {
-    migration.tracker().waitFor("the rollback command");
+  private void commit() throws IOException, InterruptedException {
     Map<String, String> facts = new HashMap<>();
-    try {
-      migration.clients().toSource();
-      facts.put("switch", migration.clients().fingerprint());
-    } catch (IOException | RuntimeException e) {
-      facts.put("message", String.valueOf(e.getMessage()));
-      LOG.atError()
-          .addKeyValue("reason", e.getMessage())
-          .log("the source takes writes again, but its clients could not be switched back");
-      migration.clients().releaseWrites();
-    }
-    Instant fenced = migration.journal().last(Event.FENCING_DESTINATION).orElseThrow().at();
-    facts.put("millis", Long.toString(Duration.between(fenced, Instant.now()).toMillis()));
-    migration.journal().record(Event.RETURNED, facts);
+    facts.put("outcome", MigrationOutcome.ROLLED_BACK.name());
+    facts.put(
+        Position.LEASES_HELD,
+        Boolean.toString(!source.isKine() && leases.tryHold(live, HOLD_WAIT)));
+    replayed.ifPresent(changes -> facts.put(EQUAL_AT, Long.toString(changes.revision())));
+    tracker.recordIntent(Event.ENDED, facts);
   }
 
-  /**
-   * Does what writers need not wait for. Returns the revision at which both sides are equal, after
-   * a replay.
-   */
-  public OptionalLong cleanUp() throws InterruptedException {
-    if (replayedTo.isPresent()) {
-      recording.orElseThrow().take().revokeOtherLeases(live);
+  /** Whether the source's fence had to be lifted before the decision. */
+  public boolean hasLiftedFence() {
+    return lifted;
+  }
+
+  /** Ends the leases that ran out during the replay, before a client can return and renew one. */
+  public void revokeExpiredLeases() throws InterruptedException {
+    if (replayed.isPresent()) {
+      leases.revoke(replayed.get().expiredLeases());
     }
-    return replayedTo;
+  }
+
+  /** Does what writers need not wait for. */
+  public void cleanUp() throws InterruptedException {
+    if (!source.isKine()) {
+      data.raiseSourceIndex();
+    }
+    if (replayed.isPresent()) {
+      replayed.get().revokeOtherLeases(live);
+    }
   }
 
   /** The proof needs every member, so writers are not stopped while one is away. */
   private void awaitMembers() throws InterruptedException {
-    for (EtcdConnection cluster : List.of(source, destination)) {
-      for (Endpoint member : cluster.endpoints()) {
-        migration.tracker().waitFor("the member at " + member);
-        long unused = calls.insist(() -> cluster.revision(member));
-      }
-    }
+    tracker.waitFor("every member of both sides");
+    insist(source::requireAllMembers);
+    insist(destination::requireAllMembers);
   }
 
-  private void replay(ReverseReplication recorded) throws IOException, InterruptedException {
+  private void insist(Runnable request) throws InterruptedException {
+    boolean unused =
+        calls.insist(
+            () -> {
+              request.run();
+              return true;
+            });
+  }
+
+  private void replay(Recording recorded) throws IOException, InterruptedException {
+    guard.yieldToReplay(true);
     recorded.prepare();
-    try (ReplayProof proof = ReplayProof.start(source, recorded.revision())) {
-      leases.revive();
-      Map<LeaseId, LeaseTimeToLiveResponse> expired = leases.expired();
-      if (expired.values().stream().anyMatch(lease -> lease.getKeysCount() > 0)) {
-        throw needsMerge(SourceLeases.EXPIRED);
-      }
-      long last = fenceDestination();
-      try (BackgroundTask<Set<LeaseId>> listing =
-          BackgroundTask.start("migrate-leases", destination::leasesOfLastMember)) {
-        if (migration.fence().stopsReplay()) {
-          liftSourceFence();
-        }
-        live = listing.result();
-      }
-      if (!expired.isEmpty()) {
-        leases.revoke(expired.keySet());
-        recorded.prepare();
-      }
-      long backlog = last - recorded.revision();
-      Stopwatch replaying = Stopwatch.createStarted();
-      recorded.replay(last, live, proof);
-      long millis = replaying.elapsed().toMillis();
-      journal.note(
-          Event.PROVED,
-          Map.of(
-              "proof",
-              prove(proof, last),
-              "replayedRevisions",
-              Long.toString(backlog),
-              "replayMillis",
-              Long.toString(millis)));
-      if (!migration.fence().stopsReplay()) {
-        liftSourceFence();
-      }
-      leases.revoke(recorded.expiredLeases()); // before a client can return and renew one
-      replayedTo = OptionalLong.of(last);
+    leases.revive();
+    Map<LeaseId, LeaseTtl> expired = leases.expired();
+    if (recorded.passesAlarm() && !expired.isEmpty()) {
+      // The replay deletes the keys of the others, before etcd can.
+      expired = Maps.filterKeys(expired, calls.insist(destination::leases)::contains);
     }
+    if (expired.values().stream().anyMatch(lease -> !lease.keys().isEmpty())) {
+      throw needsMerge(SourceLeases.EXPIRED);
+    }
+    long last = fenceDestination();
+    live = calls.insist(destination::leases);
+    if (recorded.passesAlarm()) {
+      sourceMayBeOpen = true; // A leader that fails may commit only the beginning of a batch.
+    } else if (run.fence().stopsReplay()) {
+      liftSourceFence();
+    }
+    if (!expired.isEmpty()) {
+      recorded.revoke(expired.keySet());
+    }
+    long backlog = last - recorded.revision();
+    long begun = run.scheduler().nanoTime();
+    recorded.replay(last, live);
+    long millis = (run.scheduler().nanoTime() - begun) / 1_000_000;
+    guard.holdForReturn(live);
+    guard.tick();
+    tracker.noteResult(
+        Event.PROVED,
+        Map.of(
+            "proof",
+            prove(recorded, last),
+            "replayedRevisions",
+            Long.toString(backlog),
+            "replayMillis",
+            Long.toString(millis)));
+    replayed = Optional.of(recorded);
   }
 
   /** Returns the name of the proof. */
-  private String prove(ReplayProof digests, long last) throws IOException, InterruptedException {
-    migration.tracker().waitFor("the comparison of both sides");
-    String proof = RunningProof.NAME;
-    boolean equal =
-        migration.options().strategy().hashTiming() != HashTiming.IN_FENCE
-            && journal.last(Event.DIFFERED).isEmpty()
-            && digests.finishAt(last);
-    if (!equal) {
-      ComparisonResult result = migration.comparison().keysAtRest(last);
-      equal = result.equal();
-      proof = result.proof().name();
-    }
+  private String prove(Recording recorded, long last) throws IOException, InterruptedException {
+    tracker.waitFor("the comparison of both sides");
+    Optional<String> proof = recorded.prove(last);
     if (!leases.confirmAlive(live)) {
       throw needsMerge("a lease that is alive at the destination has run out at the source");
     }
-    if (!equal || source.revision() != last) {
+    if (proof.isEmpty() || source.revision() != last) {
       throw needsMerge(
           "after replaying the destination's writes, the source differs from it at revision "
               + last);
     }
-    if (AlarmFence.alarms(source).stream()
-        .anyMatch(alarm -> alarm.getAlarm() == AlarmType.NOSPACE)) {
+    if (source.alarms().contains(AlarmType.NOSPACE)) {
       throw new LodestoneException(
           "the source's quota is reached",
           "start its members with a larger --quota-backend-bytes, disarm the NOSPACE alarm, then roll back again");
     }
-    return proof;
+    return proof.get();
   }
 
   private void replayOrMerge() throws IOException, InterruptedException {
@@ -238,31 +232,32 @@ public final class Rollback {
         replay(recording.get().take());
         return;
       } catch (LodestoneException e) {
+        tracker.checkStopRequest();
         LOG.atWarn()
             .addKeyValue("reason", FailureText.reason(e))
             .log("the source cannot replay the destination's writes; merging");
       }
     }
-    bridge.resumePolling();
+    guard.yieldToReplay(false);
     long last = fenceDestination();
+    live = calls.insist(destination::leases);
     liftSourceFence();
-    MergeReport report = mergeUntilLeasesLast(leases.restore(files));
-    new RevisionBumper(source, calls).above(last);
+    MergeReport report = mergeUntilLeasesLast();
+    data.raiseSourceRevision(last);
     files.writeReport(report);
   }
 
   /** A lease that runs out during a merge takes its keys along, so the merge is then repeated. */
-  private MergeReport mergeUntilLeasesLast(Set<LeaseId> lost)
-      throws IOException, InterruptedException {
-    MergeReport report = merge(lost);
-    for (int merges = 1; !source.isKine() && !leases.confirmAlive(destination.leases()); merges++) {
+  private MergeReport mergeUntilLeasesLast() throws IOException, InterruptedException {
+    MergeReport report = merge();
+    for (int merges = 1; !source.isKine() && !leases.confirmAlive(live); merges++) {
       if (merges == MERGES) {
         throw new LodestoneException(
                 "leases keep running out at the source during the merge",
                 "relieve the source and this machine of other load, then merge again")
             .remediedBy(MigrationRemedy.MERGE);
       }
-      MergeReport next = merge(leases.restore(files));
+      MergeReport next = merge();
       report =
           new MergeReport(
               report.puts() + next.puts(),
@@ -276,101 +271,109 @@ public final class Rollback {
     return report;
   }
 
-  private MergeReport merge(Set<LeaseId> lostLeases) throws IOException, InterruptedException {
-    migration.tracker().waitFor("the merge of the destination's keys into the source");
-    return new RollbackMerge(
-            source, destination, calls, cutoverRevision(), files.overwrittenValues(), lostLeases)
-        .run();
+  private MergeReport merge() throws IOException, InterruptedException {
+    Set<LeaseId> lost = leases.restore(files);
+    tracker.waitFor("the merge of the destination's keys into the source");
+    return data.merge(run.cutoverRevision(), lost);
   }
 
   private void reopenUnchanged() throws IOException, InterruptedException {
     requireUnchanged(destination.revision());
     requireUnchanged(fenceDestination());
-    liftSourceFence();
-    if (source.isKine()) {
+    live = calls.insist(destination::leases);
+    if (source.isKine() || leases.confirmAlive(live)) {
       return;
     }
+    liftSourceFence();
     Set<LeaseId> lost = leases.restore(files);
-    if (!leases.confirmAlive(destination.leases())
-        || (!lost.isEmpty() && source.revision() != cutoverRevision())) {
-      MergeReport unused = mergeUntilLeasesLast(leases.restore(files));
+    if (!leases.confirmAlive(live)
+        || (!lost.isEmpty() && source.revision() != run.cutoverRevision())) {
+      MergeReport unused = mergeUntilLeasesLast();
     }
   }
 
   private void requireUnchanged(long reached) throws IOException, InterruptedException {
-    long last = cutoverRevision();
+    long last = run.cutoverRevision();
     if (reached != last) {
-      RevisionSource history =
-          MigrationContext.changesOf(destination, migration.following("spool-back"));
       throw needsMerge(
           "the destination has written "
               + Quantities.count(reached - last, "revision")
               + " since the cutover that the source does not have: "
-              + WritesAfterRevision.of(history, last, reached, row -> true));
+              + data.describeWrites(last, reached));
     }
-  }
-
-  private long cutoverRevision() {
-    return journal.state().finalRevision().orElseThrow();
   }
 
   /** Returns the destination's last revision. */
-  private long fenceDestination() throws IOException, InterruptedException {
-    if (!fencing) {
-      journal.record(Event.FENCING_DESTINATION, Map.of());
-      fencing = true;
-    }
-    migration.clients().holdWrites();
-    return destinationFence.raise();
+  private long fenceDestination() throws IOException {
+    tracker.recordIntent(Event.FENCING_DESTINATION, Map.of());
+    run.clients().holdWrites();
+    return destination.fence();
   }
 
   private void liftSourceFence() throws IOException, InterruptedException {
-    lifting = true;
-    migration.fence().lower();
-    journal.record(Event.UNFENCED, Map.of());
+    sourceMayBeOpen = true;
+    run.fence().lower();
+    lifted = true;
+    tracker.noteResult(Event.UNFENCED, Map.of());
   }
 
   /**
-   * Reopens the destination if a process has died during a rollback. No client was switched by
-   * then, so they all wait there.
+   * Fences the source and then reopens the destination, so that both never take writes at once. No
+   * client was sent back by then. It does not need the journal, which may be what has failed.
+   *
+   * @param forced whether to go on if the source cannot be fenced
    */
-  public void undoIfInterrupted() throws IOException, InterruptedException {
-    if (migration.directory().hasInterruptedRollback()) {
-      migration.tracker().waitFor("the destination to be reopened after an interrupted rollback");
-      lifting = true; // The journal learns of that only afterwards.
-      stayOnDestination("its process has ended");
-      LOG.atWarn()
-          .log(
-              "a rollback was interrupted; the destination takes writes again until you repeat it");
-    }
-  }
-
-  /** Also undoes what a killed rollback has left. Both sides never take writes at once. */
-  private void stayOnDestination(String reason) throws IOException, InterruptedException {
-    recording.ifPresent(RollbackRecording::resume);
+  public void undo(String reason, boolean forced) throws IOException, InterruptedException {
     boolean interrupted = Thread.interrupted();
     try {
-      if (lifting || !journal.state().fenced()) {
-        journal.record(Event.FENCING, Map.of());
-        migration.fence().raise();
-      } else if (migration.fence().stopsReplay()) {
-        new AlarmFence(source).raise(); // Somebody may have disarmed it.
+      fenceSourceAgain(forced);
+      if (tracker.stage() == Stage.ROLLING_BACK) {
+        destination.unfence();
+        recordUndone();
       }
-      destinationFence.lower();
     } catch (LodestoneException e) {
       throw new LodestoneException(
-          "the rollback has failed ("
-              + reason
-              + "), and the destination may still be fenced: "
-              + e.getMessage(),
-          "roll back again once both sides answer; or stop the source, and run etcdctl alarm disarm on the destination",
-          e);
+              "the rollback has failed ("
+                  + reason
+                  + "), and the destination may still be fenced: "
+                  + e.getMessage(),
+              "resume the migration once both sides answer; if the source is stopped for good, finish by force",
+              e)
+          .remediedBy(MigrationRemedy.RUN);
     } finally {
-      bridge.resumePolling();
-      migration.clients().releaseWrites();
+      guard.cancelReturn();
+      recording.ifPresent(RollbackRecording::resume);
+      run.clients().releaseWrites();
       if (interrupted) {
         Thread.currentThread().interrupt();
       }
+    }
+  }
+
+  private void fenceSourceAgain(boolean forced) throws IOException, InterruptedException {
+    try {
+      if (sourceMayBeOpen) {
+        run.fence().raise();
+      } else if (run.fence().stopsReplay()) {
+        long unused = source.fence(); // Somebody may have disarmed it.
+      }
+    } catch (LodestoneException e) {
+      // An open destination shows that the source was fenced again, or never opened.
+      if (sourceMayBeOpen && !forced && destination.alarms().contains(AlarmType.CORRUPT)) {
+        throw e;
+      }
+      LOG.atWarn().addKeyValue("reason", e.getMessage()).log("cannot check the source's fence");
+    }
+  }
+
+  private void recordUndone() {
+    tracker.noteResult(Event.FENCING, Map.of());
+    if (tracker.journal().state().outcome().isPresent()) {
+      tracker.recordResult(Event.ENDED, Map.of("outcome", MigrationOutcome.DONE.name()));
+    } else if (tracker.position().clientsSent()) {
+      tracker.enter(run.options().keepWayBack() ? Phase.REVERSE_SYNC : Phase.AWAIT_CLIENTS);
+    } else {
+      tracker.enter(Phase.CUTOVER);
     }
   }
 

@@ -1,125 +1,104 @@
 package io.lodestone.migrate.rollback;
 
-import com.google.common.base.Stopwatch;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.api.ErrorCode;
 import io.lodestone.api.LeaseId;
-import io.lodestone.api.LodestoneException;
-import io.lodestone.api.etcdserverpb.LeaseTimeToLiveResponse;
-import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
-import io.lodestone.api.etcdserverpb.MoveLeaderRequest;
-import io.lodestone.client.Endpoint;
-import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.RetryingCalls;
-import io.lodestone.migrate.cluster.LeaseBatch;
-import io.lodestone.migrate.cluster.LeaseCalls;
-import io.lodestone.migrate.leases.LeaseBridge;
-import io.lodestone.migrate.run.MigrationContext;
+import io.lodestone.concurrent.Deadline;
+import io.lodestone.migrate.cluster.Cluster;
+import io.lodestone.migrate.cluster.LeaseTtl;
+import io.lodestone.migrate.leases.LeaseGuard;
+import io.lodestone.migrate.run.RunContext;
 import java.io.IOException;
-import java.util.HashMap;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Repairs leases that have run out behind the source's fence. etcd would revoke them, with their
- * keys, within seconds of the fence being lifted. Confined to the migration's thread.
+ * Prepares the source's leases for a rollback. It repairs those that have run out behind the fence,
+ * which etcd would revoke with their keys within seconds of the fence being lifted. And it holds
+ * all, for the clients that will stay at the destination. Confined to the migration's thread.
  */
 final class SourceLeases {
   static final String EXPIRED =
       "leases have run out behind the source's fence; restart the source's leader, which renews them";
-  private static final Logger LOG = LoggerFactory.getLogger(SourceLeases.class);
 
   /** On a busy machine, another short lease can run out just after an election. */
   private static final int ELECTIONS = 3;
 
-  private final MigrationContext migration;
-  private final EtcdConnection source;
-  private final LeaseBridge bridge;
-  private final LeaseCalls leases;
-  private final RetryingCalls calls = new RetryingCalls(Rollback.TIMEOUT);
+  private static final Duration HOLD_POLL = Duration.ofMillis(3);
 
-  SourceLeases(MigrationContext migration, LeaseBridge bridge) {
-    this.migration = migration;
-    this.source = migration.source();
-    this.bridge = bridge;
-    this.leases = new LeaseCalls(source);
+  private final RunContext run;
+  private final Cluster source;
+  private final LeaseGuard guard;
+  private final RetryingCalls calls;
+
+  SourceLeases(RunContext run, LeaseGuard guard) {
+    this.run = run;
+    this.source = run.source();
+    this.guard = guard;
+    this.calls = run.retries(Rollback.TIMEOUT);
   }
 
-  /**
-   * Holds every lease. Revives those that have run out by an election, if the source has several
-   * members.
-   */
+  /** Revives the leases that have run out by an election, if the source has several members. */
   void revive() throws InterruptedException {
-    migration.tracker().waitFor("the source's leases to be renewed");
-    bridge.hold(LeaseBridge.Hold.ALL);
-    await(bridge::isSettled);
-    for (int i = 0; i < ELECTIONS && !bridge.expired().isEmpty() && tryMoveLeader(); i++) {
-      Set<LeaseId> pending = new HashSet<>(bridge.expired());
-      await(
-          () -> {
-            pending.retainAll(bridge.expired());
-            return pending.isEmpty() && bridge.isSettled();
-          });
+    run.tracker().waitFor("the source's leases to be renewed");
+    run.tracker().pauseUntil(guard::isSettled, Rollback.TIMEOUT);
+    for (int i = 0; i < ELECTIONS && !guard.expired().isEmpty() && source.tryMoveLeader(); i++) {
+      Set<LeaseId> pending = new HashSet<>(guard.expired());
+      run.tracker()
+          .pauseUntil(
+              () -> {
+                pending.retainAll(guard.expired());
+                return pending.isEmpty() && guard.isSettled();
+              },
+              Rollback.TIMEOUT);
     }
   }
 
-  private void await(BooleanSupplier condition) throws InterruptedException {
-    Stopwatch waited = Stopwatch.createStarted();
-    while (!condition.getAsBoolean() && waited.elapsed().compareTo(Rollback.TIMEOUT) < 0) {
-      migration.tracker().pause();
-    }
-  }
-
-  private boolean tryMoveLeader() {
-    try {
-      Map<Long, Endpoint> members = new HashMap<>();
-      source
-          .endpoints()
-          .forEach(member -> members.put(source.status(member).getHeader().getMemberId(), member));
-      Endpoint leader = members.remove(source.leaderKnownTo(source.endpoints().get(0)));
-      if (leader == null || members.isEmpty()) {
+  /** Holds these leases, and returns whether that has succeeded within {@code limit}. */
+  @CanIgnoreReturnValue
+  boolean tryHold(Set<LeaseId> leases, Duration limit) throws InterruptedException {
+    run.tracker().waitFor("the source's leases to be held");
+    guard.holdForReturn(leases);
+    Deadline deadline = run.scheduler().deadlineAfter(limit);
+    while (!guard.isHeldForReturn()) {
+      if (guard.cannotHoldForReturn() || deadline.hasPassed()) {
         return false;
       }
-      LOG.atInfo().log("moving the source's leader, which renews the leases that have run out");
-      source.ask(
-          leader,
-          MaintenanceGrpc.getMoveLeaderMethod(),
-          MoveLeaderRequest.newBuilder().setTargetID(members.keySet().iterator().next()).build());
-      return true;
-    } catch (LodestoneException e) {
-      LOG.atWarn().addKeyValue("reason", e.getMessage()).log("cannot move the source's leader");
-      return false;
+      guard.tick();
+      run.scheduler().sleep(HOLD_POLL);
     }
+    return true;
   }
 
   /** The leases that have run out. Asks again, since a restart may just have renewed them. */
-  Map<LeaseId, LeaseTimeToLiveResponse> expired() throws InterruptedException {
+  Map<LeaseId, LeaseTtl> expired() throws InterruptedException {
     return Maps.filterValues(
-        LeaseBatch.map(bridge.doubtful(), leases::describe), lease -> lease.getTTL() < 0);
+        calls.insist(() -> source.describe(guard.doubtful(source.leases()))), LeaseTtl::isExpired);
   }
 
   /**
-   * Renews those of {@code live} that are not known to be alive, and returns whether the source has
-   * all. etcd revokes a lease some time after its expiry, so equal keys do not prove that. The
-   * source must take writes.
+   * Returns whether the source has all of {@code live}, and renews those that are about to run out.
+   * etcd revokes a lease some time after its expiry, so equal keys do not prove that.
    */
   boolean confirmAlive(Set<LeaseId> live) throws InterruptedException {
-    Set<LeaseId> doubtful = bridge.doubtful();
-    return !LeaseBatch.map(
-                Sets.filter(live, lease -> doubtful.contains(lease) || !bridge.knows(lease)),
-                lease -> leases.renew(lease, calls))
-            .containsValue(false)
-        && source.leases().containsAll(live);
+    Map<LeaseId, LeaseTtl> doubtful = calls.insist(() -> source.describe(guard.doubtful(live)));
+    // Behind the alarm, the renewal of a lease that has run out would never return.
+    if (doubtful.values().stream().anyMatch(lease -> lease.remainingSeconds() < 0)) {
+      return false;
+    }
+    Set<LeaseId> ending =
+        Maps.filterValues(doubtful, lease -> lease.remainingSeconds() < 2).keySet();
+    return source.renew(ending) && calls.insist(source::leases).containsAll(live);
   }
 
   /** The source must take writes. */
   void revoke(Set<LeaseId> expired) throws InterruptedException {
-    LeaseBatch.forEach(expired, lease -> leases.revoke(lease, calls));
+    calls.insist(ErrorCode.LEASE_NOT_FOUND, () -> source.revoke(expired));
   }
 
   /**
@@ -129,21 +108,18 @@ final class SourceLeases {
    */
   Set<LeaseId> restore(MergeFiles files) throws IOException, InterruptedException {
     Set<LeaseId> expired = expired().keySet();
+    Set<LeaseId> alive = Sets.difference(calls.insist(source::leases), expired);
     Set<LeaseId> missing =
-        Set.copyOf(
-            Sets.difference(
-                migration.destination().leases(), Sets.difference(source.leases(), expired)));
+        Sets.difference(calls.insist(run.destination()::leases), alive).immutableCopy();
     Set<LeaseId> lost = files.addLostLeases(missing);
     revoke(expired);
-    LeaseCalls atDestination = new LeaseCalls(migration.destination());
-    LeaseBatch.forEach(
-        missing,
-        lease -> {
-          OptionalLong ttl = calls.insist(() -> atDestination.grantedTtl(lease));
-          if (ttl.isPresent()) {
-            leases.grant(lease, ttl.getAsLong(), calls);
-          }
-        });
+    Map<LeaseId, LeaseTtl> wanted =
+        Maps.filterValues(
+            calls.insist(() -> run.destination().describe(missing)), LeaseTtl::exists);
+    calls.insist(
+        ErrorCode.LEASE_EXISTS,
+        () -> source.grant(Maps.transformValues(wanted, LeaseTtl::grantedSeconds)));
+    guard.holdForReturn(missing);
     return lost;
   }
 }

@@ -16,6 +16,9 @@ public interface FencedSteps {
   /** Fails unless both sides are equal at {@code last}, and the destination can take writes. */
   void prove(long last) throws IOException, InterruptedException;
 
+  /** Whether the destination holds every lease when it opens, so that none needs a renewal. */
+  boolean holdsLeases();
+
   /** Lets the destination take clients' writes. */
   void open() throws IOException, InterruptedException;
 }

@@ -14,30 +14,47 @@ import io.lodestone.migrate.clients.ClientSwitches;
 import io.lodestone.migrate.clients.HookRunner;
 import io.lodestone.migrate.fence.Fence;
 import io.lodestone.migrate.journal.Journal;
+import io.lodestone.migrate.journal.Stage;
 import io.lodestone.revisions.RevisionSource;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 
 /**
- * What all steps of one run work with. The connections are closed by whoever has made it.
+ * What the steps that move data work with. The connections are closed by whoever has made it.
  *
  * @param cutoverAtOnce whether the cutover follows without a request
  */
 public record MigrationContext(
-    MigrationOptions options,
-    MigrationDirectory directory,
-    EtcdConnection source,
-    EtcdConnection destination,
-    Fence fence,
-    HookRunner hooks,
-    ClientSwitches clients,
-    boolean cutoverAtOnce,
-    MigrationStateTracker tracker) {
+    RunContext run, EtcdConnection source, EtcdConnection destination, boolean cutoverAtOnce) {
+
+  public MigrationOptions options() {
+    return run.options();
+  }
+
+  public MigrationDirectory directory() {
+    return new MigrationDirectory(options().directory());
+  }
+
+  public MigrationStateTracker tracker() {
+    return run.tracker();
+  }
+
+  public Fence fence() {
+    return run.fence();
+  }
+
+  public ClientSwitches clients() {
+    return run.clients();
+  }
+
+  public HookRunner hooks() {
+    return clients().hooks();
+  }
 
   /** A comparison of both sides. It empties the folder of the one before. */
   public ClusterComparison comparison() throws IOException {
-    return new ClusterComparison(source, destination, directory.fresh("work"));
+    return new ClusterComparison(source, destination, directory().fresh("work"));
   }
 
   /** Single snapshots of the source, beside the stream that is followed. */
@@ -45,31 +62,33 @@ public record MigrationContext(
     return new ClusterSnapshotSource(
         source,
         SnapshotFileSource::new,
-        FollowOptions.in(directory.fresh("snapshot")),
+        FollowOptions.in(directory().fresh("snapshot")),
         Clock.systemUTC());
   }
 
   /** Whether HashKV is compared while writers wait. */
   public boolean hashesInFence() {
-    return options
+    return options()
         .strategy()
         .hashTiming()
         .isInFence(source.status(source.endpoints().get(0)).getDbSizeInUse());
   }
 
   public Journal journal() {
-    return tracker.journal();
+    return tracker().journal();
   }
 
   /** Whether the cutover is requested, or was under way when the last run ended. */
   public boolean isCutoverDue() {
-    return cutoverAtOnce || tracker.isAsked(MigrationRequest.CUTOVER) || journal().state().fenced();
+    return cutoverAtOnce
+        || tracker().isAsked(MigrationRequest.CUTOVER)
+        || tracker().stage() == Stage.FENCED;
   }
 
   /** The settings for following a cluster. Empties the folder {@code spool}. */
   public FollowOptions following(String spool) throws IOException {
-    return FollowOptions.in(directory.fresh(spool))
-        .withIntervals(options.pollInterval(), Duration.ofSeconds(10), Duration.ofHours(1));
+    return FollowOptions.in(directory().fresh(spool))
+        .withIntervals(options().pollInterval(), Duration.ofSeconds(10), Duration.ofHours(1));
   }
 
   public static RevisionSource changesOf(EtcdConnection cluster, FollowOptions follow) {

@@ -1,5 +1,9 @@
 package io.lodestone.migrate.run;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.api.FailureText;
+import io.lodestone.concurrent.Deadline;
+import io.lodestone.concurrent.Scheduler;
 import io.lodestone.migrate.AbortedException;
 import io.lodestone.migrate.MigrationActivity;
 import io.lodestone.migrate.MigrationDirectory;
@@ -11,15 +15,20 @@ import io.lodestone.migrate.RemainingClients;
 import io.lodestone.migrate.StoppedException;
 import io.lodestone.migrate.journal.Journal;
 import io.lodestone.migrate.journal.JournalEntry.Event;
+import io.lodestone.migrate.journal.Lifecycle;
 import io.lodestone.migrate.journal.Phase;
+import io.lodestone.migrate.journal.Position;
+import io.lodestone.migrate.journal.Stage;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,9 +45,21 @@ public final class MigrationStateTracker {
   private static final Set<Phase> BRIEF =
       Set.of(Phase.DRAIN, Phase.ALIGN, Phase.CONSISTENCY_CHECK, Phase.HANDOVER);
 
+  private static final Duration PAUSE = Duration.ofMillis(100);
+  private static final Duration JOURNAL_CHECK = Duration.ofSeconds(1);
+
   private final Journal journal;
   private final MigrationDirectory directory;
   private final MigrationListener listener;
+  private final Scheduler scheduler;
+
+  /** Requests whose refusal is not on disk yet. Their files stay, but do not count. */
+  private final Set<MigrationRequest> refused = EnumSet.noneOf(MigrationRequest.class);
+
+  private Deadline journalCheck;
+  private volatile Optional<String> journalFailure = Optional.empty();
+  private volatile Optional<String> failure = Optional.empty();
+  private volatile Supplier<List<String>> warnings = List::of;
   private volatile Phase phase = Phase.PREFLIGHT;
   private volatile boolean stopped;
   private volatile String awaited = "the source to answer";
@@ -49,6 +70,16 @@ public final class MigrationStateTracker {
 
   public MigrationStateTracker(
       Journal journal, MigrationDirectory directory, MigrationListener listener) {
+    this(journal, directory, listener, Scheduler.system());
+  }
+
+  public MigrationStateTracker(
+      Journal journal,
+      MigrationDirectory directory,
+      MigrationListener listener,
+      Scheduler scheduler) {
+    this.scheduler = scheduler;
+    this.journalCheck = scheduler.deadlineAfter(JOURNAL_CHECK);
     this.journal = journal;
     this.directory = directory;
     this.listener = listener;
@@ -63,29 +94,88 @@ public final class MigrationStateTracker {
     return phase;
   }
 
-  public void enter(Phase next) throws IOException {
+  public Scheduler scheduler() {
+    return scheduler;
+  }
+
+  public Position position() {
+    return journal.position();
+  }
+
+  public Stage stage() {
+    return journal.position().stage();
+  }
+
+  /** Journals a step before it is taken. If this fails, the step must not be taken. */
+  public void recordIntent(Event event, Map<String, String> facts) throws IOException {
+    Lifecycle.requireLegal(stage(), event, facts);
+    journal.record(event, facts);
+  }
+
+  /**
+   * Journals what has happened. If the disk refuses, it is written later. Should the process die
+   * before, the next run repeats the step.
+   */
+  public void recordResult(Event event, Map<String, String> facts) {
+    Lifecycle.requireLegal(stage(), event, facts);
+    try {
+      journal.record(event, facts);
+    } catch (IOException e) {
+      defer(event, facts, e);
+    }
+  }
+
+  /** Like {@link #recordResult}, without waiting for the disk. */
+  public void noteResult(Event event, Map<String, String> facts) {
+    Lifecycle.requireLegal(stage(), event, facts);
+    try {
+      journal.note(event, facts);
+    } catch (IOException e) {
+      defer(event, facts, e);
+    }
+  }
+
+  private void defer(Event event, Map<String, String> facts, IOException reason) {
+    journal.defer(event, facts);
+    journalFailure = Optional.of(FailureText.reason(reason));
+  }
+
+  /** Begins a phase that commits to nothing. */
+  public void enter(Phase next) {
+    noteResult(Event.ENTERED, Map.of("phase", next.name()));
+    announce(next);
+  }
+
+  /** Begins a phase from which there is no simple way back. If this fails, it has not begun. */
+  public void commitTo(Phase next, Map<String, String> details) throws IOException {
+    Map<String, String> facts = new HashMap<>(details);
+    facts.put("phase", next.name());
+    recordIntent(Event.ENTERED, facts);
+    announce(next);
+  }
+
+  private void announce(Phase next) {
     phase = next;
     waitFor(subjectOf(next));
-    Map<String, String> facts = Map.of("phase", next.name());
-    if (next == Phase.CUTOVER) {
-      journal.record(Event.ENTERED, facts); // from here on an abort could lose writes
-    } else {
-      journal.note(Event.ENTERED, facts);
-    }
     log.atLevel(BRIEF.contains(next) ? Level.DEBUG : Level.INFO)
         .addKeyValue("phase", next)
         .log("starting a phase");
     listener.entered(next);
   }
 
-  public void publish(MigrationStatus status) throws IOException {
-    directory.write(status);
+  public void publish(MigrationStatus status) {
+    store(status);
     listener.progress(status);
   }
 
   /** Only writes the numbers, since the listener expects none after the cutover. */
-  public void store(MigrationStatus status) throws IOException {
-    directory.write(status);
+  public void store(MigrationStatus status) {
+    try {
+      directory.write(status);
+    } catch (IOException e) {
+      // The last numbers stay, with their time. The activity reports a disk that refuses writes.
+      log.atDebug().setCause(e).log("cannot store the migration's numbers");
+    }
   }
 
   public void opened(Duration leaseGrace) {
@@ -98,7 +188,7 @@ public final class MigrationStateTracker {
    */
   public void checkRequests() {
     checkStopRequest();
-    if (directory.isAsked(MigrationRequest.ABORT)) {
+    if (isAsked(MigrationRequest.ABORT)) {
       throw new AbortedException();
     }
   }
@@ -108,10 +198,50 @@ public final class MigrationStateTracker {
     if (stopped) {
       throw new StoppedException();
     }
+    if (journalCheck.hasPassed()) {
+      journalCheck = scheduler.deadlineAfter(JOURNAL_CHECK);
+      requireJournal();
+    }
+  }
+
+  /** Without its journal and lock, this process could act beside another that has taken over. */
+  private void requireJournal() {
+    if (journal.isLost()) {
+      stopped = true;
+      log.atError().addKeyValue("directory", directory).log("the journal is gone; stopping");
+      throw new StoppedException();
+    }
   }
 
   public boolean isAsked(MigrationRequest request) {
-    return directory.isAsked(request);
+    if (refused.contains(request) || !directory.isAsked(request)) {
+      return false;
+    }
+    requireJournal();
+    return true;
+  }
+
+  /** Tells the process that has sent {@code request} why it has failed. */
+  public void refuse(MigrationRequest request, Map<String, String> reason) {
+    Map<String, String> facts = new HashMap<>(reason);
+    facts.put("request", request.name());
+    recordResult(Event.REFUSED, facts);
+    refused.add(request);
+    catchUpDisk();
+  }
+
+  /** A request's file goes only once its refusal is on disk, or the requester would ask again. */
+  private void catchUpDisk() {
+    try {
+      journal.flush();
+      for (MigrationRequest request : refused) {
+        directory.withdraw(request);
+      }
+      refused.clear();
+      journalFailure = Optional.empty();
+    } catch (IOException e) {
+      journalFailure = Optional.of(FailureText.reason(e));
+    }
   }
 
   /** Asks the migration to stop. May be called from any thread. */
@@ -165,14 +295,50 @@ public final class MigrationStateTracker {
     rollback = forecast;
   }
 
+  /** Empty before the cutover. */
+  public Optional<RemainingClients> remainingClients() {
+    return clients.get();
+  }
+
+  /** Adds warnings to the activity. Another thread calls {@code current}. */
+  public void showWarnings(Supplier<List<String>> current) {
+    warnings = current;
+  }
+
+  /** Shows why the run does not get on, until it does. */
+  public void showFailure(Optional<String> reason) {
+    failure = reason;
+  }
+
   MigrationActivity activity() {
-    return new MigrationActivity(Instant.now(), awaited, clients.get(), rollback);
+    List<String> problems = new ArrayList<>();
+    failure.ifPresent(problems::add);
+    journalFailure.ifPresent(
+        reason -> problems.add("the journal is behind, since it cannot be written: " + reason));
+    problems.addAll(warnings.get());
+    return new MigrationActivity(scheduler.now(), awaited, clients.get(), rollback, problems);
   }
 
   /** Sleeps for one round of a waiting loop. Fails if the run is to stop. */
   public void pause() throws InterruptedException {
     checkStopRequest();
-    TimeUnit.MILLISECONDS.sleep(100);
+    if (journalFailure.isPresent()) {
+      catchUpDisk();
+    }
+    scheduler.sleep(PAUSE);
+  }
+
+  /** Pauses until {@code done}, for {@code limit} at most. Returns whether it is done. */
+  @CanIgnoreReturnValue
+  public boolean pauseUntil(BooleanSupplier done, Duration limit) throws InterruptedException {
+    Deadline deadline = scheduler.deadlineAfter(limit);
+    while (!done.getAsBoolean()) {
+      if (deadline.hasPassed()) {
+        return false;
+      }
+      pause();
+    }
+    return true;
   }
 
   /** The progress that was published last. */

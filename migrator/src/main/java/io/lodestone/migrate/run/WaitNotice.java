@@ -44,10 +44,17 @@ public final class WaitNotice implements AutoCloseable {
   }
 
   private static void log(String subject, EtcdConnection... clusters) {
-    String errors =
+    log(
+        subject,
         Stream.of(clusters)
             .flatMap(cluster -> cluster.lastFailure().stream())
-            .map(failure -> String.valueOf(failure.getMessage()))
+            .map(failure -> String.valueOf(failure.getMessage())));
+  }
+
+  /** Logs one notice, with those of the last errors that {@code subject} does not name. */
+  public static void log(String subject, Stream<String> lastErrors) {
+    String errors =
+        lastErrors
             .filter(error -> !subject.contains(error))
             .map(error -> "; last error: " + error)
             .collect(Collectors.joining());

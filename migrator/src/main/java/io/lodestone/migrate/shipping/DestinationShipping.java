@@ -9,7 +9,6 @@ import io.lodestone.migrate.follow.RunningDestination;
 import io.lodestone.migrate.follow.UserCopy;
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.journal.Phase;
-import io.lodestone.migrate.leases.LeaseKeepAlive;
 import io.lodestone.migrate.run.MigrationStateTracker;
 import io.lodestone.revisions.StreamItem;
 import java.io.IOException;
@@ -33,17 +32,14 @@ final class DestinationShipping implements RunningDestination {
   private static final int MOST_EMPTY_ENTRIES = 20_000;
 
   private final ShippingSink sink;
-  private final LeaseKeepAlive keeper;
   private final MigrationStateTracker tracker;
   private long settledRevision;
   private long lingerNanos = LINGER_NANOS;
   private boolean fenced;
 
   /** Closes {@code sink}, which is started already. */
-  DestinationShipping(
-      ShippingSink sink, EtcdConnection destination, MigrationStateTracker tracker) {
+  DestinationShipping(ShippingSink sink, MigrationStateTracker tracker) {
     this.sink = sink;
-    this.keeper = new LeaseKeepAlive(destination);
     this.tracker = tracker;
   }
 
@@ -137,7 +133,7 @@ final class DestinationShipping implements RunningDestination {
     fenced = true;
     sink.limitTimeout(timeout);
     sink.commitOnSending();
-    keeper.start();
+    sink.holdLeases();
   }
 
   @Override
@@ -145,19 +141,17 @@ final class DestinationShipping implements RunningDestination {
     tracker.enter(Phase.HANDOVER);
     tracker.journal().record(Event.HANDING_OVER, Map.of());
     sink.handOver();
-    tracker.journal().note(Event.HANDED_OVER, Map.of());
-    for (LeaseId lease : sink.leases()) {
-      keeper.keep(lease);
-    }
+    tracker.noteResult(Event.HANDED_OVER, Map.of());
   }
 
-  /** Does nothing, since the new leader has given each lease its granted TTL. */
+  /** Returns true, since the first leader gives each lease the time of its checkpoint. */
   @Override
-  public void releaseLeases() {}
+  public boolean holdsLeases() {
+    return true;
+  }
 
   @Override
   public void close() throws IOException {
-    keeper.close();
     sink.close();
   }
 

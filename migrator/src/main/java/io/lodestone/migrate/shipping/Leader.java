@@ -10,6 +10,7 @@ import io.lodestone.client.TlsOptions;
 import io.lodestone.etcdfile.db.DatabaseBuilder;
 import io.lodestone.etcdfile.db.RecordedRaftState;
 import io.lodestone.etcdfile.wal.NewClusterLog;
+import io.lodestone.migrate.cluster.LogRequests;
 import io.lodestone.migrate.journal.Journal;
 import io.lodestone.migrate.journal.JournalEntry.Event;
 import io.lodestone.migrate.remedy.MigrationRemedy;

@@ -4,6 +4,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.raftpb.Entry;
 import io.lodestone.api.raftpb.Message;
 import io.lodestone.api.raftpb.MessageType;
+import io.lodestone.migrate.cluster.LogRequests;
 import io.lodestone.migrate.remedy.MigrationRemedy;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -85,7 +85,7 @@ public final class LogShipping extends FollowingMethod {
       try {
         sink.start();
         boolean unused = start.result();
-        return new DestinationShipping(sink, migration.destination(), migration.tracker());
+        return new DestinationShipping(sink, migration.tracker());
       } catch (IOException | InterruptedException | RuntimeException e) {
         sink.close();
         throw e;

@@ -3,6 +3,7 @@ package io.lodestone.migrate.shipping;
 import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.etcdfile.wal.NewClusterLog;
+import io.lodestone.migrate.cluster.RemoteCluster;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,7 +17,7 @@ import java.util.stream.IntStream;
  * @param cluster the members that really run
  */
 public record Placeholders(ClusterSpec cluster) {
-  private static final String NAME = "lodestone-migration-";
+  private static final String NAME = RemoteCluster.PLACEHOLDER_PREFIX;
 
   /** The cluster as the members are seeded. */
   public ClusterSpec seeded() {

@@ -1,13 +1,18 @@
 package io.lodestone.migrate.shipping;
 
+import com.google.common.collect.Iterables;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.raftpb.Entry;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.RetryingCalls;
 import io.lodestone.migrate.cluster.LeaseCalls;
+import io.lodestone.migrate.cluster.LeaseCheckpoints;
+import io.lodestone.migrate.cluster.LeaseTtl;
+import io.lodestone.migrate.cluster.LogRequests;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -21,6 +26,7 @@ import java.util.function.Consumer;
  */
 final class ShippedLeases {
   private static final long FALLBACK_TTL_SECONDS = 60;
+  private static final int CHECKPOINTS_PER_ENTRY = 1_000;
 
   private final EtcdConnection source;
   private final RetryingCalls calls;
@@ -31,6 +37,10 @@ final class ShippedLeases {
   private final Set<LeaseId> ended = new HashSet<>();
 
   private long endedBefore;
+  private boolean holding;
+
+  /** Whether a snapshot has brought leases without checkpoints since {@link #hold}. */
+  private boolean holdIsStale;
 
   ShippedLeases(EtcdConnection source, RetryingCalls calls, Consumer<Entry> log) {
     this.source = source;
@@ -43,6 +53,16 @@ final class ShippedLeases {
     granted.clear();
     granted.addAll(present);
     ended.clear();
+    holdIsStale = holding;
+  }
+
+  /** Gives every lease a checkpoint of years, now and at each later grant. */
+  void hold() {
+    holding = true;
+    holdIsStale = false;
+    for (List<LeaseId> some : Iterables.partition(granted, CHECKPOINTS_PER_ENTRY)) {
+      log.accept(LeaseCheckpoints.entry(some, LeaseTtl.HOLD_SECONDS));
+    }
   }
 
   /** Called for a lease that a snapshot brings. */
@@ -70,6 +90,9 @@ final class ShippedLeases {
   void grant(LeaseId lease, long ttlSeconds) {
     if (granted.add(lease)) {
       log.accept(LogRequests.grant(lease, ttlSeconds));
+      if (holding) {
+        log.accept(LeaseCheckpoints.entry(List.of(lease), LeaseTtl.HOLD_SECONDS));
+      }
     }
   }
 
@@ -85,6 +108,9 @@ final class ShippedLeases {
   void align(Set<LeaseId> live, long shipped) throws InterruptedException {
     for (LeaseId lease : live) {
       require(lease);
+    }
+    if (holdIsStale) {
+      hold();
     }
     findEnded(live);
     revokeIfDue(shipped);

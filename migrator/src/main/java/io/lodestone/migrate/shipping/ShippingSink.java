@@ -8,6 +8,7 @@ import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.RetryingCalls;
 import io.lodestone.etcdfile.db.DatabaseBuilder;
+import io.lodestone.migrate.cluster.LogRequests;
 import io.lodestone.migrate.follow.RaftIndexes;
 import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.revisions.LeasePolicy;
@@ -242,6 +243,11 @@ public final class ShippingSink implements AutoCloseable {
   void appendEmpty(int count) throws InterruptedException {
     entries.addAll(Collections.nCopies(count, LogRequests.NOTHING));
     commitAtOnce();
+  }
+
+  /** From now on every lease gets a checkpoint, which holds it once a member leads. */
+  public void holdLeases() {
+    leases.hold();
   }
 
   /** Makes the leases equal to {@code live}, after the source's last revision was accepted. */

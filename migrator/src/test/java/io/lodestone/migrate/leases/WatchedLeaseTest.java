@@ -2,24 +2,16 @@ package io.lodestone.migrate.leases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
-import io.lodestone.api.etcdserverpb.LeaseTimeToLiveResponse;
-import io.lodestone.api.etcdserverpb.ResponseHeader;
+import io.lodestone.migrate.cluster.LeaseTtl;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class WatchedLeaseTest {
-  private final WatchedLease lease = new WatchedLease();
+  private final WatchedLease lease = new WatchedLease(1);
 
   private void poll(long second, long remaining, long term) {
     lease.observe(
-        LeaseTimeToLiveResponse.newBuilder()
-            .setHeader(ResponseHeader.newBuilder().setRaftTerm(term))
-            .setGrantedTTL(30)
-            .setTTL(remaining)
-            .addKeys(ByteString.copyFromUtf8("lock"))
-            .build(),
-        second * 1_000,
-        second * 1_000 + 30);
+        new LeaseTtl(30, remaining, term, List.of("lock")), second * 1_000, second * 1_000 + 30);
   }
 
   @Test
@@ -72,6 +64,22 @@ final class WatchedLeaseTest {
     assertThat(lease.tryBeginRenewal(100_500)).isTrue();
     poll(102, 29, 1);
     assertThat(lease.holder(100_000, false)).isNotEqualTo(WatchedLease.Holder.PRESENT);
+  }
+
+  @Test
+  void seesRenewalOfHeldLease() {
+    poll(100, LeaseTtl.HOLD_SECONDS - 5, 1);
+    poll(110, LeaseTtl.HOLD_SECONDS - 5, 1);
+    assertThat(lease.holder(100_000, false)).isEqualTo(WatchedLease.Holder.PRESENT);
+  }
+
+  @Test
+  void endsTrustInHeldLeaseOneTtlAfterItsRenewal() {
+    poll(100, LeaseTtl.HOLD_SECONDS - 5, 1);
+    poll(120, LeaseTtl.HOLD_SECONDS - 25, 1);
+    assertThat(lease.holder(100_000, false)).isEqualTo(WatchedLease.Holder.UNDECIDED);
+    poll(127, LeaseTtl.HOLD_SECONDS - 32, 1);
+    assertThat(lease.holder(100_000, false)).isEqualTo(WatchedLease.Holder.GONE);
   }
 
   private void renew(long millis) {

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.lodestone.api.raftpb.Entry;
 import io.lodestone.api.raftpb.Message;
 import io.lodestone.api.raftpb.MessageType;
+import io.lodestone.migrate.cluster.LogRequests;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,6 +1,9 @@
-package io.lodestone.migrate.shipping;
+package io.lodestone.migrate.cluster;
 
 import io.lodestone.api.LeaseId;
+import io.lodestone.api.etcdserverpb.AlarmRequest;
+import io.lodestone.api.etcdserverpb.AlarmRequest.AlarmAction;
+import io.lodestone.api.etcdserverpb.AlarmType;
 import io.lodestone.api.etcdserverpb.CompactionRequest;
 import io.lodestone.api.etcdserverpb.DeleteRangeRequest;
 import io.lodestone.api.etcdserverpb.InternalRaftRequest;
@@ -19,7 +22,7 @@ import io.lodestone.revisions.RevisionRecord;
 import java.util.List;
 
 /** Encodes changes as the entries that etcd applies. They lack index and term. Stateless. */
-final class LogRequests {
+public final class LogRequests {
   /** No client waits for the result, and no change of users makes the request outdated. */
   private static final RequestHeader AS_ROOT =
       RequestHeader.newBuilder()
@@ -29,14 +32,14 @@ final class LogRequests {
           .build();
 
   /** The entry with which a term begins. */
-  static final Entry NOTHING = Entry.newBuilder().setType(EntryType.EntryNormal).build();
+  public static final Entry NOTHING = Entry.newBuilder().setType(EntryType.EntryNormal).build();
 
   private LogRequests() {}
 
   /**
    * One revision. etcd checks the size and the keys of a transaction only before it proposes it.
    */
-  static Entry revision(List<RequestOp> changes) {
+  public static Entry revision(List<RequestOp> changes) {
     InternalRaftRequest.Builder request = InternalRaftRequest.newBuilder();
     return entry(
         changes.size() == 1 && changes.get(0).hasRequestPut()
@@ -44,7 +47,21 @@ final class LogRequests {
             : request.setTxn(TxnRequest.newBuilder().addAllSuccess(changes)));
   }
 
-  static RequestOp change(RevisionRecord row) {
+  public static Entry transaction(TxnRequest txn) {
+    return entry(InternalRaftRequest.newBuilder().setTxn(txn));
+  }
+
+  static Entry corruptAlarm(AlarmAction action, long member) {
+    return entry(
+        InternalRaftRequest.newBuilder()
+            .setAlarm(
+                AlarmRequest.newBuilder()
+                    .setAction(action)
+                    .setAlarm(AlarmType.CORRUPT)
+                    .setMemberID(member)));
+  }
+
+  public static RequestOp change(RevisionRecord row) {
     if (row.tombstone()) {
       return RequestOp.newBuilder()
           .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(row.key()))
@@ -60,25 +77,25 @@ final class LogRequests {
         .build();
   }
 
-  static Entry grant(LeaseId lease, long ttlSeconds) {
+  public static Entry grant(LeaseId lease, long ttlSeconds) {
     return entry(
         InternalRaftRequest.newBuilder()
             .setLeaseGrant(LeaseGrantRequest.newBuilder().setID(lease.value()).setTTL(ttlSeconds)));
   }
 
-  static Entry revoke(LeaseId lease) {
+  public static Entry revoke(LeaseId lease) {
     return entry(
         InternalRaftRequest.newBuilder()
             .setLeaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease.value())));
   }
 
-  static Entry compact(long revision) {
+  public static Entry compact(long revision) {
     return entry(
         InternalRaftRequest.newBuilder()
             .setCompaction(CompactionRequest.newBuilder().setRevision(revision)));
   }
 
-  static Entry removeMember(long id) {
+  public static Entry removeMember(long id) {
     ConfChange change =
         ConfChange.newBuilder().setType(ConfChangeType.ConfChangeRemoveNode).setNodeId(id).build();
     return Entry.newBuilder()

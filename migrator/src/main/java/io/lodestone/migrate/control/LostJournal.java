@@ -1,0 +1,141 @@
+package io.lodestone.migrate.control;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Remedy;
+import io.lodestone.api.etcdserverpb.AlarmType;
+import io.lodestone.concurrent.Scheduler;
+import io.lodestone.migrate.LiveSide;
+import io.lodestone.migrate.MigrationDirectory;
+import io.lodestone.migrate.MigrationMethod;
+import io.lodestone.migrate.MigrationOptions;
+import io.lodestone.migrate.MigrationRequest;
+import io.lodestone.migrate.cluster.LiveSideProbe;
+import io.lodestone.migrate.journal.Journal;
+import io.lodestone.migrate.journal.JournalEntry;
+import io.lodestone.migrate.journal.JournalEntry.Event;
+import io.lodestone.migrate.journal.MigrationOutcome;
+import io.lodestone.migrate.journal.Phase;
+import io.lodestone.migrate.remedy.MigrationRemedy;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes a new journal for a migration whose directory is lost, from what its clusters show. The
+ * caller has the directory's lock.
+ */
+record LostJournal(
+    MigrationOptions options, MigrationDirectory directory, Backend backend, Scheduler scheduler) {
+
+  /** Whether the journal is missing, or has only runs that did not get past their checks. */
+  static boolean isBlank(List<JournalEntry> entries) {
+    return entries.stream()
+        .allMatch(
+            entry ->
+                entry.event() == Event.BEGUN
+                    || entry.event() == Event.FAILED
+                    || MigrationOutcome.ABORTED.name().equals(entry.facts().get("outcome"))
+                    || Phase.PREFLIGHT.name().equals(entry.facts().get("phase")));
+  }
+
+  static LiveSide findLiveSide(MigrationOptions options, Backend backend)
+      throws InterruptedException {
+    return new LiveSideProbe(
+            backend.source(), backend.destination(), options.fence(), backend::shareHistory)
+        .inspect();
+  }
+
+  /**
+   * Writes a journal if the clusters show a migration that {@code request} can continue. Fails if
+   * they show one that it would harm.
+   *
+   * @param request {@code CUTOVER} also stands for a plain run
+   */
+  void rebuildIfNeeded(MigrationRequest request) throws IOException, InterruptedException {
+    if (options.strategy().method() == MigrationMethod.BY_MEMBERS
+        || !isBlank(directory.entriesIfBegun())
+        || backend.source().isKine()) {
+      return;
+    }
+    boolean runs = request == MigrationRequest.CUTOVER;
+    boolean alarmed = backend.source().alarms().contains(AlarmType.CORRUPT);
+    if (runs && !alarmed && !destinationAnswers()) {
+      return; // The usual start.
+    }
+    LiveSide found = findLiveSide(options, backend);
+    boolean continues =
+        switch (found.finding()) {
+          case CUTOVER_INTERRUPTED -> request == MigrationRequest.ABORT;
+          // Without a visible fence, the destination could be a copy that no client uses.
+          case CUT_OVER -> request != MigrationRequest.ABORT && (alarmed || !runs);
+          case ROLLBACK_INTERRUPTED -> request != MigrationRequest.ABORT;
+          case ROLLED_BACK -> !runs && request != MigrationRequest.ABORT;
+          case NOT_CUT_OVER, UNKNOWN -> false;
+        };
+    boolean showsCutover = !found.remedies().isEmpty();
+    if (continues) {
+      LoggerFactory.getLogger(LostJournal.class)
+          .atWarn()
+          .addKeyValue("found", found.summary())
+          .log("the journal is missing; writing a new one");
+      if (found.finding() == LiveSide.Finding.CUTOVER_INTERRUPTED) {
+        fenceDestination();
+      }
+      Journal.replace(directory.journalFile(), entries(found.finding()));
+    } else if (alarmed || showsCutover || (!runs && directory.entriesIfBegun().isEmpty())) {
+      throw new LodestoneException(
+              "no migration found in " + directory + "; " + found.summary(), found.hint())
+          .remediedBy(found.remedies().toArray(Remedy[]::new));
+    }
+  }
+
+  private boolean destinationAnswers() {
+    try {
+      backend.destination().requireAllMembers();
+      return true;
+    } catch (LodestoneException e) {
+      return false; // The checks of the run report why, if it should run.
+    }
+  }
+
+  /** No journal says that it has no clients, so it must not take writes beside the source. */
+  private void fenceDestination() throws InterruptedException {
+    if (backend.destination().hasPlaceholders()) {
+      return;
+    }
+    long last = backend.destination().fence();
+    if (last > backend.source().revision() || !backend.shareHistory(last)) {
+      backend.destination().unfence();
+      throw new LodestoneException(
+              "a client has just written to the destination", "ask for the status again")
+          .remediedBy(MigrationRemedy.STATUS);
+    }
+  }
+
+  /** The shortest history that leads to the clusters' state. */
+  private List<JournalEntry> entries(LiveSide.Finding finding) {
+    Instant now = scheduler.now();
+    List<JournalEntry> entries = new ArrayList<>();
+    entries.add(Journal.beginning(now, Long.toHexString(backend.source().id())));
+    entries.add(new JournalEntry(now, Event.FENCING, Map.of()));
+    if (finding == LiveSide.Finding.CUTOVER_INTERRUPTED) {
+      return entries;
+    }
+    long common = Math.min(backend.source().revision(), backend.destination().revision());
+    entries.add(new JournalEntry(now, Event.FENCED, Map.of("revision", Long.toString(common))));
+    entries.add(new JournalEntry(now, Event.ENTERED, Map.of("phase", Phase.CUTOVER.name())));
+    if (finding != LiveSide.Finding.CUT_OVER) {
+      entries.add(new JournalEntry(now, Event.FENCING_DESTINATION, Map.of()));
+    }
+    if (finding == LiveSide.Finding.ROLLED_BACK) {
+      entries.add(new JournalEntry(now, Event.UNFENCED, Map.of()));
+      entries.add(
+          new JournalEntry(
+              now, Event.ENDED, Map.of("outcome", MigrationOutcome.ROLLED_BACK.name())));
+    }
+    return entries;
+  }
+}

@@ -1,0 +1,126 @@
+package io.lodestone.migrate.control;
+
+import io.lodestone.concurrent.Scheduler;
+import io.lodestone.migrate.LiveSide;
+import io.lodestone.migrate.MigrationDirectory;
+import io.lodestone.migrate.MigrationListener;
+import io.lodestone.migrate.MigrationOptions;
+import io.lodestone.migrate.MigrationRequest;
+import io.lodestone.migrate.clients.ClientSwitches;
+import io.lodestone.migrate.journal.JournalEntry.Event;
+import io.lodestone.migrate.journal.Position;
+import io.lodestone.migrate.journal.Stage;
+import java.io.IOException;
+import java.util.function.Supplier;
+
+/**
+ * Carries out the operator's commands: by a request to the process that runs the migration, or in
+ * this process if there is none. {@code Migration} documents them. {@link #stop} may be called from
+ * any thread.
+ */
+public final class MigrationControl {
+  private final MigrationOptions options;
+  private final ClientSwitches clients;
+  private final Supplier<Backend> backends;
+  private final MigrationDirectory directory;
+  private final LocalControl local;
+  private final RemoteControl remote;
+  private volatile boolean stopped;
+
+  /**
+   * @param clients has the migration's options
+   * @param backends opens the connections of one command
+   */
+  public MigrationControl(
+      ClientSwitches clients,
+      MigrationListener listener,
+      Supplier<Backend> backends,
+      Scheduler scheduler) {
+    this.options = clients.options();
+    this.clients = clients;
+    this.backends = backends;
+    this.directory = new MigrationDirectory(options.directory(), scheduler);
+    this.local = new LocalControl(clients, listener, backends, scheduler);
+    this.remote = new RemoteControl(directory, listener, options.leaseGrace(), scheduler);
+  }
+
+  public void run() throws IOException, InterruptedException {
+    local.run(options.cutoverWhenSteady());
+  }
+
+  public void stop() {
+    stopped = true;
+    local.stop();
+  }
+
+  public void cutOver() throws IOException, InterruptedException {
+    if (!tryRequest(MigrationRequest.CUTOVER)) {
+      local.run(true);
+    }
+  }
+
+  /** Asks another process. Returns false if none runs the migration. */
+  public boolean tryRequest(MigrationRequest request) throws IOException, InterruptedException {
+    return remote.tryRequest(request, () -> stopped);
+  }
+
+  public void abort() throws IOException, InterruptedException {
+    if (!StateChecks.checkAborted(stage())) {
+      boolean unused = tryRequest(MigrationRequest.ABORT);
+    }
+    if (!StateChecks.checkAborted(stage())) {
+      local.abort();
+    }
+  }
+
+  /**
+   * Takes the cutover back.
+   *
+   * @param request {@code ROLLBACK} or {@code MERGE}
+   */
+  public void rollBack(MigrationRequest request) throws IOException, InterruptedException {
+    if (!hasRollbackCommandFailed()) {
+      if (!LostJournal.isBlank(directory.entriesIfBegun())) {
+        StateChecks.requirePossible(request, stage());
+      }
+      if (stage().isBeforeCutover() || !tryRequest(request)) {
+        local.carryOut(request);
+      }
+    }
+    // The other process may have no rollback command, or its command may have failed.
+    if (directory.entries().stream()
+        .noneMatch(entry -> clients.fingerprint().equals(entry.facts().get("switch")))) {
+      clients.toSource();
+    }
+  }
+
+  private boolean hasRollbackCommandFailed() throws IOException {
+    return directory.entriesIfBegun().stream()
+        .anyMatch(entry -> entry.event() == Event.RETURNED && entry.facts().containsKey("message"));
+  }
+
+  /**
+   * Ends the migration.
+   *
+   * @param request {@code FINISH} or {@code FORCE_FINISH}
+   */
+  public void finish(MigrationRequest request) throws IOException, InterruptedException {
+    if (!tryRequest(request)) {
+      local.carryOut(request);
+    }
+    Position ended = Position.of(directory.entries());
+    if (options.strategy().retiresSource() && !ended.retired() && ended.stage() == Stage.DONE) {
+      clients.retireSource(); // The other process was started without these options.
+    }
+  }
+
+  public LiveSide findLiveSide() throws InterruptedException {
+    try (Backend backend = backends.get()) {
+      return LostJournal.findLiveSide(options, backend);
+    }
+  }
+
+  private Stage stage() throws IOException {
+    return Position.of(directory.entriesIfBegun()).stage();
+  }
+}
