@@ -1,6 +1,7 @@
 package io.lodestone;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
@@ -10,6 +11,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.google.common.base.Stopwatch;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.protobuf.ByteString;
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -20,12 +22,16 @@ import com.tngtech.archunit.core.domain.JavaConstructorCall;
 import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.lodestone.concurrent.Scheduler;
+import io.lodestone.concurrent.Threads;
 import java.io.PrintStream;
 import java.net.http.HttpClient;
+import java.time.Instant;
 import java.util.Timer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -377,6 +383,28 @@ final class ArchitectureTest {
         .orShould()
         .callMethodWhere(
             target(owner(assignableTo(HttpClient.class))).and(target(name("sendAsync"))))
+        .check(HOUSE);
+  }
+
+  /** A seed of the migration's simulation repeats only if these take all time from a scheduler. */
+  @Test
+  void simulatedCodeHasNoClockOrThreadOfItsOwn() {
+    noClasses()
+        .that()
+        .haveNameMatching(
+            "io\\.lodestone\\.migrate\\.(control\\..*|leases\\.(?!LeaseKeepAlive|RenewalStreams).*"
+                + "|rollback\\.(Rollback|RollbackRecording|SourceLeases)"
+                + "|cutover\\.(ClusterTransition|LateComparison|StatusAfterCutover))")
+        .should()
+        .callMethod(System.class, "nanoTime")
+        .orShould()
+        .callMethod(Instant.class, "now")
+        .orShould()
+        .callMethodWhere(
+            target(name("sleep")).and(not(target(owner(assignableTo(Scheduler.class))))))
+        .orShould()
+        .dependOnClassesThat()
+        .belongToAnyOf(Threads.class, Executors.class, Stopwatch.class, ThreadLocalRandom.class)
         .check(HOUSE);
   }
 

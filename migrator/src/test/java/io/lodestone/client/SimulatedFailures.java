@@ -8,16 +8,15 @@ import java.net.ConnectException;
 public final class SimulatedFailures {
   private static final Status REFUSED =
       Status.UNAVAILABLE.withCause(new ConnectException("Connection refused"));
-  private static final Throwable REFUSAL = REFUSED.asRuntimeException();
-  private static final Throwable TIMEOUT = Status.DEADLINE_EXCEEDED.asRuntimeException();
 
   private SimulatedFailures() {}
 
   public static LodestoneException refused(String what) {
-    return CallFailures.of(what, REFUSED, REFUSAL);
+    return CallFailures.of(what, REFUSED, REFUSED.asRuntimeException());
   }
 
   public static LodestoneException timedOut(String what) {
-    return CallFailures.of(what, Status.DEADLINE_EXCEEDED, TIMEOUT);
+    return CallFailures.of(
+        what, Status.DEADLINE_EXCEEDED, Status.DEADLINE_EXCEEDED.asRuntimeException());
   }
 }

@@ -1,0 +1,39 @@
+package io.lodestone.migrate.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lodestone.testkit.simulation.Seeds;
+import io.lodestone.testkit.simulation.Simulation;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * Runs the real control, rollback and lease code through random commands and faults. Set {@code
+ * lodestone.simulation.seeds} for more seeds, or {@code lodestone.simulation.seed} to repeat one.
+ */
+final class MigrationSimulationTest {
+  private static final long SEED = Long.getLong("lodestone.simulation.seed", -1);
+  private static final int SEEDS = Integer.getInteger("lodestone.simulation.seeds", 1_000);
+
+  @RegisterExtension static final QuietLog QUIET = new QuietLog();
+
+  @Test
+  void keepsInvariants() {
+    Seeds.run(Math.max(0, SEED), SEED < 0 ? SEEDS : 1, new MigrationScenario());
+  }
+
+  @Test
+  void repeatsSeedExactly() {
+    for (long seed = 0; seed < 20; seed++) {
+      assertThat(trace(seed)).isEqualTo(trace(seed));
+    }
+  }
+
+  private static List<String> trace(long seed) {
+    try (Simulation simulation = new Simulation(seed)) {
+      new MigrationScenario().accept(simulation);
+      return List.copyOf(simulation.trace());
+    }
+  }
+}
