@@ -82,20 +82,31 @@ final class AfterCutover {
     this.grace = retry;
   }
 
-  /** Returns when all clients are on one side, or the operator has given up on the rest. */
-  void run() throws IOException, InterruptedException {
-    justFenced = tracker.phase() == Phase.CUTOVER;
+  /** Begins with the cutover that this process has just committed to. Writers are waiting. */
+  void switchClients() throws IOException, InterruptedException {
+    justFenced = true;
+    transition.begin();
+    attempt(Optional.empty());
+    tracker.pause(); // The clients' first requests should not compete with the next steps.
+  }
+
+  /** Begins where an earlier process has ended. A grace period that was cut short starts anew. */
+  void resume() throws IOException, InterruptedException {
     boolean inGrace =
         Lifecycle.allows(tracker.stage(), Lifecycle.Step.CUT_OVER)
             && tracker.stage() != Stage.ROLLING_BACK
             && tracker.journal().state().phase().equals(Optional.of(Phase.CUTOVER));
-    if (inGrace && !justFenced) {
+    if (inGrace) {
       tracker.enter(Phase.CUTOVER);
     }
     transition.begin();
     if (inGrace) {
       beginGrace();
     }
+  }
+
+  /** Returns when all clients are on one side, or the operator has given up on the rest. */
+  void runToEnd() throws IOException, InterruptedException {
     do {
       Stage before = tracker.stage();
       attempt(nextRequest(before));
@@ -139,7 +150,7 @@ final class AfterCutover {
   }
 
   private void step(Optional<MigrationRequest> request) throws IOException, InterruptedException {
-    if (request.filter(StateChecks::isRollback).isPresent()) {
+    if (request.isPresent() && StateChecks.isRollback(request.get())) {
       transition.rollBack(request.get());
       return;
     }

@@ -180,10 +180,15 @@ final class LocalControl {
         giveUp(run, backend);
         return;
       }
+      // It is made first, or writers would wait for its classes to be loaded.
+      AfterCutover rest = new AfterCutover(run, method.transition(), own);
       if (run.tracker().stage().isBeforeCutover()) {
         new MigrationStateMachine(run).advanceToCutover(method);
+        rest.switchClients();
+      } else {
+        rest.resume();
       }
-      new AfterCutover(run, method.transition(), own).run();
+      rest.runToEnd();
     } catch (SourceTooFastException e) {
       LOG.atWarn()
           .addKeyValue("writtenPerSecond", e.writtenPerSecond())

@@ -38,8 +38,7 @@ final class MigrationStateMachine {
       fenceAndProve(steps.get());
     }
     boolean held =
-        run.options().fence() == FenceKind.ALARM
-            && steps.filter(FencedSteps::holdsLeases).isPresent();
+        run.options().fence() == FenceKind.ALARM && steps.isPresent() && steps.get().holdsLeases();
     tracker.commitTo(Phase.CUTOVER, Map.of(Position.LEASES_HELD, Boolean.toString(held)));
   }
 

@@ -90,6 +90,9 @@ public final class ClusterTransition implements Transition, Closeable {
               ? Optional.of(new RollbackRecording(run, data, guard))
               : Optional.empty();
       parts = Optional.of(new Parts(guard, recording, new StatusAfterCutover(run, guard)));
+      tracker.showClients(guard::clientsIfSwitched);
+      tracker.showWarnings(
+          () -> Stream.concat(comparison.warning().stream(), guard.warnings().stream()).toList());
       guard.start();
       recording.ifPresent(RollbackRecording::startTask);
     }
@@ -135,12 +138,11 @@ public final class ClusterTransition implements Transition, Closeable {
       guard.keepAll(run.options().keepWayBack());
       setGrace(false);
       guard.switchClients();
-      parts().recording().ifPresent(changes -> changes.begin(/* resumed= */ keeper.isEmpty()));
+      if (parts().recording().isPresent()) {
+        parts().recording().get().begin(/* resumed= */ keeper.isEmpty());
+      }
     }
     parts().status().postpone();
-    tracker.showClients(guard::clients);
-    tracker.showWarnings(
-        () -> Stream.concat(comparison.warning().stream(), guard.warnings().stream()).toList());
   }
 
   @Override

@@ -254,6 +254,11 @@ public final class LeaseGuard implements AutoCloseable {
     return census.orElseThrow().count(longestTtl, scheduler.now());
   }
 
+  /** The same, or empty before {@link #switchClients}. */
+  public synchronized Optional<RemainingClients> clientsIfSwitched() {
+    return census.map(unused -> clients());
+  }
+
   /** How many leases the cluster in use had a moment ago. */
   public synchronized int activeLeases() {
     return activeLink.leases().size();

@@ -227,7 +227,7 @@ public final class MemberReplacement implements TransferMethod, Transition {
   private void watchClients(String side, ClientOptions members) {
     close();
     remaining = Optional.of(MemberClients.watch(side, members, cluster));
-    tracker.showClients(this::clients);
+    tracker.showClients(() -> Optional.of(clients()));
   }
 
   @Override

@@ -286,8 +286,8 @@ public final class MigrationStateTracker {
   }
 
   /** Adds the remaining clients to the activity. Another thread calls {@code current}. */
-  public void showClients(Supplier<RemainingClients> current) {
-    clients = () -> Optional.of(current.get());
+  public void showClients(Supplier<Optional<RemainingClients>> current) {
+    clients = current;
   }
 
   /** May be called from any thread. */
