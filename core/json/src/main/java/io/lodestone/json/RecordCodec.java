@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.invoke.MethodType;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
@@ -116,8 +117,8 @@ public final class RecordCodec {
           ? Optional.of(read(element, in))
           : readList(element, in);
     }
-    Class<?> plain = (Class<?>) type;
-    if (plain.isPrimitive() || plain == Long.class) {
+    Class<?> plain = MethodType.methodType((Class<?>) type).unwrap().returnType();
+    if (plain.isPrimitive()) {
       return readPrimitive(plain, in);
     }
     try {

@@ -53,6 +53,17 @@ final class RecordCodecTest {
       List<Long> changed,
       Optional<List<Part>> parts) {}
 
+  private record Boxes(
+      Optional<Boolean> flag, Optional<Integer> count, Optional<Long> size, List<Double> ratios) {}
+
+  @Test
+  void readsEveryPrimitiveInOptionalsAndLists() throws IOException {
+    Boxes boxes = new Boxes(Optional.of(true), Optional.of(3), Optional.of(4L), List.of(0.5));
+    byte[] json = CODEC.write(boxes);
+
+    assertThat(CODEC.read(Boxes.class, json, 0, json.length)).isEqualTo(boxes);
+  }
+
   @Test
   void recordsAreWrittenAsByTheMapperAndReadBack() throws IOException {
     Random random = new Random(61);
