@@ -152,6 +152,7 @@ final class AfterCutover {
   private void step(Optional<MigrationRequest> request) throws IOException, InterruptedException {
     if (request.isPresent() && StateChecks.isRollback(request.get())) {
       transition.rollBack(request.get());
+      refuseOutdatedFinish();
       return;
     }
     Stage stage = tracker.stage();
@@ -173,6 +174,20 @@ final class AfterCutover {
       transition.rollBack(MigrationRequest.ROLLBACK);
     } else {
       end(request.isPresent(), forced);
+    }
+  }
+
+  /** Whoever has asked to finish before a rollback meant to give up the other side. */
+  private void refuseOutdatedFinish() {
+    for (MigrationRequest end : List.of(MigrationRequest.FINISH, MigrationRequest.FORCE_FINISH)) {
+      if (tracker.isAsked(end)) {
+        LodestoneException outdated =
+            new LodestoneException(
+                    "the migration was rolled back meanwhile",
+                    "check its status before you finish it")
+                .remediedBy(MigrationRemedy.STATUS);
+        tracker.refuse(end, JournaledFailure.facts(outdated));
+      }
     }
   }
 

@@ -9,6 +9,7 @@ import io.lodestone.migrate.MigrationDirectory;
 import io.lodestone.migrate.MigrationMethod;
 import io.lodestone.migrate.MigrationOptions;
 import io.lodestone.migrate.MigrationRequest;
+import io.lodestone.migrate.cluster.LeaseTtl;
 import io.lodestone.migrate.cluster.LiveSideProbe;
 import io.lodestone.migrate.journal.Journal;
 import io.lodestone.migrate.journal.JournalEntry;
@@ -83,13 +84,25 @@ record LostJournal(
           .log("the journal is missing; writing a new one");
       if (found.finding() == LiveSide.Finding.CUTOVER_INTERRUPTED) {
         fenceDestination();
+        if (!backend.destination().hasPlaceholders() && sourceHoldsLeases()) {
+          Journal.replace(directory.journalFile(), entries(LiveSide.Finding.ROLLED_BACK, alarmed));
+          throw new LodestoneException(
+                  "the source holds its leases, so a rollback had begun; it has all writes",
+                  "finish the migration, which reopens the source and releases those leases")
+              .remediedBy(MigrationRemedy.FINISH);
+        }
       }
-      Journal.replace(directory.journalFile(), entries(found.finding()));
+      Journal.replace(directory.journalFile(), entries(found.finding(), alarmed));
     } else if (alarmed || showsCutover || (!runs && directory.entriesIfBegun().isEmpty())) {
       throw new LodestoneException(
               "no migration found in " + directory + "; " + found.summary(), found.hint())
           .remediedBy(found.remedies().toArray(Remedy[]::new));
     }
+  }
+
+  private boolean sourceHoldsLeases() throws InterruptedException {
+    return backend.source().describe(backend.source().leases()).values().stream()
+        .anyMatch(LeaseTtl::isHeld);
   }
 
   private boolean destinationAnswers() {
@@ -116,7 +129,7 @@ record LostJournal(
   }
 
   /** The shortest history that leads to the clusters' state. */
-  private List<JournalEntry> entries(LiveSide.Finding finding) {
+  private List<JournalEntry> entries(LiveSide.Finding finding, boolean sourceIsFenced) {
     Instant now = scheduler.now();
     List<JournalEntry> entries = new ArrayList<>();
     entries.add(Journal.beginning(now, Long.toHexString(backend.source().id())));
@@ -131,7 +144,9 @@ record LostJournal(
       entries.add(new JournalEntry(now, Event.FENCING_DESTINATION, Map.of()));
     }
     if (finding == LiveSide.Finding.ROLLED_BACK) {
-      entries.add(new JournalEntry(now, Event.UNFENCED, Map.of()));
+      if (!sourceIsFenced) {
+        entries.add(new JournalEntry(now, Event.UNFENCED, Map.of()));
+      }
       entries.add(
           new JournalEntry(
               now, Event.ENDED, Map.of("outcome", MigrationOutcome.ROLLED_BACK.name())));

@@ -90,6 +90,7 @@ final class Clients {
       if (!side.equals(advertised)) {
         side = advertised;
         world.simulation.trace(name + " moves to the " + side);
+        invariants.clientArrived(side);
       }
     }
 

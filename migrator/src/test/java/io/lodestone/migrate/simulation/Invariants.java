@@ -51,6 +51,8 @@ final class Invariants {
   /** What the last journal has said, also if it is lost. */
   private boolean leasesHeld;
 
+  private Stage lastKnownStage = Stage.PREPARING;
+
   Invariants(World world, Operator operator) {
     this.world = world;
     this.operator = operator;
@@ -118,6 +120,7 @@ final class Invariants {
             .anyMatch(entry -> entry.event() == Event.ENTERED || entry.event() == Event.FENCING);
     if (begun) {
       leasesHeld = position.leasesHeld();
+      lastKnownStage = position.stage();
     }
     if (position.stage() != before) {
       world.simulation.trace("stage " + position.stage());
@@ -130,7 +133,7 @@ final class Invariants {
     if (world.facts.cutOver) {
       require(!sourceIsOpen || destination.isFenced(), "both sides take writes");
     }
-    if (sourceIsOpen && position.stage() == Stage.ROLLING_BACK && !openedEarly) {
+    if (sourceIsOpen && lastKnownStage == Stage.ROLLING_BACK && !openedEarly) {
       openedEarly = true;
       world.simulation.trace("the source is open before the decision");
       require(
@@ -175,6 +178,13 @@ final class Invariants {
       require(side.keys().containsKey(key) || stranded, "the " + side + " has lost " + key);
     }
     check();
+  }
+
+  /** After a failed rollback command, a client can arrive whose lease was released long ago. */
+  void clientArrived(SimulatedEtcd side) {
+    if (side.isFenced() && lastKnownStage == Stage.RETURNED) {
+      exposedAt = world.simulation.nanoTime();
+    }
   }
 
   void secondHolder(String description) {

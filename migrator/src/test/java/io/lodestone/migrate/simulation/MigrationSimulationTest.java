@@ -7,6 +7,8 @@ import io.lodestone.testkit.simulation.Simulation;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Runs the real control, rollback and lease code through random commands and faults. Set {@code
@@ -21,6 +23,16 @@ final class MigrationSimulationTest {
   @Test
   void keepsInvariants() {
     Seeds.run(Math.max(0, SEED), SEED < 0 ? SEEDS : 1, new MigrationScenario());
+  }
+
+  @ParameterizedTest(name = "{1}")
+  @CsvSource({
+    "34280, a forced finish that was asked for before a rollback",
+    "63131, a lost directory after a merge on a full disk",
+    "77357, a lost directory after a killed merge"
+  })
+  void keepsInvariantsInRareOrdering(long seed, String description) {
+    Seeds.run(seed, 1, new MigrationScenario());
   }
 
   @Test
