@@ -2,6 +2,7 @@ package io.lodestone.restore.recover;
 
 import io.lodestone.restore.machine.AgentFiles;
 import io.lodestone.restore.machine.AgentUnit;
+import io.lodestone.restore.machine.ControlPlaneRole;
 import io.lodestone.restore.machine.FileRestore;
 import io.lodestone.restore.machine.HostMap;
 import io.lodestone.restore.machine.Installation;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 
 /**
  * A machine's member as it will be once its kept files are back. Decides which of the files that
@@ -165,6 +167,10 @@ record MemberSetup(
             : RenamedNode.find(machine, request.map());
     if (node.isPresent()) {
       node.get().inheritRole();
+    }
+    if (installation.kind() == Installation.Kind.KUBEADM && !installation.dependents().isEmpty()) {
+      new ControlPlaneRole(machine, LoggerFactory.getLogger(MemberSetup.class)::warn)
+          .restore(timeout);
     }
   }
 }
