@@ -28,9 +28,6 @@ public record HolderChanges(long count, List<Change> listed) {
   private static final int MAX_LISTED = 50;
   private static final int MAX_DESCRIBED = 5;
 
-  /** Kubernetes leases its events only to delete them. Nobody holds them. */
-  private static final ByteString EVENTS = ByteString.copyFromUtf8("/registry/events/");
-
   public HolderChanges {
     listed = List.copyOf(listed);
   }
@@ -70,7 +67,7 @@ public record HolderChanges(long count, List<Change> listed) {
   /** Walks both sorted lists of keys side by side. */
   static HolderChanges between(LeasedKeys point, LeasedKeys newest, Set<LeaseId> restored)
       throws IOException {
-    Collector changes = new Collector();
+    Collector changes = new Collector(KubernetesLeases.among(point));
     EntryCursor before = point.entries();
     EntryCursor after = newest.entries();
     boolean hasBefore = before.next();
@@ -97,10 +94,15 @@ public record HolderChanges(long count, List<Change> listed) {
     final NavigableSet<Change> first =
         new TreeSet<>(
             Comparator.comparing(Change::kind).thenComparing(Change::key, SpillingMap.ORDER));
+    final KubernetesLeases ignored;
     long count;
 
+    Collector(KubernetesLeases ignored) {
+      this.ignored = ignored;
+    }
+
     void add(ByteString key, Kind kind) {
-      if (key.startsWith(EVENTS)) {
+      if (ignored.includes(key)) {
         return;
       }
       count++;

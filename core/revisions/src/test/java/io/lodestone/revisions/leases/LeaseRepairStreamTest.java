@@ -146,6 +146,33 @@ final class LeaseRepairStreamTest {
     }
   }
 
+  @Test
+  void ignoresKubernetesOwnLeasedKeysUnderAnyPrefix() throws Exception {
+    List<String> keys =
+        List.of(
+            "/registry/masterleases/192.0.2.1",
+            "/registry/peerserverleases/apiserver-abc",
+            "/kubernetes.io/masterleases/2001:db8::1",
+            "/kubernetes.io/events/default/named-by-hand",
+            "/only-events/events/default/web.186f1c0de5a7b3c2",
+            "/registry/locks/leader",
+            "/shop/events/consumer/leader");
+    keys.forEach(name -> put(name, 1));
+    try (LeaseRepairStream point = open(LeaseRules.DEFAULT, LeaseLookup.NONE)) {
+      assertThat(read(point)).endsWith(lease(1, 60));
+      items.clear();
+      keys.forEach(name -> put(name, 2));
+
+      assertThat(
+              point
+                  .compareHolders(new MemoryStream(items), RevisionStream.FOREVER)
+                  .orElseThrow()
+                  .listed())
+          .extracting(Change::key)
+          .containsExactly(key("/registry/locks/leader"), key("/shop/events/consumer/leader"));
+    }
+  }
+
   private List<StreamItem> appended(LeaseRules rules, LeaseLookup later) throws Exception {
     try (LeaseRepairStream stream = open(rules, later)) {
       List<StreamItem> all = read(stream);
