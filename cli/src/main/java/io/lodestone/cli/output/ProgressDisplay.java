@@ -3,7 +3,6 @@ package io.lodestone.cli.output;
 import java.util.Optional;
 import me.tongfei.progressbar.ProgressBar;
 import me.tongfei.progressbar.ProgressBarBuilder;
-import me.tongfei.progressbar.ProgressBarStyle;
 
 /**
  * Shows a progress bar on standard error during a long operation. Shows nothing if standard error
@@ -26,10 +25,15 @@ public final class ProgressDisplay implements AutoCloseable {
     if (!isShown()) {
       return new ProgressDisplay(Optional.empty());
     }
-    ProgressBarBuilder builder =
-        new ProgressBarBuilder().setTaskName(task).setUnit(unit, unitSize).setInitialMax(-1);
-    builder.setStyle(ProgressBarStyle.ASCII).showSpeed().setUpdateIntervalMillis(200);
-    return new ProgressDisplay(Optional.of(builder.build()));
+    return new ProgressDisplay(Optional.of(builder(task, unit, unitSize).build()));
+  }
+
+  static ProgressBarBuilder builder(String task, String unit, long unitSize) {
+    return new ProgressBarBuilder()
+        .setTaskName(task)
+        .setInitialMax(-1)
+        .setRenderer(new ProgressRenderer(unit, unitSize))
+        .setUpdateIntervalMillis(200);
   }
 
   /** Whether standard error is a terminal, which can show the bar. */
