@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -148,10 +149,11 @@ final class EndpointResolver {
     remember(present);
     Set<Endpoint> chosen = new LinkedHashSet<>(Lists.transform(answering, Answer::endpoint));
     boolean replaced =
-        history.stream()
-            .filter(known -> known.clusterId() == present.clusterId())
-            .flatMap(known -> known.members().stream())
-            .anyMatch(member -> !member.learner() && !present.lists(member.id()));
+        listsFormerMember(present, answering)
+            || history.stream()
+                .filter(known -> known.clusterId() == present.clusterId())
+                .flatMap(known -> known.members().stream())
+                .anyMatch(member -> !member.learner() && !present.lists(member.id()));
     List<Endpoint> silent = new ArrayList<>();
     for (MemberList.Entry member : replaced ? present.members() : List.<MemberList.Entry>of()) {
       if (answering.stream().noneMatch(one -> one.memberId().equals(member.id()))) {
@@ -166,6 +168,19 @@ final class EndpointResolver {
     chosen.addAll(chosen.size() > answering.size() ? silent : configured);
     outvoted.forEach(chosen::remove);
     return List.copyOf(chosen);
+  }
+
+  /**
+   * A recovered cluster has a new id, so no history shows the members that it has lost. Settings
+   * that name the members directly show them: as silent endpoints that nobody advertises.
+   */
+  private boolean listsFormerMember(Answer present, List<Answer> answering) {
+    List<Endpoint> urls = present.members().stream().flatMap(this::advertised).toList();
+    List<Endpoint> alive = Lists.transform(answering, Answer::endpoint);
+    boolean allLocal = configured.stream().allMatch(EndpointResolver::isLocal);
+    Predicate<Endpoint> ofMember = url -> urls.contains(url) || (!allLocal && isLocal(url));
+    return alive.stream().anyMatch(ofMember)
+        && configured.stream().anyMatch(url -> !alive.contains(url) && !ofMember.test(url));
   }
 
   /** The address of a former member may belong to another cluster by now. */

@@ -5,6 +5,8 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.config.AgentConfig;
 import io.lodestone.backup.config.ClusterSettings;
 import io.lodestone.backup.config.NamedCluster;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.TlsOptions;
 import io.lodestone.json.JsonMappers;
@@ -32,6 +34,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -162,7 +165,11 @@ public final class AgentDelivery {
         create(settings.resolveSibling(Path.of(file.getKey()).getFileName()), file.getValue());
       }
       clusters(untried).forEach(AgentDelivery::requireReachable);
-      create(settings, own);
+      if (Files.notExists(settings)) {
+        create(settings, withPresentEndpoints(untried));
+      } else if (!EndpointsText.areOtherwiseEqual(TextFile.read(settings), own)) {
+        throw differs(settings);
+      }
     } finally {
       Files.deleteIfExists(untried);
     }
@@ -209,6 +216,19 @@ public final class AgentDelivery {
     return text;
   }
 
+  /** Members may have come and gone since the sender's settings were written. */
+  private static String withPresentEndpoints(Path settings) throws IOException {
+    String text = Files.readString(settings);
+    for (NamedCluster cluster : clusters(settings)) {
+      ClientOptions source = cluster.source();
+      List<Endpoint> present = new PresentEndpoints(source).find();
+      if (!Set.copyOf(present).equals(Set.copyOf(source.endpoints()))) {
+        text = EndpointsText.replace(text, cluster.endpoints(), present);
+      }
+    }
+    return text;
+  }
+
   private static void requireReachable(NamedCluster cluster) {
     if (ObjectStores.folder(cluster.repositoryAddress()).filter(Files::notExists).isPresent()) {
       throw new InvalidConfigException(
@@ -224,8 +244,12 @@ public final class AgentDelivery {
     if (Files.notExists(file)) {
       DurableFiles.replace(file, text, BackupSetup.OWNER_ONLY);
     } else if (!TextFile.read(file).equals(text)) {
-      throw new InvalidConfigException(
-          "a different " + file + " already exists", "move it to a safe place");
+      throw differs(file);
     }
+  }
+
+  private static InvalidConfigException differs(Path file) {
+    return new InvalidConfigException(
+        "a different " + file + " already exists", "move it to a safe place");
   }
 }

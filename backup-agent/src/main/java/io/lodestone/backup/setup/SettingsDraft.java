@@ -14,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -111,10 +110,7 @@ record SettingsDraft(
 
   private void addSource(List<String> lines) {
     lines.add("    source:");
-    lines.add(
-        source.endpoints().stream()
-            .map(endpoint -> quoted(endpoint.toString()))
-            .collect(Collectors.joining(", ", "      endpoints: [", "]")));
+    lines.add("      endpoints: " + EndpointsText.format(source.endpoints()));
     TlsOptions tls = source.tls();
     tls.caFile().ifPresent(one -> lines.add(path("cacert", one)));
     tls.certificateFile().ifPresent(one -> lines.add(path("cert", one)));
@@ -146,7 +142,7 @@ record SettingsDraft(
   }
 
   /** A string of JSON is one of YAML. */
-  private static String quoted(String value) {
+  static String quoted(String value) {
     return value.matches("[a-z/][A-Za-z0-9_./-]*[-/.][A-Za-z0-9_./-]*")
         ? value
         : JsonMappers.plain().getNodeFactory().textNode(value).toString();

@@ -24,6 +24,7 @@ import io.lodestone.restore.machine.AgentUnit;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.sandbox.FreePorts;
 import io.lodestone.testkit.SmallDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -111,6 +112,20 @@ final class UnattendedAgentTest {
       try (RunningDaemon restarted = agent(first, "")) {
         restarted.awaitDurable("prod", put(etcd, 1));
       }
+    }
+  }
+
+  /** As after a recovery on fewer machines: this cluster has never had the lost member. */
+  @Test
+  void usesUnlistedMembersIfSettingsListFormerOne() throws Exception {
+    try (EtcdCluster etcd = start("etcd", 3);
+        RunningDaemon agent =
+            agent(List.of(etcd.member(0).endpoint(), "127.0.0.1:" + FreePorts.take()), "")) {
+      agent.awaitDurable("prod", put(etcd, 0));
+
+      etcd.member(0).kill();
+
+      agent.awaitDurable("prod", put(etcd, 1));
     }
   }
 
