@@ -27,8 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records a cluster's member list in the repository whenever it changes. Polls on a thread of its
- * own, so the backup never waits for it. Thread-safe.
+ * Records a cluster's member list in the repository whenever it changes, and runs a {@link
+ * MemberHealthRecorder}. Polls on a thread of its own, so the backup never waits for it.
+ * Thread-safe.
  */
 @NullMarked
 final class MemberRecorder implements AutoCloseable {
@@ -40,6 +41,7 @@ final class MemberRecorder implements AutoCloseable {
   private final Repository repository;
   private final Clock clock;
   private final Supplier<Lineage> written;
+  private final MemberHealthRecorder health;
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(Threads.daemons("agent-members"));
 
@@ -56,10 +58,12 @@ final class MemberRecorder implements AutoCloseable {
     this.repository = repository;
     this.clock = clock;
     this.written = written;
+    this.health = new MemberHealthRecorder(cluster, repository, clock, written);
   }
 
   void start() {
     PeriodicTasks.withFixedDelay(thread, INTERVAL, this::poll);
+    health.start();
   }
 
   /** Polls once more and waits for that, since a run may be shorter than the interval. */
@@ -128,5 +132,6 @@ final class MemberRecorder implements AutoCloseable {
   @Override
   public void close() {
     thread.shutdownNow();
+    health.close();
   }
 }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
@@ -58,6 +59,19 @@ record MemberSurvey(Set<Long> ids, List<Voter> reachable) {
     return new MemberSurvey(
         voters.stream().map(Member::getID).collect(Collectors.toSet()),
         List.copyOf(found.values()));
+  }
+
+  boolean reaches(long id) {
+    return reachable.stream().anyMatch(voter -> voter.id() == id);
+  }
+
+  /** Each member's status lists all alarms, as in {@code memberID:42 alarm:CORRUPT}. */
+  boolean isNamedByCorruptAlarm(long id) {
+    Pattern alarm =
+        Pattern.compile("memberID: ?" + Long.toUnsignedString(id) + "\\s+alarm: ?CORRUPT");
+    return reachable.stream()
+        .flatMap(voter -> voter.status().getErrorsList().stream())
+        .anyMatch(alarm.asPredicate());
   }
 
   /** Keeps to the configured scheme, so that a password meant for TLS is never sent without it. */

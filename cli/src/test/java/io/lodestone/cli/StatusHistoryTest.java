@@ -6,8 +6,10 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lodestone.backup.Backup;
 import io.lodestone.backup.config.AgentConfigFile;
+import io.lodestone.backup.config.NamedCluster;
 import io.lodestone.backup.config.SettingsLocation;
 import io.lodestone.backup.daemon.AgentDaemon;
+import io.lodestone.backup.status.BackupStatus;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.Lineage;
@@ -21,6 +23,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -130,6 +133,37 @@ final class StatusHistoryTest {
           .contains("no backup of cluster mill", "cluster shop");
     }
     run(restore + " --lineage cluster:shop").succeeded();
+  }
+
+  @Test
+  void countsDrillOfPredecessorForNewLineage() throws Exception {
+    baseDaysAgo(3);
+    run("restore drill").succeeded();
+    restoreUnderNewId();
+    baseDaysAgo(0);
+
+    assertThat(run("status").succeeded().out())
+        .contains("awaits its first drill; the backup before it was proved")
+        .doesNotContain("Never proved", "no drill has proved");
+    assertThat(status().has("provedAt")).isFalse();
+    BackupStatus later =
+        BackupStatus.of(
+            NamedCluster.read(settings(), Optional.empty(), Map.of()),
+            Clock.offset(Clock.systemUTC(), Duration.ofDays(8)));
+    assertThat(later.warnings()).anyMatch(one -> one.text().contains("no drill has proved"));
+  }
+
+  @Test
+  void givesNewLineageOneDayForItsFirstDrill() throws Exception {
+    etcd.etcdctl("put", "unchanged", "saved");
+    baseDaysAgo(0);
+    assertThat(run("status").out()).contains("Never proved", "no drill has proved");
+    restoreUnderNewId();
+    baseDaysAgo(0);
+
+    assertThat(run("status").succeeded().out())
+        .contains("awaits its first drill. Takes")
+        .doesNotContain("no drill has proved");
   }
 
   private void restoreUnderNewId() throws Exception {

@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,6 +63,7 @@ public record BackupStatus(
   private static final String DELAY_HINT =
       "check that etcd and the agent run, and read the agent's log";
   private static final Duration OLD_PROOF = Duration.ofDays(7);
+  private static final Duration UNTIL_FIRST_DRILL = Duration.ofDays(1);
   private static final Duration SHORTEST_FOR_GROWTH = Duration.ofHours(1);
 
   public BackupStatus {
@@ -80,6 +82,41 @@ public record BackupStatus(
 
   /** Something that needs a person, and what to do. */
   public record Remark(String text, String hint, List<Remedy> remedies) {}
+
+  /** Whether the lineage follows another one, and its first drill has neither run nor is late. */
+  public boolean awaitsFirstDrill(Instant now) {
+    return verdict.proved().isEmpty()
+        && !verdict.has(BackupVerdict.Kind.DRILL_FAILED)
+        && !isDrillOverdue(verdict, earlier, now);
+  }
+
+  /** The last drill that an earlier lineage has passed. */
+  public Optional<BackupVerdict.Proof> earlierProof() {
+    return lastProof(earlier);
+  }
+
+  private static Optional<BackupVerdict.Proof> lastProof(List<Earlier> earlier) {
+    return earlier.stream()
+        .flatMap(one -> one.proved().stream())
+        .max(Comparator.comparing(BackupVerdict.Proof::at));
+  }
+
+  /**
+   * A new lineage continues the drills of the one before it, and has at least a day for its own.
+   */
+  private static boolean isDrillOverdue(BackupVerdict verdict, List<Earlier> earlier, Instant now) {
+    boolean isNew =
+        verdict.proved().isEmpty()
+            && earlier.stream()
+                .flatMap(one -> one.coverage().ranges().stream())
+                .anyMatch(range -> range.to().plus(UNTIL_FIRST_DRILL).isAfter(now));
+    return !isNew
+        && verdict
+            .proved()
+            .or(() -> lastProof(earlier))
+            .filter(proof -> proof.at().plus(OLD_PROOF).isAfter(now))
+            .isEmpty();
+  }
 
   /** Audits the lineage to which a cluster's backups go now. */
   public static BackupStatus of(NamedCluster cluster, Clock clock) throws IOException {
@@ -157,7 +194,8 @@ public record BackupStatus(
       warnings.add(
           remark("nothing has been backed up for " + Quantities.duration(delay), DELAY_HINT));
     }
-    if (verdict.proved().filter(proof -> proof.at().plus(OLD_PROOF).isAfter(now)).isEmpty()) {
+    List<Earlier> earlier = earlier(repository, lineage, clock);
+    if (isDrillOverdue(verdict, earlier, now)) {
       warnings.add(
           new Remark(
               "no drill has proved it in the last week",
@@ -169,7 +207,9 @@ public record BackupStatus(
             cluster.source("cacert").map(FilePaths::parse),
             now)
         .forEach(text -> warnings.add(remark(text, CertificateExpiry.HINT)));
-    warnings.addAll(KeptFileWarnings.of(repository.fileSets()));
+    MemberWarnings members = MemberWarnings.read(repository.source(lineage).notes());
+    warnings.addAll(members.warnings());
+    warnings.addAll(KeptFileWarnings.of(repository.fileSets(), members.voters()));
     List<Mark> marks = repository.marks(lineage);
     Map<Long, String> deleted =
         marks.isEmpty() ? Map.of() : new DeletionReports(repository, lineage).descriptions();
@@ -194,7 +234,7 @@ public record BackupStatus(
         problems,
         warnings,
         coverage,
-        earlier(repository, lineage, clock),
+        earlier,
         RequestEstimate.of(stored, repository.isUpgraded())
             .filter(any -> ObjectStores.isRemote(repository.location())),
         repository.lastRehearsal(lineage));

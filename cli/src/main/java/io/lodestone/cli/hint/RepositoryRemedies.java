@@ -15,6 +15,7 @@ final class RepositoryRemedies {
     return switch (remedy) {
       case START_BACKUP -> "lodestone backup run";
       case TAKE_BASE -> "lodestone backup snapshot";
+      case ADD_AGENT -> "lodestone init --hosts USER@HOST";
       case RUN_DRILL -> "lodestone restore drill";
       case DESCRIBE -> "lodestone backup describe";
       case VERIFY -> "lodestone backup verify";

@@ -119,7 +119,7 @@ final class StatusDisplay {
         "  earlier lineage "
             + coverage.lineage()
             + ": "
-            + summary(coverage, earlier.proved(), now)
+            + summary(coverage, describe(earlier.proved(), now), now)
             + earlier.keptBecause().map(reason -> ". Nothing expires, since " + reason).orElse("")
             + ".");
     addCoverage(json, new CoverageDisplay(coverage, now), "    ");
@@ -146,18 +146,33 @@ final class StatusDisplay {
     }
   }
 
-  private static String summary(
-      Coverage coverage, Optional<BackupVerdict.Proof> proved, Instant now) {
+  private static String summary(Coverage coverage, String proof, Instant now) {
     return new CoverageDisplay(coverage, now).sentence()
-        + proved
-            .map(proof -> ". Proved " + Quantities.age(proof.at(), now) + " " + proof.drillKind())
-            .orElse(". Never proved")
+        + ". "
+        + proof
         + ". Takes "
         + new Report.Size(coverage.storedBytes());
   }
 
+  private static String describe(Optional<BackupVerdict.Proof> proved, Instant now) {
+    return proved
+        .map(proof -> "Proved " + Quantities.age(proof.at(), now) + " " + proof.drillKind())
+        .orElse("Never proved");
+  }
+
+  private static String describeProof(BackupStatus status, Instant now) {
+    if (!status.awaitsFirstDrill(now)) {
+      return describe(status.verdict().proved(), now);
+    }
+    return "This lineage is new, and awaits its first drill"
+        + status
+            .earlierProof()
+            .map(proof -> "; the backup before it was proved " + Quantities.age(proof.at(), now))
+            .orElse("");
+  }
+
   private static String sentence(BackupStatus status, Instant now) {
-    return summary(status.coverage(), status.verdict().proved(), now)
+    return summary(status.coverage(), describeProof(status, now), now)
         + status.bytesPerDay().stream()
             .mapToObj(bytes -> ", growing by " + new Report.Size(bytes) + " a day")
             .collect(Collectors.joining())

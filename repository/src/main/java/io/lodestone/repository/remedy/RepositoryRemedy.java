@@ -6,6 +6,8 @@ import io.lodestone.api.Remedy;
 public enum RepositoryRemedy implements Remedy {
   /** Start an agent that writes into the repository. */
   START_BACKUP,
+  /** Start an agent on another machine too. */
+  ADD_AGENT,
   /** Take a new base. */
   TAKE_BASE,
   /** Prove the backup by a drill. */

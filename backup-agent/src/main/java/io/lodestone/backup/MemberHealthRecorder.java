@@ -1,0 +1,154 @@
+package io.lodestone.backup;
+
+import io.lodestone.api.FailureText;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.UnavailableException;
+import io.lodestone.concurrent.PeriodicTasks;
+import io.lodestone.concurrent.Threads;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LineageNotes;
+import io.lodestone.repository.MemberHealth;
+import io.lodestone.repository.MemberHealth.Trouble;
+import io.lodestone.repository.Repository;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Records which voters are down or corrupt, for those who read only the repository. It reads the
+ * last note once, and writes only if something has changed. It has its own thread, since it waits
+ * for members that do not answer. Thread-safe.
+ */
+@NullMarked
+final class MemberHealthRecorder implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(MemberHealthRecorder.class);
+  private static final Duration INTERVAL = Duration.ofSeconds(30);
+
+  /** A member that merely restarts is back within a minute, and leaves no note. */
+  private static final int POLLS_UNTIL_DOWN = 3;
+
+  private record Silence(Instant since, int polls) {}
+
+  private final EtcdConnection cluster;
+  private final Repository repository;
+  private final Clock clock;
+  private final Supplier<Lineage> written;
+  private final ScheduledExecutorService thread =
+      Executors.newSingleThreadScheduledExecutor(Threads.daemons("agent-member-health"));
+
+  // Confined to the thread that polls.
+  private final Map<Lineage, MemberHealth> recorded = new HashMap<>();
+  private final Map<Long, Silence> silent = new HashMap<>();
+  private boolean failing;
+
+  /**
+   * @param written the lineage that this process writes
+   */
+  MemberHealthRecorder(
+      EtcdConnection cluster, Repository repository, Clock clock, Supplier<Lineage> written) {
+    this.cluster = cluster;
+    this.repository = repository;
+    this.clock = clock;
+    this.written = written;
+  }
+
+  void start() {
+    PeriodicTasks.withFixedDelay(thread, INTERVAL, this::poll);
+  }
+
+  /** Asks every voter once. A failure is logged, since it must not stop a backup. */
+  void poll() {
+    try {
+      if (!cluster.isKine()) {
+        recordIfChanged(written.get(), MemberSurvey.of(cluster));
+      }
+      failing = false;
+    } catch (UnavailableException e) {
+      // The agent itself reports a cluster that does not answer.
+      LOG.atDebug().setCause(e).log("cannot ask the members how they are");
+    } catch (IOException | RuntimeException e) {
+      if (!failing && !thread.isShutdown()) {
+        LOG.atWarn()
+            .addKeyValue("reason", FailureText.reason(e))
+            .log("cannot record the members' health now");
+      }
+      failing = true;
+    }
+  }
+
+  private void recordIfChanged(Lineage lineage, MemberSurvey survey) throws IOException {
+    LineageNotes notes = repository.source(lineage).notes();
+    MemberHealth last = recorded.get(lineage);
+    if (last == null) {
+      last = MemberHealth.read(notes);
+    }
+    countSilence(survey);
+    List<MemberHealth.Entry> troubled = new ArrayList<>();
+    for (long id : new TreeSet<>(survey.ids())) {
+      judge(id, survey, last).ifPresent(troubled::add);
+    }
+    MemberHealth now = new MemberHealth(troubled);
+    // Closing interrupts a survey, whose members then only seem to be silent.
+    if (!now.equals(last) && !thread.isShutdown()) {
+      notes.append(MemberHealth.SERIES, now);
+    }
+    recorded.put(lineage, now);
+  }
+
+  /** An agent that reaches no majority directly may not be meant to, as behind a load balancer. */
+  private void countSilence(MemberSurvey survey) {
+    silent.keySet().removeIf(id -> survey.reaches(id) || !survey.ids().contains(id));
+    if (2 * survey.reachable().size() > survey.ids().size()) {
+      for (long id : survey.ids()) {
+        if (!survey.reaches(id)) {
+          Silence before = silent.getOrDefault(id, new Silence(clock.instant(), 0));
+          silent.put(id, new Silence(before.since(), before.polls() + 1));
+        }
+      }
+    }
+  }
+
+  private Optional<MemberHealth.Entry> judge(long id, MemberSurvey survey, MemberHealth last) {
+    if (survey.isNamedByCorruptAlarm(id)) {
+      return find(last, id, Trouble.CORRUPT)
+          .or(() -> Optional.of(entry(id, Trouble.CORRUPT, clock.instant())));
+    }
+    if (survey.reaches(id)) {
+      return Optional.empty();
+    }
+    return find(last, id, Trouble.DOWN)
+        .or(
+            () ->
+                Optional.ofNullable(silent.get(id))
+                    .filter(silence -> silence.polls() >= POLLS_UNTIL_DOWN)
+                    .map(silence -> entry(id, Trouble.DOWN, silence.since())));
+  }
+
+  private static MemberHealth.Entry entry(long id, Trouble trouble, Instant since) {
+    return new MemberHealth.Entry(Long.toHexString(id), trouble, since);
+  }
+
+  private static Optional<MemberHealth.Entry> find(MemberHealth health, long id, Trouble trouble) {
+    return health.troubled().stream()
+        .filter(entry -> entry.id().equals(Long.toHexString(id)) && entry.trouble() == trouble)
+        .findFirst();
+  }
+
+  @Override
+  public void close() {
+    thread.shutdownNow();
+  }
+}
