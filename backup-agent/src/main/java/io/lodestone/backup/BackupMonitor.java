@@ -8,6 +8,7 @@ import io.lodestone.repository.BackupAudit;
 import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.BackupVerdict.Finding;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.OptionalWrites;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.objects.ObjectStores;
@@ -65,6 +66,11 @@ final class BackupMonitor implements AutoCloseable {
     final Lineage lineage;
     final BackupAudit audit;
     boolean hasOrigin;
+
+    /** Whether the repository's history has this lineage as the one in use. */
+    boolean isCurrent;
+
+    int roundsInDoubt;
 
     Watched(Lineage lineage, BackupAudit audit) {
       this.lineage = lineage;
@@ -144,6 +150,10 @@ final class BackupMonitor implements AutoCloseable {
   private void look(Watched lineage) throws IOException {
     boolean wasFenced = fenced;
     askSource();
+    if (fenced != wasFenced) {
+      lineage.isCurrent = false;
+      lineage.roundsInDoubt = 0;
+    }
     boolean inBucket = ObjectStores.isRemote(repository.location());
     if (++looks % (inBucket ? LOOKS_PER_ROUND_IN_BUCKET : LOOKS_PER_ROUND) == 0
         || failing
@@ -172,6 +182,7 @@ final class BackupMonitor implements AutoCloseable {
     recordOrigin(lineage);
     BackupVerdict verdict = lineage.audit.runAndRecord(source, fenced);
     report(verdict);
+    recordSuccession(lineage);
     if (verdict.has(BackupVerdict.Kind.NEWEST_DAMAGED)) {
       leave(lineage, verdict.problem().orElseThrow().text());
     } else if (repository.hasNextTimeline(lineage.lineage)) {
@@ -188,6 +199,23 @@ final class BackupMonitor implements AutoCloseable {
       lineage.hasOrigin = lineage.hasOrigin || repository.recordOrigin(lineage.lineage, source);
     } catch (LodestoneException e) {
       repository.recordDamage(lineage.lineage, Damage.orRethrow(e));
+    }
+  }
+
+  /**
+   * Reads the whole history, so it is tried less and less often while another lineage is in use.
+   */
+  private void recordSuccession(Watched lineage) {
+    if (lineage.hasOrigin
+        && !lineage.isCurrent
+        && !fenced
+        && Integer.bitCount(++lineage.roundsInDoubt) == 1) {
+      OptionalWrites.tryWrite(
+          "the succession",
+          LOG::warn,
+          () ->
+              lineage.isCurrent =
+                  repository.successions().recordObserved(lineage.lineage, clock.instant()));
     }
   }
 

@@ -4,7 +4,7 @@ import com.google.common.collect.Iterables;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Remedy;
-import io.lodestone.repository.lineage.LineageFamily;
+import io.lodestone.repository.lineage.ClusterHistory;
 import io.lodestone.repository.lineage.LineageOutline;
 import io.lodestone.repository.moments.MomentFinder;
 import io.lodestone.repository.notes.LineageOrigin;
@@ -14,12 +14,17 @@ import io.lodestone.repository.remedy.RepositoryRemedy;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Clock;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -29,7 +34,8 @@ import java.util.stream.Stream;
  *   <li>A lineage that is named is taken.
  *   <li>For a configured cluster, only its own lineages count.
  *   <li>A cluster that was restored or migrated is the successor of its source, and is taken in its
- *       place. Between clusters that are not related, the person has to choose.
+ *       place; {@link ClusterHistory} has their order. Between clusters that are not related, or
+ *       whose order is in doubt, the person has to choose.
  *   <li>A time or a revision selects the lineage that has it. An incident is looked for in the
  *       current lineage, then in its predecessors.
  *   <li>If the cluster has lost data, its newest state is restored only from a lineage that is
@@ -106,9 +112,22 @@ public final class LineageResolver {
     if (plain.isPresent()) {
       return plain.get();
     }
-    List<LineageFamily> families = families(outlines(all));
-    return single(families.stream().flatMap(family -> family.heads().stream()).toList(), families)
-        .lineage();
+    List<ClusterHistory> histories = histories(all);
+    return single(heads(histories), histories).lineage();
+  }
+
+  /**
+   * Says why the cluster's newest state cannot be restored without naming a lineage, if {@code
+   * lineage} is one of several of its history that may be in use.
+   */
+  public Optional<String> conflict(Lineage lineage) throws IOException {
+    List<Lineage> all = candidates();
+    return all.size() < 2
+        ? Optional.empty()
+        : histories(all).stream()
+            .filter(history -> history.has(lineage) && history.heads().size() > 1)
+            .map(ClusterHistory::describeConflict)
+            .findFirst();
   }
 
   /** The lineages of this resolver's cluster, or else all; those that began first come first. */
@@ -117,7 +136,7 @@ public final class LineageResolver {
     return clusterId.isEmpty()
             || all.stream().allMatch(one -> one.clusterId() == clusterId.getAsLong())
         ? all
-        : members(families(outlines(all))).stream().map(LineageOutline::lineage).toList();
+        : members(histories(all)).stream().map(LineageOutline::lineage).toList();
   }
 
   /** The point to look at. If the cluster has lost data, it gives a warning. */
@@ -215,8 +234,11 @@ public final class LineageResolver {
     target.time().ifPresent(time -> RecoveryTarget.requirePast(time, clock.instant()));
     List<Lineage> all = candidates();
     Optional<Lineage> plain = plainChoice(all);
-    Lineage lineage = plain.isPresent() ? plain.get() : choose(outlines(all), target, restoring);
+    Lineage lineage = plain.isPresent() ? plain.get() : choose(all, target, restoring);
     warnOfOtherOwner(lineage);
+    if (restoring && named.isEmpty() && target.revision().isEmpty()) {
+      warnOfMissingSuccessor(lineage, target.time().orElse(Instant.MAX));
+    }
     try {
       RepositorySource source = cut(repository.source(lineage), target);
       if (all.size() > 1) {
@@ -226,6 +248,21 @@ public final class LineageResolver {
     } catch (LodestoneException e) {
       throw withOthers(e, lineage);
     }
+  }
+
+  private void warnOfMissingSuccessor(Lineage lineage, Instant time) throws IOException {
+    repository
+        .successions()
+        .rollbackWithoutBackup(lineage, time)
+        .ifPresent(
+            succession ->
+                warnings.accept(
+                    succession.describe()
+                        + " went back to revision "
+                        + succession.source().orElseThrow().revision()
+                        + " of lineage "
+                        + succession.source().orElseThrow().lineage()
+                        + ", and its cluster had no backup yet; this is the state before it"));
   }
 
   private LodestoneException withOthers(LodestoneException failure, Lineage lineage)
@@ -299,10 +336,14 @@ public final class LineageResolver {
     if (owner.fit(configured) != LineageOwner.Fit.NAME) {
       return false;
     }
+    ClusterHistory history = ClusterHistory.of(origins, lineage, repository.lineages());
     LineageOutline successor = LineageOutline.read(origins, lineage);
-    for (Lineage earlier : repository.lineages()) {
-      if (repository.owner(earlier).recognizes(configured)
-          && successor.hasTakenOverFrom(LineageOutline.read(origins, earlier))) {
+    for (LineageOutline earlier : history.before(lineage)) {
+      boolean continues =
+          successor.hasRelation(LineageOrigin.Relation.CONTINUES)
+              && successor.predecessor().equals(Optional.of(earlier.lineage()));
+      if ((continues || earlier.fenced() || history.isRecordedPair(lineage, earlier.lineage()))
+          && repository.owner(earlier.lineage()).recognizes(configured)) {
         return true;
       }
     }
@@ -330,14 +371,13 @@ public final class LineageResolver {
     return found;
   }
 
-  private Lineage choose(List<LineageOutline> all, RecoveryTarget target, boolean restoring)
+  private Lineage choose(List<Lineage> all, RecoveryTarget target, boolean restoring)
       throws IOException {
-    List<LineageOutline> ours = members(families(all));
-    List<LineageOutline> unused = ours.stream().filter(one -> cameBackUnused(one, ours)).toList();
-    List<LineageFamily> families =
-        LineageFamily.group(
-            all.stream().filter(one -> ours.contains(one) && !unused.contains(one)).toList());
-    LineageOutline chosen = single(fitting(families, target, restoring), families);
+    List<ClusterHistory> whole = histories(all);
+    List<LineageOutline> ours = members(whole);
+    List<LineageOutline> unused = ours.stream().filter(one -> cameBackUnused(one, whole)).toList();
+    List<ClusterHistory> families = only(whole, one -> !unused.contains(one));
+    LineageOutline chosen = select(families, target, restoring);
     boolean newest = target.equals(RecoveryTarget.NEWEST);
     if (!chosen.losses().isEmpty()) {
       String loss = Iterables.getLast(chosen.losses()).describe();
@@ -366,38 +406,53 @@ public final class LineageResolver {
   }
 
   /** Whether a cluster that nobody has written to has followed one that had data. */
-  private static boolean cameBackUnused(LineageOutline one, List<LineageOutline> all) {
-    return one.isUnused()
-        && one.origin().filter(LineageOrigin::accepted).isEmpty()
-        && all.stream().anyMatch(other -> other.lastRevision() > 1 && one.supersedes(other));
+  private static boolean cameBackUnused(LineageOutline one, List<ClusterHistory> histories) {
+    if (!one.isUnused() || one.origin().filter(LineageOrigin::accepted).isPresent()) {
+      return false;
+    }
+    return histories.stream()
+        .anyMatch(
+            history ->
+                history.has(one.lineage())
+                    ? history.before(one.lineage()).stream().anyMatch(old -> old.lastRevision() > 1)
+                    : history.members().stream()
+                        .anyMatch(old -> old.lastRevision() > 1 && one.beganAfter(old)));
   }
 
-  /** The lineages that have the target; if none has, the newest ones, which then say so. */
-  private static List<LineageOutline> fitting(
-      List<LineageFamily> families, RecoveryTarget target, boolean restoring) {
-    List<LineageOutline> heads =
-        families.stream().flatMap(family -> family.heads().stream()).toList();
-    List<LineageFamily> having =
-        families.stream().filter(family -> !at(family, target).isEmpty()).toList();
+  /** The lineage that has the target; if none has, the newest one, which then says so. */
+  private LineageOutline select(
+      List<ClusterHistory> histories, RecoveryTarget target, boolean restoring) throws IOException {
+    Map<ClusterHistory, List<LineageOutline>> having = new LinkedHashMap<>();
+    for (ClusterHistory history : histories) {
+      List<LineageOutline> found = at(history, target);
+      if (!found.isEmpty()) {
+        having.put(history, found);
+      }
+    }
     if (having.size() != 1) {
-      return heads;
+      return single(heads(histories), histories);
     }
-    LineageFamily family = having.get(0);
-    if (families.stream().anyMatch(other -> !other.equals(family) && other.overlaps(family))) {
-      return heads;
+    ClusterHistory history = Iterables.getOnlyElement(having.keySet());
+    if (histories.stream().anyMatch(other -> !other.equals(history) && other.overlaps(history))) {
+      return single(heads(histories), histories);
     }
-    List<LineageOutline> fitting = at(family, target);
-    return restoring ? fitting : new LineageFamily(fitting).heads();
+    List<LineageOutline> fitting = Iterables.getOnlyElement(having.values());
+    if (fitting.size() > 1 && target.time().isPresent()) {
+      throw severalClusters(history.asOf(target.time().get()).stream().toList(), histories);
+    }
+    return single(
+        restoring || target.revision().isEmpty() ? fitting : history.headsOf(fitting), histories);
   }
 
-  private static List<LineageOutline> at(LineageFamily family, RecoveryTarget target) {
+  private static List<LineageOutline> at(ClusterHistory history, RecoveryTarget target)
+      throws IOException {
     if (target.revision().isPresent()) {
-      return family.at(target.revision().getAsLong());
+      return history.at(target.revision().getAsLong());
     }
-    return target.time().map(family::at).orElseGet(family::heads);
+    return target.time().isPresent() ? history.at(target.time().get()) : history.heads();
   }
 
-  private LineageOutline single(List<LineageOutline> fitting, List<LineageFamily> families)
+  private LineageOutline single(List<LineageOutline> fitting, List<ClusterHistory> histories)
       throws IOException {
     if (fitting.size() == 1) {
       return fitting.get(0);
@@ -409,11 +464,21 @@ public final class LineageResolver {
     }
     boolean oneCluster =
         fitting.stream().map(one -> one.lineage().clusterId()).distinct().count() == 1;
-    throw choice(
-        oneCluster
-            ? "several lineages of the cluster have that point"
-            : "the repository has backups of several clusters",
-        members(families));
+    throw oneCluster
+        ? choice("several lineages of the cluster have that point", members(histories))
+        : severalClusters(histories, histories);
+  }
+
+  private static LineageChoiceException severalClusters(
+      List<ClusterHistory> inDoubt, List<ClusterHistory> all) throws IOException {
+    return choice(
+        Stream.concat(
+                Stream.of("the repository has backups of several clusters"),
+                inDoubt.stream()
+                    .filter(history -> history.heads().size() > 1)
+                    .map(ClusterHistory::describeConflict))
+            .collect(Collectors.joining("; ")),
+        members(all));
   }
 
   private static LineageChoiceException choice(String why, List<LineageOutline> choices)
@@ -429,17 +494,33 @@ public final class LineageResolver {
     return outlines;
   }
 
-  /** The families of this resolver's cluster, or all. Leaves out lineages that have not begun. */
-  private List<LineageFamily> families(List<LineageOutline> all) {
-    List<LineageOutline> begun = all.stream().filter(LineageOutline::hasBegun).toList();
-    List<LineageFamily> families = LineageFamily.group(begun.isEmpty() ? all : begun);
-    return clusterId.isEmpty()
-        ? families
-        : families.stream().flatMap(family -> family.upTo(clusterId.getAsLong()).stream()).toList();
+  /** The histories of this resolver's cluster, or all. Leaves out lineages that have not begun. */
+  private List<ClusterHistory> histories(List<Lineage> lineages) throws IOException {
+    List<ClusterHistory> all = ClusterHistory.read(origins, lineages);
+    List<ClusterHistory> begun = only(all, LineageOutline::hasBegun);
+    List<ClusterHistory> histories = new ArrayList<>();
+    for (ClusterHistory history : begun.isEmpty() ? all : begun) {
+      (clusterId.isEmpty() ? Optional.of(history) : history.upTo(clusterId.getAsLong()))
+          .ifPresent(histories::add);
+    }
+    return histories;
   }
 
-  private static List<LineageOutline> members(List<LineageFamily> families) {
-    return families.stream().flatMap(family -> family.members().stream()).toList();
+  private static List<ClusterHistory> only(
+      List<ClusterHistory> histories, Predicate<LineageOutline> chosen) throws IOException {
+    List<ClusterHistory> kept = new ArrayList<>();
+    for (ClusterHistory history : histories) {
+      history.only(chosen).ifPresent(kept::add);
+    }
+    return kept;
+  }
+
+  private static List<LineageOutline> heads(List<ClusterHistory> histories) {
+    return histories.stream().flatMap(history -> history.heads().stream()).toList();
+  }
+
+  private static List<LineageOutline> members(List<ClusterHistory> histories) {
+    return histories.stream().flatMap(history -> history.members().stream()).toList();
   }
 
   private static String describe(List<LineageOutline> lineages) throws IOException {

@@ -1,7 +1,6 @@
 package io.lodestone.repository;
 
 import io.lodestone.repository.lineage.LineageOutline;
-import io.lodestone.repository.lineage.Predecessors;
 import io.lodestone.repository.notes.LineageOrigin;
 import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.point.RecoveryPointIndex;
@@ -41,7 +40,7 @@ public final class PredecessorRetention {
 
   /** The predecessors, the oldest first. */
   public List<Predecessor> list() throws IOException {
-    List<Lineage> earlier = Predecessors.of(origins, current, repository.lineages());
+    List<Lineage> earlier = repository.successions().before(current);
     if (earlier.isEmpty()) {
       return List.of();
     }

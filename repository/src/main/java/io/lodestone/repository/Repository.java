@@ -261,6 +261,11 @@ public final class Repository implements AutoCloseable {
         this, origins(), warnings, clock, Optional.empty(), OptionalLong.empty(), cluster);
   }
 
+  /** Records and reads which cluster has taken the place of which. */
+  public Successions successions() {
+    return new Successions(this, origins());
+  }
+
   /** The newest timeline of a cluster. */
   public Optional<Lineage> newest(long clusterId) throws IOException {
     return lineages().stream()
@@ -679,6 +684,7 @@ public final class Repository implements AutoCloseable {
         && copy.origins().recorded(lineage).map(origin.get()::updates).orElse(true)) {
       copy.origins().record(lineage, origin.get());
     }
+    origins().successions().copyTo(copy.origins().successions());
     fileSets().copyTo(copy.fileSets());
     // Read first, so that the copy never counts as repaired by a base that it lacks.
     MemberFindings members = memberChecks(lineage).read();

@@ -1,5 +1,6 @@
 package io.lodestone.repository;
 
+import io.lodestone.repository.lineage.ClusterHistory;
 import io.lodestone.repository.lineage.LineageOutline;
 import io.lodestone.repository.notes.LineageOrigin;
 import io.lodestone.repository.notes.Origins;
@@ -33,24 +34,28 @@ public record Successor(Lineage lineage, Continuity continuity) {
    */
   static Optional<Successor> find(Origins origins, Lineage lineage, List<Lineage> all)
       throws IOException {
+    if (all.size() < 2) {
+      return Optional.empty();
+    }
+    ClusterHistory history = ClusterHistory.of(origins, lineage, all);
     List<Successor> found = new ArrayList<>();
-    for (Lineage other : all) {
+    for (LineageOutline other : history.members()) {
       Optional<LineageOrigin> origin =
-          other.equals(lineage) ? Optional.empty() : origins.recorded(other);
-      if (origin.isPresent() && replaces(origins, other, origin.get(), lineage)) {
-        found.add(new Successor(other, continuity(origins, origin.get(), lineage)));
+          history.supersedes(other.lineage(), lineage)
+              ? origins.recorded(other.lineage())
+              : Optional.empty();
+      if (origin.isPresent() && replaces(history, other.lineage(), origin.get(), lineage)) {
+        found.add(new Successor(other.lineage(), continuity(origins, origin.get(), lineage)));
       }
     }
     return found.stream().max(Comparator.comparing(Successor::continuity));
   }
 
   private static boolean replaces(
-      Origins origins, Lineage other, LineageOrigin origin, Lineage lineage) throws IOException {
-    if (other.clusterId() == lineage.clusterId()) {
-      return other.timeline() > lineage.timeline();
-    }
-    return isAfter(origin, lineage)
-        && LineageOutline.read(origins, other).supersedes(LineageOutline.read(origins, lineage));
+      ClusterHistory history, Lineage other, LineageOrigin origin, Lineage lineage) {
+    return other.clusterId() == lineage.clusterId()
+        || isAfter(origin, lineage)
+        || history.isRecordedPair(other, lineage);
   }
 
   private static boolean isAfter(LineageOrigin origin, Lineage lineage) {
@@ -75,6 +80,7 @@ public record Successor(Lineage lineage, Continuity continuity) {
     }
     // The origin does not say which of the restored revisions it was.
     long end = LineageOutline.read(origins, lineage).lastRevision();
-    return origins.restoredRevisions(lineage).stream().allMatch(revision -> revision >= end);
+    List<Long> restored = origins.restoredRevisions(lineage);
+    return !restored.isEmpty() && restored.stream().allMatch(revision -> revision >= end);
   }
 }

@@ -2,7 +2,7 @@ package io.lodestone.repository;
 
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.format.ContentCipher;
-import io.lodestone.repository.lineage.LineageFamily;
+import io.lodestone.repository.lineage.ClusterHistory;
 import io.lodestone.repository.lineage.LineageOutline;
 import io.lodestone.repository.notes.ClusterStarts;
 import io.lodestone.repository.notes.Origins;
@@ -53,20 +53,12 @@ public record UsedRevisions(long backedUp, List<ClusterStart> starts) {
     if (all.size() <= 1 || !all.contains(lineage)) {
       return all;
     }
-    List<LineageOutline> outlines = new ArrayList<>();
-    for (Lineage one : all) {
-      outlines.add(LineageOutline.read(origins, one));
-    }
-    LineageOutline outline = outlines.get(all.indexOf(lineage));
-    List<LineageFamily> families = LineageFamily.group(outlines);
-    LineageFamily own =
-        families.stream()
-            .filter(family -> family.members().contains(outline))
-            .findFirst()
-            .orElseThrow();
-    return families.stream()
-        .filter(family -> family.equals(own) || !family.overlaps(own))
-        .flatMap(family -> family.members().stream())
+    List<ClusterHistory> histories = ClusterHistory.read(origins, all);
+    ClusterHistory own =
+        histories.stream().filter(one -> one.has(lineage)).findFirst().orElseThrow();
+    return histories.stream()
+        .filter(history -> history.equals(own) || !history.overlaps(own))
+        .flatMap(history -> history.members().stream())
         .map(LineageOutline::lineage)
         .toList();
   }

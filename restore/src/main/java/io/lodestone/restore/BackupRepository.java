@@ -7,6 +7,7 @@ import io.lodestone.repository.ClusterStart;
 import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.DownloadCache;
 import io.lodestone.repository.DrillProof;
+import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.LogTail;
 import io.lodestone.repository.RecoveryTarget;
@@ -26,8 +27,10 @@ import io.lodestone.restore.leases.LaterLog;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem.Reason;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -289,8 +292,20 @@ public final class BackupRepository extends RestoreSource {
   }
 
   private void recordRestore(Repository repository, BackupPoint point) {
-    if (recording && point.leftOutRevisions() > 0) {
+    if (recording && (point.leftOutRevisions() > 0 || isReplaced(repository, point.lineage()))) {
       repository.recordRestore(point.lineage(), point.revision(), Clock.systemUTC());
+    }
+  }
+
+  /**
+   * The end of an earlier lineage is an earlier point too. If in doubt, the restore is recorded.
+   */
+  private static boolean isReplaced(Repository repository, Lineage lineage) {
+    try {
+      return repository.lineages().size() > 1
+          && !repository.successions().inUse(lineage).equals(List.of(lineage));
+    } catch (IOException | UncheckedIOException | LodestoneException e) {
+      return true;
     }
   }
 

@@ -135,7 +135,8 @@ final class ClusterWorker {
             () -> current.ifPresent(Backup::requestMemberComparison));
     this.notifier =
         new Notifier(plan.notifications(), plan.name(), holder.agentId(), metrics, clock);
-    this.move = plan.movesTo().map(other -> new MoveWatcher(plan, door, () -> moved.replace(this)));
+    this.move =
+        plan.movesTo().map(other -> new MoveWatcher(plan, door, clock, () -> moved.replace(this)));
     this.thread = Threads.daemon("agent-" + plan.name(), this::run);
   }
 

@@ -1,5 +1,6 @@
 package io.lodestone.backup.daemon;
 
+import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.CorruptAlarm;
 import io.lodestone.backup.config.ClusterSettings;
@@ -7,10 +8,15 @@ import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.UnavailableException;
 import io.lodestone.concurrent.Threads;
+import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.objects.UnreachableStoreException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Clock;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -21,7 +27,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Notices when the clients of a cluster have moved to the cluster that its settings name as {@code
  * moves-to}: the source is fenced, and the other is open and has gone on. The rule is the same in
- * both directions, so it also notices a rollback. Thread-safe.
+ * both directions, so it also notices a rollback. It records the move in the repository before the
+ * backup follows. Thread-safe.
  */
 @NullMarked
 final class MoveWatcher implements AutoCloseable {
@@ -33,6 +40,7 @@ final class MoveWatcher implements AutoCloseable {
 
   private final ClusterSettings plan;
   private final RepositoryOpener repository;
+  private final Clock clock;
   private final Move move;
   private final CountDownLatch closed = new CountDownLatch(1);
 
@@ -50,9 +58,10 @@ final class MoveWatcher implements AutoCloseable {
     void happened() throws InterruptedException;
   }
 
-  MoveWatcher(ClusterSettings plan, RepositoryOpener repository, Move move) {
+  MoveWatcher(ClusterSettings plan, RepositoryOpener repository, Clock clock, Move move) {
     this.plan = plan;
     this.repository = repository;
+    this.clock = clock;
     this.move = move;
   }
 
@@ -110,7 +119,12 @@ final class MoveWatcher implements AutoCloseable {
     try {
       return switch (state) {
         case OPEN -> false;
-        case FENCED -> !CorruptAlarm.isInStatus(other) && other.revision() > source.revision();
+        case FENCED -> {
+          long last = source.revision();
+          yield !CorruptAlarm.isInStatus(other)
+              && other.revision() > last
+              && tryRecord(source, other, last);
+        }
         case GONE -> !CorruptAlarm.isInStatus(other) && hasBackup(other.clusterId());
       };
     } catch (IOException | LodestoneException e) {
@@ -122,6 +136,24 @@ final class MoveWatcher implements AutoCloseable {
       }
       return false;
     }
+  }
+
+  /** Returns false if the repository is away, so that the next look tries again. */
+  private boolean tryRecord(EtcdConnection from, EtcdConnection to, long revision) {
+    Optional<ByteString> prefix = plan.prefix();
+    long left = Lineage.history(from.clusterId(), prefix);
+    long entered = Lineage.history(to.clusterId(), prefix);
+    try (ObjectStore store = repository.open()) {
+      Repository.openOrCreate(store, plan.repository().cipher())
+          .successions()
+          .recordMove(left, entered, revision, clock.instant());
+    } catch (IOException | UncheckedIOException | UnreachableStoreException e) {
+      LOG.atDebug().setCause(e).log("cannot record the move now; the backup reports that failure");
+      return false;
+    } catch (LodestoneException e) {
+      warn(e, "cannot record the move in the repository; the backup follows anyway");
+    }
+    return true;
   }
 
   /** Messages vary with the member that was asked, so the hint tells failures apart. */

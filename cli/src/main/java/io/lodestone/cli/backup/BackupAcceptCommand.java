@@ -9,6 +9,7 @@ import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Mixin;
           + " without asking.",
       "Also accepts a known difference between the backup and a snapshot, and revisions"
           + " that were read from a diverged member.",
+      "If several lineages of the cluster may be in use, records that it is the one of --lineage.",
       "Deletes nothing: you can still restore the earlier lineage by time or with" + " --lineage."
     },
     footerHeading = "%nExample:%n",
@@ -46,6 +48,9 @@ public final class BackupAcceptCommand implements Callable<Integer> {
       for (BackupVerdict.Finding found : before) {
         String list = after.contains(found) ? "remaining" : "accepted";
         report.row(list, "kind", found.kind().label(), list, found.text());
+      }
+      for (Lineage other : opened.successions().recordChoice(chosen, Instant.now())) {
+        report.row("accepted", "kind", "succession", "accepted", "it replaces lineage " + other);
       }
       output.print(report);
       return ExitCodes.DONE;

@@ -4,6 +4,7 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageOwner;
 import io.lodestone.repository.RestorePlan;
+import io.lodestone.repository.Succession.Position;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.detour.RestorePlanner;
@@ -19,6 +20,7 @@ import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.notes.OwnerRecords;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
+import io.lodestone.revisions.StreamItem.Complete;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -73,16 +75,49 @@ public record LineageOutline(
         .orElse(Instant.MIN);
   }
 
-  private LogState end() {
-    return index.newest().map(RecoverableRange::end).orElse(LogState.NOWHERE);
+  /** Its newest point; revision 0 if it has none. */
+  public Position end() {
+    return position(index.newest().map(RecoverableRange::end).orElse(LogState.NOWHERE));
   }
 
-  Instant endedAt() {
-    return end().at();
+  /** Its oldest point. */
+  Position start() {
+    return position(
+        index.recoverable().stream()
+            .findFirst()
+            .map(range -> range.base().state())
+            .orElse(LogState.NOWHERE));
+  }
+
+  /** The last point that is recorded up to a time. Damage hides the log after the nearest base. */
+  Position endAt(Instant time) throws IOException {
+    Optional<RecoverableRange> range =
+        index.recoverable().stream()
+            .filter(one -> !one.base().state().at().isAfter(time))
+            .reduce((earlier, later) -> later);
+    if (range.isEmpty() || !range.get().end().at().isAfter(time)) {
+      return position(range.map(RecoverableRange::end).orElse(LogState.NOWHERE));
+    }
+    try {
+      Complete mark = index.lastMarkWithin(range.get(), time);
+      return new Position(lineage.toString(), mark.revision(), mark.at());
+    } catch (LodestoneException e) {
+      SharedHistory.requireReachable(e);
+      return position(range.get().base().state());
+    }
+  }
+
+  private Position position(LogState state) {
+    return new Position(lineage.toString(), state.revision(), state.at());
   }
 
   public long lastRevision() {
     return end().revision();
+  }
+
+  /** Whether this lineage began after {@code other} had ended, and is no mere copy. */
+  public boolean beganAfter(LineageOutline other) {
+    return InferredOrder.beganAfter(LineageView.whole(this), LineageView.whole(other));
   }
 
   /** Whether nothing was ever written to its cluster. */
@@ -95,29 +130,15 @@ public record LineageOutline(
   }
 
   public boolean wasRestored() {
-    return origin.filter(known -> known.relation() == Relation.RESTORED).isPresent();
+    return hasRelation(Relation.RESTORED);
   }
 
-  Optional<Lineage> predecessor() {
+  public boolean hasRelation(Relation relation) {
+    return origin.filter(known -> known.relation() == relation).isPresent();
+  }
+
+  public Optional<Lineage> predecessor() {
     return origin.flatMap(LineageOrigin::predecessor).flatMap(Lineage::parse);
-  }
-
-  /** Whether this lineage's cluster has taken the place of a related one. */
-  public boolean supersedes(LineageOutline other) {
-    if (lineage.clusterId() == other.lineage.clusterId()) {
-      return lineage.timeline() > other.lineage.timeline();
-    }
-    boolean copy = origin.filter(known -> known.relation() == Relation.COPY).isPresent();
-    return (!copy && !other.endedAt().isAfter(beganAt()))
-        || (other.fenced && !fenced && lastRevision() >= other.lastRevision());
-  }
-
-  /** Whether this lineage supersedes {@code other} as a migration's destination does its source. */
-  public boolean hasTakenOverFrom(LineageOutline other) {
-    boolean continues =
-        origin.filter(known -> known.relation() == Relation.CONTINUES).isPresent()
-            && predecessor().equals(Optional.of(other.lineage));
-    return (continues || other.fenced) && supersedes(other);
   }
 
   /** The name with revisions, times and, if that is cheap, the number of keys at the end. */
@@ -135,7 +156,7 @@ public record LineageOutline(
         first.firstRevision(),
         lastRevision(),
         first.base().state().at().truncatedTo(ChronoUnit.SECONDS),
-        endedAt().truncatedTo(ChronoUnit.SECONDS),
+        end().at().truncatedTo(ChronoUnit.SECONDS),
         contents(index.newest().get()));
   }
 

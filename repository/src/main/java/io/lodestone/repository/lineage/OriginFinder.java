@@ -2,6 +2,8 @@ package io.lodestone.repository.lineage;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Succession;
+import io.lodestone.repository.Succession.Position;
 import io.lodestone.repository.format.BaseHeaderFields;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.LogState;
@@ -23,10 +25,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Finds out the {@link LineageOrigin} of a lineage, by comparing its oldest base with the other
- * lineages of the repository. Used once.
+ * Finds out the {@link LineageOrigin} of a lineage: from the succession that has announced it, or
+ * else by comparing its oldest base with the other lineages of the repository. Used once.
  */
 public final class OriginFinder {
 
@@ -36,6 +39,9 @@ public final class OriginFinder {
   /** A lineage that may be the predecessor. */
   private record Candidate(
       Lineage lineage, RecoveryPointIndex index, LogState end, List<Long> restored) {}
+
+  /** What a comparison has found, and up to which revision the base has that lineage's history. */
+  private record Finding(Relation relation, Optional<Candidate> from, long revision) {}
 
   private final Origins origins;
   private final Lineage lineage;
@@ -56,32 +62,101 @@ public final class OriginFinder {
    * @param source the agent's host and endpoints, by which a cluster with a new id is recognized
    */
   public LineageOrigin find(List<Lineage> all, String source) throws IOException {
-    collect(all);
+    List<Succession> successions = all.size() > 1 ? origins.successions().read() : List.of();
+    collect(all, successions);
+    Optional<Succession> announced = announcement(successions);
+    Optional<Position> point = announced.flatMap(Succession::source);
+    Optional<Candidate> restored = point.flatMap(this::candidateAt);
+    if (restored.isPresent()) {
+      boolean whole = point.orElseThrow().revision() >= restored.get().end().revision();
+      return origin(whole ? Relation.CONTINUES : Relation.RESTORED, restored.get());
+    }
+    Finding found = infer(source);
+    if (announced.isPresent() && found.relation() != Relation.CONTINUES) {
+      // Whatever the cluster lacks was left out on purpose.
+      Optional<Candidate> from =
+          found
+              .from()
+              .filter(any -> found.relation() != Relation.REPLACES)
+              .or(() -> announced.get().replaced().stream().findFirst().flatMap(this::candidateAt));
+      return from.isPresent() ? origin(Relation.RESTORED, from.get()) : withoutPredecessor();
+    }
+    return found.from().isPresent()
+        ? origin(found.relation(), found.from().get())
+        : withoutPredecessor();
+  }
+
+  /** The last succession that this lineage is the first to carry out. */
+  private Optional<Succession> announcement(List<Succession> successions) {
+    return successions.stream()
+        .filter(one -> one.cause().isCertain() && one.startRevision() <= base.state().revision())
+        .filter(this::announces)
+        .reduce((earlier, later) -> later);
+  }
+
+  private boolean announces(Succession succession) {
+    Lineage named = succession.successor().parsedLineage();
+    return named.equals(lineage)
+        || (named.nextTimeline().equals(lineage)
+            && candidateAt(succession.successor())
+                .filter(earlier -> earlier.end().revision() < succession.startRevision())
+                .isPresent());
+  }
+
+  private Optional<Candidate> candidateAt(Position position) {
+    return candidates.stream()
+        .filter(one -> one.lineage().equals(position.parsedLineage()))
+        .findFirst();
+  }
+
+  /** Of several lineages whose history the base has, the one that it has most of is its source. */
+  private Finding infer(String source) throws IOException {
     Set<Long> forks = new HashSet<>();
     candidates.forEach(one -> forks.add(overlap(one)));
     candidates.forEach(one -> forks.addAll(one.restored()));
     SharedHistory shared = SharedHistory.read(origins.log(lineage), base, forks);
-    for (Candidate one : candidates) {
-      for (long revision : one.restored()) {
-        if (shared.forksAt(revision, one.index())) {
-          return origin(Relation.RESTORED, one);
-        }
-      }
-    }
+    Optional<Finding> restored = latestRestore(shared);
     Optional<Candidate> replaced = replaced(source);
-    if (replaced.isPresent() && continues(replaced.get(), shared)) {
-      return origin(Relation.CONTINUES, replaced.get());
+    long restoredUpTo = restored.map(Finding::revision).orElse(0L);
+    if (replaced.isPresent()
+        && overlap(replaced.get()) > restoredUpTo
+        && continues(replaced.get(), shared)) {
+      return new Finding(Relation.CONTINUES, replaced, overlap(replaced.get()));
     }
     for (Candidate one : candidates) {
       boolean whole = one.end().revision() <= base.state().revision();
-      if ((whole || replaced.isEmpty()) && shared.upTo(overlap(one), one.index()) == Match.SAME) {
-        return origin(whole ? Relation.CONTINUES : Relation.COPY, one);
+      if ((whole || (replaced.isEmpty() && restored.isEmpty()))
+          && overlap(one) > restoredUpTo
+          && shared.upTo(overlap(one), one.index()) == Match.SAME) {
+        return new Finding(
+            whole ? Relation.CONTINUES : Relation.COPY, Optional.of(one), overlap(one));
       }
     }
-    return replaced.isPresent() ? origin(Relation.REPLACES, replaced.get()) : withoutPredecessor();
+    return restored.orElse(
+        new Finding(replaced.isPresent() ? Relation.REPLACES : Relation.NONE, replaced, 0));
   }
 
-  private void collect(List<Lineage> all) throws IOException {
+  private Optional<Finding> latestRestore(SharedHistory shared) throws IOException {
+    Optional<Finding> latest = Optional.empty();
+    for (Candidate one : candidates) {
+      for (long revision : one.restored()) {
+        if (revision > latest.map(Finding::revision).orElse(0L)
+            && shared.forksAt(revision, one.index())) {
+          latest = Optional.of(new Finding(Relation.RESTORED, Optional.of(one), revision));
+        }
+      }
+    }
+    return latest;
+  }
+
+  private void collect(List<Lineage> all, List<Succession> successions) throws IOException {
+    // A record shows that these came first, whatever the clocks say.
+    Set<Lineage> earlier =
+        successions.stream()
+            .filter(one -> isOwnCluster(one.successor().parsedLineage()))
+            .flatMap(one -> Stream.concat(one.source().stream(), one.replaced().stream()))
+            .map(Position::parsedLineage)
+            .collect(Collectors.toSet());
     for (Lineage other : all) {
       if (isOwnCluster(other) && other.timeline() >= lineage.timeline()) {
         continue;
@@ -89,7 +164,9 @@ public final class OriginFinder {
       RecoveryPointIndex index = RecoveryPointIndex.read(origins.log(other));
       Optional<RecoverableRange> newest = index.newest().filter(this::hasSamePrefix);
       if (newest.isPresent()
-          && (isOwnCluster(other) || !beginOf(index).isAfter(base.state().at()))) {
+          && (isOwnCluster(other)
+              || earlier.contains(other)
+              || !beginOf(index).isAfter(base.state().at()))) {
         List<Long> restored =
             origins.restoredRevisions(other).stream()
                 .filter(at -> at <= base.state().revision())

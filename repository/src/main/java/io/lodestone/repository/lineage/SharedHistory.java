@@ -83,6 +83,35 @@ final class SharedHistory {
         && (!after.containsKey(revision) || find(after.get(revision), other) != Match.SAME);
   }
 
+  /** Whether {@code one} has the change that {@code other} has at a revision. */
+  static boolean hasLastChange(RecoveryPointIndex one, RecoveryPointIndex other, long revision)
+      throws IOException {
+    Optional<RecoverableRange> range = other.findCovering(revision);
+    if (range.isEmpty()) {
+      return false;
+    }
+    Optional<RevisionRecord> change;
+    try {
+      long seq = other.lastNeeded(range.get(), revision);
+      try (SelectedRows rows =
+          new SelectedRows(
+              other.log(), new Query(Optional.empty(), seq, seq, revision - 1, revision))) {
+        change = rows.nextRow();
+      }
+    } catch (LodestoneException e) {
+      requireReachable(e);
+      return false;
+    }
+    return change.isPresent() && find(change.get(), one) == Match.SAME;
+  }
+
+  /** Besides damage, a failure may mean another cluster's backup with another keyset. */
+  static void requireReachable(LodestoneException failure) {
+    if (failure instanceof UnreachableStoreException || failure instanceof RefusedStoreException) {
+      throw failure;
+    }
+  }
+
   private static Match find(RevisionRecord row, RecoveryPointIndex other) throws IOException {
     // A base has the rows from before its compact revision that were live then.
     Optional<RecoverableRange> range =
@@ -109,10 +138,7 @@ final class SharedHistory {
       }
       return range.get().firstRevision() < row.main() ? Match.DIFFERENT : Match.UNKNOWN;
     } catch (LodestoneException e) {
-      // Besides damage, this may be another cluster's backup with another keyset.
-      if (e instanceof UnreachableStoreException || e instanceof RefusedStoreException) {
-        throw e;
-      }
+      requireReachable(e);
       return Match.UNKNOWN;
     }
   }

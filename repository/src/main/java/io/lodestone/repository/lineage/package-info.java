@@ -1,5 +1,5 @@
 /**
  * Works out how the histories in a repository relate to each other, and drops one. Start with
- * {@link LineageFamily}.
+ * {@link ClusterHistory}.
  */
 package io.lodestone.repository.lineage;

@@ -5,6 +5,7 @@ import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.LogState;
+import io.lodestone.repository.lineage.SuccessionLog;
 import io.lodestone.repository.notes.LineageOrigin.Loss;
 import io.lodestone.repository.notes.LineageOrigin.Relation;
 import io.lodestone.repository.objects.ObjectStore;
@@ -38,6 +39,10 @@ public final class Origins {
 
   public EntryLog log(Lineage lineage) {
     return new EntryLog(store, cipher, lineage.toString());
+  }
+
+  public SuccessionLog successions() {
+    return new SuccessionLog(store);
   }
 
   public Optional<LineageOrigin> recorded(Lineage lineage) throws IOException {

@@ -4,12 +4,11 @@ import com.google.common.collect.Comparators;
 import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageOwner.Fit;
-import io.lodestone.repository.lineage.LineageFamily;
+import io.lodestone.repository.lineage.ClusterHistory;
 import io.lodestone.repository.lineage.LineageOutline;
 import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.notes.OwnerRecords;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +21,8 @@ public final class OwnedLineages {
 
   /**
    * The lineages that fit the cluster best, with their predecessors and with those successors that
-   * are not known as other clusters. Empty if all belong to others.
+   * are not known as other clusters, also if the order of the two is in doubt. Empty if all belong
+   * to others.
    */
   public static List<Lineage> select(Origins origins, List<Lineage> all, ConfiguredCluster cluster)
       throws IOException {
@@ -35,19 +35,18 @@ public final class OwnedLineages {
     if (fitting.isEmpty() || fitting.size() == all.size()) {
       return fitting;
     }
-    List<LineageOutline> outlines = new ArrayList<>();
-    for (Lineage lineage : all) {
-      outlines.add(LineageOutline.read(origins, lineage));
-    }
     Set<Lineage> selected = new TreeSet<>(fitting);
-    for (LineageFamily family : LineageFamily.group(outlines)) {
-      List<LineageOutline> own =
-          family.members().stream().filter(one -> fitting.contains(one.lineage())).toList();
-      for (LineageOutline other : family.members()) {
-        boolean foreign = fits.get(other.lineage()) == Fit.FOREIGN;
-        if (own.stream()
-            .anyMatch(one -> one.supersedes(other) || (!foreign && other.supersedes(one)))) {
-          selected.add(other.lineage());
+    for (ClusterHistory history : ClusterHistory.read(origins, all)) {
+      for (Lineage other : history.members().stream().map(LineageOutline::lineage).toList()) {
+        boolean foreign = fits.get(other) == Fit.FOREIGN;
+        if (fitting.stream()
+            .anyMatch(
+                own ->
+                    history.supersedes(own, other)
+                        || (!foreign
+                            && (history.supersedes(other, own)
+                                || history.isRecordedPair(own, other))))) {
+          selected.add(other);
         }
       }
     }

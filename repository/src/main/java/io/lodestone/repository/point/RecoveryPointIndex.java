@@ -339,6 +339,12 @@ public final class RecoveryPointIndex {
     return around(range, time).revision();
   }
 
+  /** Like {@link #revisionWithin}, with the last time that is recorded up to {@code time}. */
+  public Complete lastMarkWithin(RecoverableRange range, Instant time) throws IOException {
+    Found found = around(range, time);
+    return new Complete(found.revision(), found.from());
+  }
+
   /** The state within a range at a time between its base and its end. */
   Found around(RecoverableRange range, Instant time) throws IOException {
     long seq = firstEntry(range.base().seq(), range.lastSeq(), h -> h.state().at().isAfter(time));

@@ -1,0 +1,294 @@
+package io.lodestone.repository;
+
+import io.lodestone.repository.Succession.Cause;
+import io.lodestone.repository.Succession.Position;
+import io.lodestone.repository.lineage.ClusterHistory;
+import io.lodestone.repository.lineage.LineageOutline;
+import io.lodestone.repository.notes.Origins;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Records which cluster has taken the place of which. {@link LineageResolver} reads the current
+ * lineage from these records. Each method may be repeated, and needs no keyset. Thread-safe.
+ */
+@NullMarked
+public final class Successions {
+  private final Repository repository;
+  private final Origins origins;
+
+  Successions(Repository repository, Origins origins) {
+    this.repository = repository;
+    this.origins = origins;
+  }
+
+  /**
+   * A cluster that is about to take another's place.
+   *
+   * @param of any lineage of the history that it continues
+   * @param clusterId as in {@link Lineage#clusterId}
+   * @param sourceRevision the revision of {@code of} that it was made from; empty for other data
+   * @param replacedRevision the highest revision that the replaced cluster is known to have; its
+   *     backup may still be behind that
+   */
+  public record NewCluster(
+      Cause cause,
+      Lineage of,
+      long clusterId,
+      long startRevision,
+      OptionalLong sourceRevision,
+      long replacedRevision) {}
+
+  /** Records a new cluster, unless its backup has begun. Call it before that cluster starts. */
+  public void record(NewCluster cluster, Instant now) throws IOException {
+    Position successor = endOf(cluster.clusterId());
+    if (successor.revision() >= cluster.startRevision()) {
+      return;
+    }
+    Optional<Position> source =
+        cluster.sourceRevision().stream()
+            .mapToObj(revision -> new Position(cluster.of().toString(), revision, now))
+            .findFirst();
+    append(
+        history(cluster.of()),
+        new Succession(
+            cluster.cause(),
+            now,
+            successor,
+            cluster.startRevision(),
+            inUse(cluster.of(), cluster.clusterId(), cluster.replacedRevision()),
+            source));
+  }
+
+  /**
+   * Records that the clients have left one cluster for another that continues it.
+   *
+   * @param revision the last one of the cluster that they have left
+   */
+  public void recordMove(long fromClusterId, long toClusterId, long revision, Instant now)
+      throws IOException {
+    Optional<Lineage> from = repository.newest(fromClusterId);
+    if (from.isEmpty()) {
+      return;
+    }
+    ClusterHistory history = history(from.get());
+    Optional<Succession> last = lastOf(history, from.get()).filter(one -> one.cause().isMove());
+    if (last.filter(one -> leadsTo(one, toClusterId)).isPresent()) {
+      return;
+    }
+    boolean back =
+        last.filter(one -> one.cause() == Cause.CUTOVER && hasReplaced(one, toClusterId))
+            .isPresent();
+    append(
+        history,
+        new Succession(
+            back ? Cause.ROLLBACK : Cause.CUTOVER,
+            now,
+            endOf(toClusterId),
+            revision,
+            inUse(from.get(), toClusterId, revision),
+            Optional.empty()));
+  }
+
+  /** Returns the lineage that was in use when a cluster was recorded to take its place. */
+  public Optional<Lineage> replacedBy(long clusterId) throws IOException {
+    return origins.successions().read().stream()
+        .filter(one -> leadsTo(one, clusterId))
+        .reduce((earlier, later) -> later)
+        .flatMap(one -> one.replaced().stream().reduce((earlier, later) -> later))
+        .map(Position::parsedLineage);
+  }
+
+  /** Records that the cluster which another had replaced is put back as it was. */
+  public void recordReturn(long undoneClusterId, long replacedRevision, Instant now)
+      throws IOException {
+    Optional<Lineage> old = replacedBy(undoneClusterId);
+    if (old.isPresent()) {
+      long clusterId = old.get().clusterId();
+      append(
+          history(old.get()),
+          new Succession(
+              Cause.UNDO,
+              now,
+              endOf(clusterId),
+              0,
+              inUse(new Lineage(undoneClusterId, 1), clusterId, replacedRevision),
+              Optional.empty()));
+    }
+  }
+
+  /**
+   * Records the succession that inference shows, so that it no longer depends on clocks and fences.
+   * An agent calls this for the lineage that it writes, once that has its origin.
+   *
+   * @return false if another lineage is, or may be, in use instead
+   */
+  public boolean recordObserved(Lineage lineage, Instant now) throws IOException {
+    if (repository.lineages().stream().allMatch(one -> one.clusterId() == lineage.clusterId())) {
+      return true;
+    }
+    ClusterHistory history = history(lineage);
+    List<LineageOutline> heads = history.heads();
+    if (heads.size() > 1 || !heads.get(0).lineage().equals(lineage)) {
+      return false;
+    }
+    List<Position> unrecorded =
+        history.headsOf(history.before(lineage)).stream()
+            .filter(old -> old.lineage().clusterId() != lineage.clusterId())
+            .filter(old -> !history.isRecordedAfter(lineage, old.lineage()))
+            .map(LineageOutline::end)
+            .toList();
+    if (!unrecorded.isEmpty()
+        && lastOf(history, lineage)
+            .filter(last -> last.successor().parsedLineage().equals(lineage))
+            .isEmpty()) {
+      LineageOutline own = heads.get(0);
+      // A lineage that has begun since the others ended has been in use from its beginning.
+      boolean isNew = history.before(lineage).stream().allMatch(own::beganAfter);
+      append(
+          history,
+          new Succession(
+              isNew && own.wasRestored() ? Cause.RESTORE : Cause.OBSERVATION,
+              now,
+              isNew ? new Position(lineage.toString(), 0, Instant.EPOCH) : own.end(),
+              0,
+              unrecorded,
+              Optional.empty()));
+    }
+    return true;
+  }
+
+  /**
+   * Records that a person has chosen one of several lineages that may be in use.
+   *
+   * @return the others; none if there was no doubt, or if the lineage is not among them
+   */
+  public List<Lineage> recordChoice(Lineage lineage, Instant now) throws IOException {
+    ClusterHistory history = history(lineage);
+    Map<Boolean, List<Position>> heads =
+        history.heads().stream()
+            .map(LineageOutline::end)
+            .collect(Collectors.partitioningBy(end -> end.parsedLineage().equals(lineage)));
+    List<Position> chosen = heads.getOrDefault(true, List.of());
+    List<Position> others = heads.getOrDefault(false, List.of());
+    if (chosen.isEmpty() || others.isEmpty()) {
+      return List.of();
+    }
+    append(history, new Succession(Cause.CHOICE, now, chosen.get(0), 0, others, Optional.empty()));
+    return others.stream().map(Position::parsedLineage).toList();
+  }
+
+  /**
+   * Returns the ended lineages of the cluster that {@code current} backs up, the oldest first. A
+   * cluster with another name from which this one was merely cloned is not among them.
+   */
+  public List<Lineage> before(Lineage current) throws IOException {
+    return repository.lineages().size() < 2
+        ? List.of()
+        : history(current).before(current).stream().map(LineageOutline::lineage).toList();
+  }
+
+  /** Returns the lineages that may be in use now in the place of {@code lineage}, or itself. */
+  public List<Lineage> inUse(Lineage lineage) throws IOException {
+    return headsAfter(history(lineage), lineage).stream().map(LineageOutline::lineage).toList();
+  }
+
+  /**
+   * Returns the last succession up to a time, if it has taken the cluster back from the end of
+   * {@code lineage} to an earlier point, and nothing has been backed up since.
+   */
+  Optional<Succession> rollbackWithoutBackup(Lineage lineage, Instant time) throws IOException {
+    Optional<Succession> last =
+        origins.successions().read().stream()
+            .filter(one -> !one.at().isAfter(time))
+            .filter(
+                one -> leadsTo(one, lineage.clusterId()) || hasReplaced(one, lineage.clusterId()))
+            .reduce((earlier, later) -> later)
+            .filter(one -> one.source().isPresent() && !leadsTo(one, lineage.clusterId()));
+    if (last.isEmpty()) {
+      return last;
+    }
+    Position source = last.get().source().orElseThrow();
+    Position end = LineageOutline.read(origins, lineage).end();
+    boolean isEarlier =
+        !source.lineage().equals(end.lineage()) || source.revision() < end.revision();
+    return isEarlier && !end.at().isAfter(last.get().at()) ? last : Optional.empty();
+  }
+
+  /** The history of a lineage, without those that have not begun or belong to other clusters. */
+  private ClusterHistory history(Lineage lineage) throws IOException {
+    ClusterHistory whole = ClusterHistory.of(origins, lineage, repository.lineages());
+    LineageOwner owner = repository.owner(lineage);
+    Set<Lineage> own = new HashSet<>(Set.of(lineage));
+    for (LineageOutline one : whole.members()) {
+      if (one.hasBegun()
+          && (own.contains(one.lineage())
+              || !repository.owner(one.lineage()).isOtherClusterThan(owner))) {
+        own.add(one.lineage());
+      }
+    }
+    return whole.only(one -> own.contains(one.lineage())).orElseThrow();
+  }
+
+  /** Leaves out copies, which were never in the place of {@code lineage}. */
+  private static List<LineageOutline> headsAfter(ClusterHistory history, Lineage lineage) {
+    List<Succession> chain = history.chainOf(lineage);
+    return history.heads().stream()
+        .filter(LineageOutline::hasBegun)
+        .filter(
+            head ->
+                head.lineage().equals(lineage)
+                    || history.supersedes(head.lineage(), lineage)
+                    || (!chain.isEmpty() && history.chainOf(head.lineage()).equals(chain)))
+        .toList();
+  }
+
+  private List<Position> inUse(Lineage of, long successorId, long knownRevision)
+      throws IOException {
+    return headsAfter(history(of), of).stream()
+        .filter(head -> head.lineage().clusterId() != successorId)
+        .map(LineageOutline::end)
+        .map(end -> new Position(end.lineage(), Math.max(end.revision(), knownRevision), end.at()))
+        .toList();
+  }
+
+  /** The end of a cluster's newest timeline; revision 0 if it has no backup. */
+  private Position endOf(long clusterId) throws IOException {
+    Lineage lineage = repository.newest(clusterId).orElse(new Lineage(clusterId, 1));
+    return LineageOutline.read(origins, lineage).end();
+  }
+
+  private static Optional<Succession> lastOf(ClusterHistory history, Lineage lineage) {
+    return history.chainOf(lineage).stream().reduce((earlier, later) -> later);
+  }
+
+  private static boolean leadsTo(Succession succession, long clusterId) {
+    return succession.successor().parsedLineage().clusterId() == clusterId;
+  }
+
+  private static boolean hasReplaced(Succession succession, long clusterId) {
+    return succession.replaced().stream()
+        .anyMatch(old -> old.parsedLineage().clusterId() == clusterId);
+  }
+
+  /** Leaves out a succession that replaces nothing, or that repeats the last one. */
+  private void append(ClusterHistory history, Succession next) throws IOException {
+    boolean repeats =
+        lastOf(history, next.successor().parsedLineage())
+            .filter(last -> last.cause() == next.cause())
+            .filter(last -> last.successor().equals(next.successor()))
+            .filter(last -> last.replaced().equals(next.replaced()))
+            .isPresent();
+    if (!repeats && !next.replaced().isEmpty()) {
+      origins.successions().append(next);
+    }
+  }
+}

@@ -1,0 +1,35 @@
+package io.lodestone.repository.lineage;
+
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Succession.Position;
+import java.io.IOException;
+import java.time.Instant;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A lineage as far as it was backed up at some time. Immutable.
+ *
+ * @param end its last revision then, and the last time recorded up to then
+ */
+@NullMarked
+record LineageView(LineageOutline outline, Position end) {
+  static LineageView whole(LineageOutline outline) {
+    return new LineageView(outline, outline.end());
+  }
+
+  static LineageView at(LineageOutline outline, Instant time) throws IOException {
+    return new LineageView(outline, outline.endAt(time));
+  }
+
+  Lineage lineage() {
+    return outline.lineage();
+  }
+
+  long revision() {
+    return end.revision();
+  }
+
+  Instant endedAt() {
+    return end.at();
+  }
+}

@@ -1,0 +1,77 @@
+package io.lodestone.repository.lineage;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Streams;
+import io.lodestone.repository.Succession;
+import io.lodestone.repository.chain.IdempotentCreate;
+import io.lodestone.repository.format.HeaderJson;
+import io.lodestone.repository.notes.Notes;
+import io.lodestone.repository.objects.ObjectStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Stores the successions of a repository, numbered from 1. Each number is taken by a conditional
+ * write, so the order does not depend on any clock. A damaged record counts as absent. Thread-safe.
+ */
+@NullMarked
+public final class SuccessionLog {
+  private static final String ROOT = "successions/";
+  private static final Pattern NAME = Pattern.compile(ROOT + "([0-9]{10})");
+
+  private final ObjectStore store;
+
+  public SuccessionLog(ObjectStore store) {
+    this.store = store;
+  }
+
+  /** Returns all successions, the oldest first. */
+  public List<Succession> read() throws IOException {
+    List<Succession> all = new ArrayList<>();
+    for (long number : numbers()) {
+      Notes.read(store, name(number), Succession.class).ifPresent(all::add);
+    }
+    return all;
+  }
+
+  /** When this returns, the succession is durable, and comes after all that were stored before. */
+  public void append(Succession succession) throws IOException {
+    long number = Iterables.getLast(numbers(), 0L) + 1;
+    while (!IdempotentCreate.create(store, name(number), HeaderJson.write(succession))) {
+      number++;
+    }
+  }
+
+  /** Appends those that a second repository lacks. */
+  public void copyTo(SuccessionLog copy) throws IOException {
+    List<Succession> missing = new ArrayList<>(read());
+    if (!missing.isEmpty()) {
+      missing.removeAll(copy.read());
+    }
+    for (Succession succession : missing) {
+      copy.append(succession);
+    }
+  }
+
+  private List<Long> numbers() throws IOException {
+    try {
+      return Streams.stream(store.list(ROOT, ""))
+          .map(object -> NAME.matcher(object.name()))
+          .filter(Matcher::matches)
+          .map(name -> Long.parseLong(name.group(1)))
+          .toList();
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+  }
+
+  private static String name(long number) {
+    return String.format(Locale.ROOT, "%s%010d", ROOT, number);
+  }
+}
