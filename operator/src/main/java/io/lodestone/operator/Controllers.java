@@ -4,6 +4,7 @@ import com.google.common.collect.Sets;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.RequestConfigBuilder;
 import io.javaoperatorsdk.operator.Operator;
 import io.javaoperatorsdk.operator.OperatorException;
 import io.javaoperatorsdk.operator.api.reconciler.Constants;
@@ -29,7 +30,18 @@ final class Controllers implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Controllers.class);
   private static final int RECONCILIATIONS_AT_A_TIME = 8;
 
+  /** With the client's pauses, which double from 0.1 to 3.2 s, these take about a minute. */
+  private static final int WATCH_RETRIES = 22;
+
   private final KubernetesClient client;
+
+  /**
+   * Repeats requests that fail with 429 or 5xx, or get no answer. An API server answers 429 until
+   * it has filled its cache for a new definition, and the framework cannot be started a second
+   * time.
+   */
+  private final KubernetesClient patientClient;
+
   private final Set<String> namespaces;
   private final Supplier<List<Reconciler<?>>> reconcilers;
   private final Consumer<Throwable> watchFailed;
@@ -48,21 +60,34 @@ final class Controllers implements AutoCloseable {
       Supplier<List<Reconciler<?>>> reconcilers,
       Consumer<Throwable> watchFailed) {
     this.client = client;
+    this.patientClient =
+        client
+            .newClient(
+                new RequestConfigBuilder(client.getConfiguration().getRequestConfig())
+                    .withRequestRetryBackoffLimit(WATCH_RETRIES)
+                    .build())
+            .adapt(KubernetesClient.class);
     this.namespaces = namespaces;
     this.reconcilers = reconcilers;
     this.watchFailed = watchFailed;
-    this.access = new NamespaceAccess(client, namespaces);
+    this.access = new NamespaceAccess(namespaces);
   }
 
-  /** Returns once the resources are watched. Fails if the API server or a definition is missing. */
+  /**
+   * Returns once the resources are watched. Fails if a definition is missing, or if the API server
+   * is unavailable for a minute.
+   */
   void start() {
-    serve(namespaces.isEmpty() ? Set.of(Constants.WATCH_ALL_NAMESPACES) : access.permitted());
+    serve(
+        namespaces.isEmpty()
+            ? Set.of(Constants.WATCH_ALL_NAMESPACES)
+            : access.permitted(patientClient));
   }
 
   /** Begins to serve the namespaces that have become readable since the last call. */
   void refresh() {
     try {
-      Set<String> added = Set.copyOf(Sets.difference(access.permitted(), served));
+      Set<String> added = Set.copyOf(Sets.difference(access.permitted(client), served));
       serve(added);
       added.forEach(
           namespace ->
@@ -83,7 +108,7 @@ final class Controllers implements AutoCloseable {
         new Operator(
             settings ->
                 settings
-                    .withKubernetesClient(client)
+                    .withKubernetesClient(patientClient)
                     .withCloseClientOnStop(false)
                     .withConcurrentReconciliationThreads(RECONCILIATIONS_AT_A_TIME)
                     .withInformerStoppedHandler(

@@ -18,12 +18,10 @@ import org.slf4j.LoggerFactory;
 final class NamespaceAccess {
   private static final Logger LOG = LoggerFactory.getLogger(NamespaceAccess.class);
 
-  private final KubernetesClient client;
   private final Set<String> namespaces;
   private final Set<String> forbidden = new HashSet<>();
 
-  NamespaceAccess(KubernetesClient client, Set<String> namespaces) {
-    this.client = client;
+  NamespaceAccess(Set<String> namespaces) {
     this.namespaces = namespaces;
   }
 
@@ -32,10 +30,10 @@ final class NamespaceAccess {
    *
    * @throws KubernetesClientException if the API server fails for another reason
    */
-  Set<String> permitted() {
+  Set<String> permitted(KubernetesClient client) {
     Set<String> permitted = new TreeSet<>();
     for (String namespace : namespaces) {
-      if (mayList(namespace)) {
+      if (mayList(client, namespace)) {
         permitted.add(namespace);
         forbidden.remove(namespace);
       } else if (forbidden.add(namespace)) {
@@ -50,7 +48,7 @@ final class NamespaceAccess {
     return permitted;
   }
 
-  private boolean mayList(String namespace) {
+  private static boolean mayList(KubernetesClient client, String namespace) {
     try {
       client
           .resources(BackupResource.class)

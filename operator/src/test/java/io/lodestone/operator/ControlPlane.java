@@ -3,6 +3,7 @@ package io.lodestone.operator;
 import static org.awaitility.Awaitility.await;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.fabric8.kubernetes.client.Config;
 import io.lodestone.operator.access.WorkloadIdentity;
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.EtcdCluster;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
@@ -34,7 +36,7 @@ final class ControlPlane implements AutoCloseable {
   private final EtcdCluster etcd;
   private final Kubernetes kubernetes;
 
-  ControlPlane(Path folder) throws Exception {
+  ControlPlane(Path folder, String... moreControllers) throws Exception {
     this.folder = folder;
     etcd = EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("etcd")).start();
     // The flag for authorization adds up if it is repeated, so a script replaces it.
@@ -52,7 +54,10 @@ final class ControlPlane implements AutoCloseable {
       etcd.close();
       throw e;
     }
-    kubernetes.startControllers("namespace-controller", "pvc-protection");
+    kubernetes.startControllers(
+        Stream.concat(
+                Stream.of("namespace-controller", "pvc-protection"), Stream.of(moreControllers))
+            .toArray(String[]::new));
   }
 
   static boolean isPossible() {
@@ -70,6 +75,18 @@ final class ControlPlane implements AutoCloseable {
   /** The address of the API server's own etcd. */
   String etcdEndpoint() {
     return etcd.endpoints().get(0);
+  }
+
+  /** The settings of an administrator's client. */
+  Config administrator() {
+    return Config.fromKubeconfig(kubernetes.kubeconfig().toFile());
+  }
+
+  /** The settings of a client with the rights of a service account. */
+  Config account(String namespace, String name) throws IOException, InterruptedException {
+    String token = kubectl("create token -n " + namespace + " " + name).strip();
+    return Config.fromKubeconfig(
+        Files.readString(kubernetes.kubeconfig()).replace("admins", token));
   }
 
   /** Runs kubectl as an administrator; the words of {@code line} have no spaces. */
@@ -105,6 +122,19 @@ final class ControlPlane implements AutoCloseable {
   /** The same with more variables, as a cloud's admission webhook adds them. */
   ChildProcess startOperator(Map<String, String> variables, String... namespaces)
       throws IOException, InterruptedException {
+    return startOperator(UnaryOperator.identity(), variables, namespaces);
+  }
+
+  /** The same with another address of the API server. */
+  ChildProcess startOperatorAt(String url, String... namespaces)
+      throws IOException, InterruptedException {
+    return startOperator(
+        config -> config.replaceFirst("https://[\\d.:]+", url), Map.of(), namespaces);
+  }
+
+  private ChildProcess startOperator(
+      UnaryOperator<String> editKubeconfig, Map<String, String> variables, String... namespaces)
+      throws IOException, InterruptedException {
     Path own = Files.createTempDirectory(folder, "operator");
     Files.writeString(
         own.resolve("pod.yaml"),
@@ -116,7 +146,8 @@ final class ControlPlane implements AutoCloseable {
     Path kubeconfig =
         Files.writeString(
             own.resolve("kubeconfig"),
-            Files.readString(kubernetes.kubeconfig())
+            editKubeconfig
+                .apply(Files.readString(kubernetes.kubeconfig()))
                 .replace("admins", kubectl("create token lodestone-operator").strip()));
     List<String> arguments = new ArrayList<>(List.of(own.toString()));
     arguments.addAll(List.of(namespaces));

@@ -102,6 +102,18 @@ final class LodestoneOperatorTest {
   }
 
   @Test
+  void startsThoughTheApiServerIsStillFillingItsCache() throws Exception {
+    try (BusyApiServer busy = BusyApiServer.before(cluster.administrator());
+        ChildProcess second = cluster.startOperatorAt(busy.url(), "shop")) {
+      eventually()
+          .until(() -> !second.isAlive() || second.output().contains("operator is running"));
+
+      assertThat(second.output()).contains("operator is running");
+      assertThat(busy.hasRefusedAWatch()).isTrue();
+    }
+  }
+
+  @Test
   void aNamespaceCannotBorrowTheIdentityOfTheOperator() throws Exception {
     String address =
         "address: 's3://none/none?region=us-east-1&endpoint=" + objects.endpoint() + "'";
