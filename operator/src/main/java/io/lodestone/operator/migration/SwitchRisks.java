@@ -1,8 +1,8 @@
 package io.lodestone.operator.migration;
 
-import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.lodestone.operator.access.ManagerMarks;
 import io.lodestone.operator.control.OperatorContext;
 import io.lodestone.operator.crd.Assessment;
 import io.lodestone.operator.crd.MigrationResource;
@@ -16,14 +16,6 @@ import java.util.stream.Stream;
  * Confined to one reconciliation.
  */
 record SwitchRisks(OperatorContext operator, MigrationResource resource) {
-  /** The labels and annotations by which deployment tools mark their objects. */
-  private static final List<String> MANAGER_MARKS =
-      List.of(
-          "meta.helm.sh/release-name",
-          "argocd.argoproj.io/tracking-id",
-          "kustomize.toolkit.fluxcd.io/name",
-          "app.kubernetes.io/managed-by");
-
   /**
    * @param destination the selector that the Service gets; empty if there is no Service
    */
@@ -45,7 +37,7 @@ record SwitchRisks(OperatorContext operator, MigrationResource resource) {
         .map(Service::getMetadata)
         .flatMap(
             service ->
-                manager(service)
+                ManagerMarks.first(service)
                     .map(
                         manager ->
                             "the Service "
@@ -54,17 +46,6 @@ record SwitchRisks(OperatorContext operator, MigrationResource resource) {
                                 + manager
                                 + "), whose next upgrade can restore the old selector, and whose removal deletes"
                                 + " it: change the selector there too, or give the clients their own Service"));
-  }
-
-  private static Optional<String> manager(ObjectMeta service) {
-    Stream<String> owners =
-        service.getOwnerReferences().stream().map(owner -> owner.getKind() + " " + owner.getName());
-    Stream<String> marks =
-        Stream.of(service.getAnnotations(), service.getLabels())
-            .flatMap(entries -> entries.entrySet().stream())
-            .filter(entry -> MANAGER_MARKS.contains(entry.getKey()))
-            .map(entry -> entry.getKey() + "=" + entry.getValue());
-    return Stream.concat(owners, marks).findFirst();
   }
 
   private Optional<String> selectorWithoutPods(Map<String, String> selector) {

@@ -1,0 +1,47 @@
+package io.lodestone.operator.access;
+
+import io.fabric8.kubernetes.api.model.ManagedFieldsEntry;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Finds what else manages an object, and may undo the operator's changes to it. */
+public final class ManagerMarks {
+  /** The labels and annotations by which deployment tools mark their objects. */
+  private static final List<String> MARKS =
+      List.of(
+          "meta.helm.sh/release-name",
+          "argocd.argoproj.io/tracking-id",
+          "kustomize.toolkit.fluxcd.io/name",
+          "app.kubernetes.io/managed-by");
+
+  private ManagerMarks() {}
+
+  /** Returns the object's owner, or else the mark of a deployment tool. */
+  public static Optional<String> first(ObjectMeta object) {
+    Stream<String> owners =
+        object.getOwnerReferences().stream().map(owner -> owner.getKind() + " " + owner.getName());
+    Stream<String> marks =
+        Stream.of(object.getAnnotations(), object.getLabels())
+            .flatMap(entries -> entries.entrySet().stream())
+            .filter(entry -> MARKS.contains(entry.getKey()))
+            .map(entry -> entry.getKey() + "=" + entry.getValue());
+    return Stream.concat(owners, marks).findFirst();
+  }
+
+  /** Returns the program that has set {@code spec.replicas}, as the API server has recorded it. */
+  public static Optional<String> ofReplicas(ObjectMeta object) {
+    return object.getManagedFields().stream()
+        .filter(
+            entry ->
+                entry.getFieldsV1() != null
+                    && entry.getFieldsV1().getAdditionalProperties().get("f:spec")
+                        instanceof Map<?, ?> spec
+                    && spec.containsKey("f:replicas"))
+        .map(ManagedFieldsEntry::getManager)
+        .flatMap(Stream::ofNullable)
+        .findFirst();
+  }
+}
