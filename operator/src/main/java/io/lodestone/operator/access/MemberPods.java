@@ -6,11 +6,13 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSetOrdinals;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.lodestone.operator.crd.ConditionException;
 import io.lodestone.operator.crd.EtcdClusterSpec;
 import io.lodestone.settings.InvalidConfigException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** Knows the names and addresses of the members that a StatefulSet runs, by their ordinals. */
@@ -97,9 +99,49 @@ public record MemberPods(StatefulSet set, EtcdClusterSpec.StatefulSetMembers spe
                 : "kubectl describe statefulset " + spec.name() + " says why"));
   }
 
+  /** Whether a member has a pod, even one that terminates. The set's status may lag behind. */
+  public boolean anyExists(KubernetesClient client) {
+    Pattern member = Pattern.compile(Pattern.quote(spec.name()) + "-\\d+");
+    return set.getStatus().getReplicas() > 0
+        || pods(client).stream()
+            .anyMatch(pod -> member.matcher(pod.getMetadata().getName()).matches());
+  }
+
+  /** Whether Kubernetes deletes the claims of the pods that a scale-down removes. */
+  public boolean losesClaimsWhenScaled() {
+    return Optional.ofNullable(set.getSpec().getPersistentVolumeClaimRetentionPolicy())
+        .filter(policy -> "Delete".equals(policy.getWhenScaled()))
+        .isPresent();
+  }
+
+  /** Fails with a hint if stopping the members would delete their data. */
+  public void requireRetainedClaims() {
+    if (losesClaimsWhenScaled()) {
+      throw new ConditionException(
+          "ClaimsNotRetained",
+          "the StatefulSet "
+              + spec.name()
+              + " has persistentVolumeClaimRetentionPolicy.whenScaled: Delete, so stopping its"
+              + " members deletes their data",
+          "run kubectl patch statefulset "
+              + spec.name()
+              + " -p '{\"spec\":{\"persistentVolumeClaimRetentionPolicy\":{\"whenScaled\":\"Retain\"}}}',"
+              + " or change it in the chart or manifest that sets it");
+    }
+  }
+
   /**
-   * Sets the number of pods. Fails with a conflict if the StatefulSet has changed since it was
-   * read.
+   * Scales to 0, and keeps the claims. Fails with a hint if Kubernetes would delete them, and with
+   * a conflict if the StatefulSet has changed since it was read.
+   */
+  public void stop(KubernetesClient client) {
+    requireRetainedClaims();
+    scale(client, 0);
+  }
+
+  /**
+   * Sets the number of pods; those that are removed {@linkplain #losesClaimsWhenScaled may lose
+   * their claims}. Fails with a conflict if the StatefulSet has changed since it was read.
    */
   public void scale(KubernetesClient client, int replicas) {
     client

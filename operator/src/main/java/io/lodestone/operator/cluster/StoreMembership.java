@@ -61,7 +61,7 @@ final class StoreMembership {
           "omit members");
     }
     if (wanted == 0) {
-      return pods.replicas() == 0 ? Assessment.yes("Stopped", "no pod is running") : scaleTo(0);
+      return pods.replicas() == 0 ? Assessment.yes("Stopped", "no pod is running") : stop();
     }
     if (pods.replicas() == 0) {
       return scaleTo(Math.max(1, claimedOrdinals()));
@@ -243,6 +243,11 @@ final class StoreMembership {
 
   private String entry(int ordinal) {
     return pods.name(ordinal) + "=" + pods.peerUrl(ordinal);
+  }
+
+  private Assessment stop() {
+    pods.stop(client);
+    return scaling("running 0 pods, scaling to 0");
   }
 
   private Assessment scaleTo(int replicas) {
