@@ -173,6 +173,12 @@ spec:
                       of that flag, or of ETCD_DATA_DIR.'
                     pattern: ^/
                     type: string
+                  dropLeasedKeys:
+                    default: false
+                    description: Leave out all leases, and delete their keys, such
+                      as locks and leader keys, in one further revision. Running clients
+                      then register and campaign again.
+                    type: boolean
                   format:
                     default: etcd
                     description: 'The program in the pods: stock etcd or lodestone
@@ -233,6 +239,24 @@ spec:
           status:
             description: The restore's progress. It is Ready once it is complete.
             properties:
+              changedLeaseHolders:
+                description: The leased keys whose holder changed after the point.
+                properties:
+                  count:
+                    description: How many keys changed their holder.
+                    type: integer
+                  keys:
+                    description: 'Lists up to 20 of them, each with what happened
+                      to it: taken over, acquired or released.'
+                    items:
+                      properties:
+                        afterThePoint:
+                          type: string
+                        key:
+                          type: string
+                      type: object
+                    type: array
+                type: object
               conditions:
                 description: Ready says whether the resource does what it declares.
                   If a condition is false, its message names the cause and what to
@@ -346,7 +370,8 @@ spec:
                 description: Pending until the point is found and the target can be
                   written, then Restoring; Starting while members start on restored
                   volumes; Completed. Failed if the point lacks the selected keys,
-                  or if the cluster is not lost.
+                  if the cluster is not lost, or if something else starts the members
+                  that the restore has stopped.
                 enum:
                 - Completed
                 - Failed
@@ -374,10 +399,20 @@ spec:
               reachedRevision:
                 description: The revision that the target has reached.
                 type: integer
+              scaledTo:
+                description: The number of pods that the restore has last given the
+                  StatefulSet. It does not set it again if something else changes
+                  it.
+                type: integer
               stopsMembers:
                 description: Whether the restore is keeping the members stopped until
                   their volumes are written.
                 type: boolean
+              swapGeneration:
+                description: The generation of the stopped StatefulSet when every
+                  volume had the restored data ready. No old data is moved before
+                  this is set, or after the generation has changed.
+                type: integer
             type: object
         type: object
         x-kubernetes-validations:

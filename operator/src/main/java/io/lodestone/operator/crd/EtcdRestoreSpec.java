@@ -122,7 +122,23 @@ public record EtcdRestoreSpec(
               "Stop the members and replace their data; the old data is kept in a folder on"
                   + " each volume. With ifLost, the restore fails if the cluster has a quorum and"
                   + " has reached the point's revision. With always, it proceeds regardless.")
-          Optional<ReplacePolicy> replace) {}
+          Optional<ReplacePolicy> replace,
+      @JsonPropertyDescription(
+              "Leave out all leases, and delete their keys, such as locks and leader keys, in one"
+                  + " further revision. Running clients then register and campaign again.")
+          @Default("false")
+          boolean dropLeasedKeys) {
+    public IntoVolumes(
+        int members,
+        DataFormat format,
+        Optional<String> dataDir,
+        Optional<String> initialClusterToken,
+        boolean bumpRevision,
+        Optional<Long> runAsUser,
+        Optional<ReplacePolicy> replace) {
+      this(members, format, dataDir, initialClusterToken, bumpRevision, runAsUser, replace, false);
+    }
+  }
 
   /** The options of {@code restore keys}. */
   @ValidationRule(

@@ -12,7 +12,8 @@ public final class EtcdRestoreStatus extends ResourceStatus {
   @JsonPropertyDescription(
       "Pending until the point is found and the target can be written, then Restoring;"
           + " Starting while members start on restored volumes; Completed. Failed if the"
-          + " point lacks the selected keys, or if the cluster is not lost.")
+          + " point lacks the selected keys, if the cluster is not lost, or if something else starts the"
+          + " members that the restore has stopped.")
   public RestorePhase phase = RestorePhase.PENDING;
 
   @JsonPropertyDescription(
@@ -22,6 +23,16 @@ public final class EtcdRestoreStatus extends ResourceStatus {
   @JsonPropertyDescription(
       "Whether the restore is keeping the members stopped until their volumes are written.")
   public Optional<Boolean> stopsMembers = Optional.empty();
+
+  @JsonPropertyDescription(
+      "The number of pods that the restore has last given the StatefulSet. It does not set it"
+          + " again if something else changes it.")
+  public Optional<Integer> scaledTo = Optional.empty();
+
+  @JsonPropertyDescription(
+      "The generation of the stopped StatefulSet when every volume had the restored data ready."
+          + " No old data is moved before this is set, or after the generation has changed.")
+  public Optional<Long> swapGeneration = Optional.empty();
 
   @JsonPropertyDescription("Where the replaced data is, relative to each data directory.")
   public Optional<String> oldData = Optional.empty();
@@ -39,6 +50,9 @@ public final class EtcdRestoreStatus extends ResourceStatus {
       "Whether every member returned the HashKV of the backup's data. Absent for keys,"
           + " and if the members compacted before they were asked.")
   public Optional<Boolean> hashKvEqual = Optional.empty();
+
+  @JsonPropertyDescription("The leased keys whose holder changed after the point.")
+  public Optional<ChangedHolders> changedLeaseHolders = Optional.empty();
 
   @JsonPropertyDescription("What was done with the selected keys.")
   public Optional<KeyCounts> keys = Optional.empty();
@@ -82,6 +96,18 @@ public final class EtcdRestoreStatus extends ResourceStatus {
       @JsonPropertyDescription(
               "The hash. There are two if releases before 3.4.34 and 3.5.16 hash differently.")
           List<Long> hashes) {}
+
+  /** The keys about which clients that kept running disagree with the restored cluster. */
+  public record ChangedHolders(
+      @JsonPropertyDescription("How many keys changed their holder.") long count,
+      @JsonPropertyDescription(
+              "Lists up to "
+                  + KeyNames.MAX
+                  + " of them, each with what happened to it: taken over, acquired or released.")
+          List<ChangedHolder> keys) {}
+
+  /** One leased key, and what happened to it after the point. */
+  public record ChangedHolder(String key, String afterThePoint) {}
 
   /** The result of a restore of keys. */
   public record KeyCounts(

@@ -19,6 +19,7 @@ import org.slf4j.LoggerFactory;
 public record JobChannel(KubernetesClient client, String namespace, String name) {
   static final String TASK = LodestoneResource.GROUP + "/task";
   static final String REPORT = LodestoneResource.GROUP + "/report";
+  static final String CANCELLED = LodestoneResource.GROUP + "/cancelled";
 
   private static final Logger LOG = LoggerFactory.getLogger(JobChannel.class);
 
@@ -33,6 +34,11 @@ public record JobChannel(KubernetesClient client, String namespace, String name)
   /** The last report of any pod of this Job. */
   public <T> Optional<T> lastReport(Class<T> type) {
     return read(job().require(), REPORT, type);
+  }
+
+  /** Whether the operator has given up the task. */
+  public boolean isCancelled() {
+    return job().require().getMetadata().getAnnotations().containsKey(CANCELLED);
   }
 
   /** When this returns, the API server has stored the report. */

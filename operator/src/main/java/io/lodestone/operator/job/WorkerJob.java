@@ -207,6 +207,14 @@ public final class WorkerJob {
         .build();
   }
 
+  /** Asks the worker, if there is one, to clean up and end. */
+  public void cancel() {
+    if (job.filter(found -> !found.getMetadata().getAnnotations().containsKey(JobChannel.CANCELLED))
+        .isPresent()) {
+      channel.write(JobChannel.CANCELLED, true);
+    }
+  }
+
   /** Lets Kubernetes delete the Job. To be called once the resource's status has its result. */
   public void release() {
     if (job.isPresent() && job.get().getSpec().getTtlSecondsAfterFinished() == null) {

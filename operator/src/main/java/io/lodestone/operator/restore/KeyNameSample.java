@@ -1,6 +1,7 @@
 package io.lodestone.operator.restore;
 
 import com.google.common.base.Ascii;
+import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyText;
 import io.lodestone.operator.crd.EtcdRestoreSpec;
 import io.lodestone.operator.crd.EtcdRestoreStatus.KeyNames;
@@ -20,8 +21,13 @@ final class KeyNameSample {
   void add(KeyDifference difference) {
     List<String> ofKind = names.computeIfAbsent(difference.kind(), kind -> new ArrayList<>());
     if (ofKind.size() < KeyNames.MAX) {
-      ofKind.add(Ascii.truncate(KeyText.of(difference.key()), MAX_NAME_CHARS, "..."));
+      ofKind.add(name(difference.key()));
     }
+  }
+
+  /** Returns a key as text, shortened for a status. */
+  static String name(ByteString key) {
+    return Ascii.truncate(KeyText.of(key), MAX_NAME_CHARS, "...");
   }
 
   /** The names, by what a restore with these options does with their keys. */

@@ -8,7 +8,6 @@ import io.lodestone.migrate.ColdMigration;
 import io.lodestone.migrate.MigrationListener;
 import io.lodestone.migrate.MigrationStatus;
 import io.lodestone.migrate.journal.Phase;
-import io.lodestone.operator.access.SecretEntry;
 import io.lodestone.operator.crd.ConditionException;
 import io.lodestone.operator.crd.EtcdRestoreSpec;
 import io.lodestone.operator.crd.EtcdRestoreStatus;
@@ -27,6 +26,8 @@ import io.lodestone.restore.keys.KeyRestoreRules;
 import io.lodestone.restore.keys.KeySelection;
 import io.lodestone.restore.recover.DataReplacement;
 import io.lodestone.revisions.digest.HashKv;
+import io.lodestone.revisions.files.DurableFiles;
+import io.lodestone.revisions.leases.HolderChanges;
 import io.lodestone.server.DataDirectorySink;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,6 +48,7 @@ final class RestoreAttempt {
   private final JobChannel job;
   private final RestoreProgress progress;
   private final Restore restore;
+  private final WorkerMounts mounts;
   private final Path work;
   private long reportedNanos = System.nanoTime();
   private double shareRead;
@@ -55,10 +57,12 @@ final class RestoreAttempt {
    * @param restore the source and the point
    * @param work an empty directory, with room for the database twice
    */
-  RestoreAttempt(JobChannel job, RestoreProgress progress, Restore restore, Path work) {
+  RestoreAttempt(
+      JobChannel job, RestoreProgress progress, Restore restore, WorkerMounts mounts, Path work) {
     this.job = job;
     this.progress = progress;
     this.restore = restore;
+    this.mounts = mounts;
     this.work = work;
   }
 
@@ -67,13 +71,16 @@ final class RestoreAttempt {
       intoVolume(task.volume().get());
       return;
     }
-    ClientOptions options = task.cluster().orElseThrow().toCluster(SecretEntry.MOUNTED);
+    ClientOptions options = task.cluster().orElseThrow().toCluster(mounts.secrets());
     try (EtcdConnection cluster = EtcdConnection.open(options)) {
       long clusterId = cluster.clusterId();
       if (task.keys().isPresent()) {
         keys(task.keys().get(), cluster);
       } else {
         intoEmptyCluster(options, clusterId);
+        if (task.point().leftOutRevisions() > 0) {
+          progress.holders = restore.holderChanges().map(HolderReport::of);
+        }
       }
     }
   }
@@ -113,7 +120,7 @@ final class RestoreAttempt {
       replace(volume, volume.replacement().get());
       return;
     }
-    RestoreTarget target = target(volume, Path.of(volume.dataDir()));
+    RestoreTarget target = target(volume, mounts.dataDirectory(volume));
     boolean free = target.isFree();
     if (!free && progress.claimed.isEmpty()) {
       throw new ConditionException(
@@ -133,19 +140,32 @@ final class RestoreAttempt {
 
   private void replace(RestoreTask.MemberVolume volume, RestoreTask.Replacement replacement)
       throws IOException, InterruptedException {
-    Path dataDir = Path.of(volume.dataDir());
+    Path dataDir = mounts.dataDirectory(volume);
     DataReplacement data =
         switch (volume.format()) {
           case ETCD -> DataReplacement.ofEtcd(dataDir, replacement.name());
           case STORE -> DataReplacement.ofStore(dataDir, replacement.name());
         };
+    SwapGate gate = new SwapGate(job, progress);
+    gate.requireNotRevoked();
     claim(volume.member());
     if (replacement.leavesEmpty()) {
-      data.run(staged -> {});
+      data.run(staged -> gate.await());
       return;
     }
     long rows = read(volume);
-    data.run(staged -> write(target(volume, staged), rows));
+    // If an earlier attempt has passed the gate, the swap continues without the writer.
+    gate.requireNotRevoked();
+    data.run(
+        staged -> {
+          write(target(volume, staged), rows);
+          try {
+            gate.await();
+          } catch (ConditionException e) {
+            DurableFiles.deleteTree(staged); // the next restore needs the room
+            throw e;
+          }
+        });
     progress.revision = progress.hash.map(EtcdRestoreStatus.ExpectedHash::revision);
   }
 
@@ -154,9 +174,21 @@ final class RestoreAttempt {
    * Returns the number of rows.
    */
   private long read(RestoreTask.MemberVolume volume) throws IOException, InterruptedException {
+    RestoreListener listener =
+        new Reading() {
+          @Override
+          public boolean wantsHolderChanges() {
+            return progress.holders.isEmpty();
+          }
+
+          @Override
+          public void holdersCompared(HolderChanges changes) {
+            progress.holders = Optional.of(HolderReport.of(changes));
+          }
+        };
     RestoreResult read =
-        restore
-            .reportingTo(new Reading())
+        (volume.dropLeasedKeys() ? restore.withoutLeasedKeys() : restore)
+            .reportingTo(listener)
             .into(RestoreTarget.snapshotFile(stateFile()))
             .withBump(RevisionBump.of(volume.bumpRevisions()))
             .run();

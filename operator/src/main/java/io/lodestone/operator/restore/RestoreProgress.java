@@ -28,6 +28,11 @@ final class RestoreProgress {
   @JsonProperty Optional<EtcdRestoreStatus.KeyCounts> keys = Optional.empty();
   @JsonProperty Optional<EtcdRestoreStatus.KeyNames> keyNames = Optional.empty();
 
+  @JsonProperty Optional<HolderReport> holders = Optional.empty();
+
+  /** Whether the restored data are in the volume, beside the old data that they will replace. */
+  @JsonProperty boolean staged;
+
   /** Why the last attempt has failed, until the next one makes progress. */
   @JsonProperty Optional<Assessment> failure = Optional.empty();
 

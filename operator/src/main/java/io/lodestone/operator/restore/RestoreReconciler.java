@@ -28,6 +28,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -58,7 +59,7 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
       case RESTORING -> restore(resource);
       case STARTING -> start(resource);
       case COMPLETED -> isDryRunToBeApplied(resource) ? applyDryRun(resource) : release(resource);
-      case FAILED -> release(resource);
+      case FAILED -> cancel(resource);
     };
   }
 
@@ -80,11 +81,14 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
     EtcdRestoreStatus status = resource.getStatus();
     ClusterResource cluster = cluster(resource);
     VolumeJobs volumes = VolumeJobs.of(operator, resource, cluster);
+    new MemberStop(volumes).warnOfManager();
     volumes.requireReplaceable(repository(resource));
     MemberPods pods = volumes.volume().pods();
     if (volumes.spec().replace().orElseThrow() == ReplacePolicy.IF_LOST && pods.replicas() > 0) {
       ClientOptions options = operator.references(resource).connection(cluster);
-      var reply = quorums.latest(resource, options, check -> SOON, () -> QuorumCheck.of(options));
+      // An answer from before the user has corrected the StatefulSet may be very old.
+      List<Object> input = List.of(options, pods.set().getMetadata().getGeneration());
+      var reply = quorums.latest(resource, input, check -> SOON, () -> QuorumCheck.of(options));
       if (reply.value().isEmpty()) {
         resource.setReady(
             reply
@@ -159,15 +163,46 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
   }
 
   private Duration restore(RestoreResource resource) throws IOException {
+    return resource.getSpec().volumes().isPresent()
+        ? restoreVolumes(resource)
+        : follow(resource, List.of(ensureJob(resource)));
+  }
+
+  /**
+   * Reads the members before the Jobs. So members that another operator has started on complete
+   * volumes are never seen beside a Job that is still at work.
+   */
+  private Duration restoreVolumes(RestoreResource resource) throws IOException {
+    VolumeJobs volumes = VolumeJobs.of(operator, resource, cluster(resource));
+    MemberStop stop = new MemberStop(volumes);
+    stop.warnOfManager();
+    SortedMap<Integer, WorkerJob> byOrdinal = volumes.find();
+    List<WorkerJob> jobs = List.copyOf(byOrdinal.values());
+    List<RestoreProgress> reports = reports(jobs);
+    if (jobs.stream().allMatch(WorkerJob::exists)
+        && reports.stream().allMatch(report -> report.complete)) {
+      return follow(resource, jobs);
+    }
+    if (stop.isUndone()) {
+      stop.giveUp(reports);
+      return AT_ONCE;
+    }
+    volumes.ensure(byOrdinal, repository(resource), stop);
+    Duration pause = follow(resource, jobs);
+    return stop.permitSwap(reports) ? AT_ONCE : pause;
+  }
+
+  private static List<RestoreProgress> reports(List<WorkerJob> jobs) {
+    return jobs.stream()
+        .map(job -> job.report(RestoreProgress.class).orElseGet(RestoreProgress::new))
+        .toList();
+  }
+
+  /** Shows what the Jobs report, and enters the next phase once they have ended. */
+  private static Duration follow(RestoreResource resource, List<WorkerJob> jobs) {
     EtcdRestoreStatus status = resource.getStatus();
-    List<WorkerJob> jobs =
-        resource.getSpec().volumes().isPresent()
-            ? VolumeJobs.of(operator, resource, cluster(resource)).ensure(repository(resource))
-            : List.of(ensureJob(resource));
-    List<RestoreProgress> reports =
-        jobs.stream()
-            .map(job -> job.report(RestoreProgress.class).orElseGet(RestoreProgress::new))
-            .toList();
+    List<RestoreProgress> reports = reports(jobs);
+    HolderReport.show(resource, reports);
     RestoreProgress slowest =
         Collections.min(reports, Comparator.comparingInt(report -> report.percent));
     status.percent = slowest.percent;
@@ -266,8 +301,18 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
             Assessment.no(
                 "AwaitingMembers",
                 "the first volume is restored; set the store's members above 0"));
+      } else if (resource.getStatus().scaledTo.orElse(0) > 0) {
+        resource.setReady(
+            Assessment.no(
+                "MembersStopped",
+                "the volumes are restored, but something else has scaled the StatefulSet "
+                    + pods.spec().name()
+                    + " back to 0; set its replicas to "
+                    + volumes.members()
+                    + ", also in what manages it"));
       } else {
         pods.scale(operator.client(), volumes.members());
+        resource.getStatus().scaledTo = Optional.of(volumes.members());
         resource.setReady(
             Assessment.no("Starting", "the volumes are restored; the members are starting"));
       }
@@ -325,14 +370,24 @@ public final class RestoreReconciler extends ResourceReconciler<RestoreResource>
     resource.setReady(Assessment.yes("Completed", beforePoint + describe(resource)));
   }
 
+  private Duration cancel(RestoreResource resource) {
+    jobs(resource).forEach(WorkerJob::cancel);
+    return release(resource);
+  }
+
   private Duration release(RestoreResource resource) {
-    resource
+    jobs(resource).forEach(WorkerJob::release);
+    return ENDED;
+  }
+
+  /** Looks up every Job that the restore may have. */
+  private Stream<WorkerJob> jobs(RestoreResource resource) {
+    return resource
         .getSpec()
         .volumes()
         .map(volumes -> IntStream.range(0, MemberPods.MAX_MEMBERS).mapToObj(VolumeJobs::suffix))
         .orElseGet(() -> Stream.of(DRY_RUN, RestoreWorker.KIND))
-        .forEach(suffix -> WorkerJob.of(operator, resource, suffix).release());
-    return ENDED;
+        .map(suffix -> WorkerJob.of(operator, resource, suffix));
   }
 
   private ClusterResource cluster(RestoreResource resource) {

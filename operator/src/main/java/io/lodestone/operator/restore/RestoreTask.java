@@ -31,6 +31,7 @@ record RestoreTask(
       String member,
       ClusterSpec cluster,
       long bumpRevisions,
+      boolean dropLeasedKeys,
       Optional<Replacement> replacement) {}
 
   /**
@@ -38,6 +39,10 @@ record RestoreTask(
    *
    * @param name that of a {@link DataReplacement}
    * @param leavesEmpty whether nothing is restored, since the member will join the others
+   * @param permit empty until every volume has the restored data ready
    */
-  record Replacement(String name, boolean leavesEmpty) {}
+  record Replacement(String name, boolean leavesEmpty, Optional<SwapPermit> permit) {}
+
+  /** Allows a worker to move the old data while the stopped StatefulSet has this generation. */
+  record SwapPermit(String statefulSet, long generation) {}
 }

@@ -5,8 +5,6 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.config.RepositorySettings;
 import io.lodestone.concurrent.Backoff;
-import io.lodestone.operator.access.SecretEntry;
-import io.lodestone.operator.control.PodTemplates;
 import io.lodestone.operator.crd.Assessment;
 import io.lodestone.operator.job.JobChannel;
 import io.lodestone.restore.Restore;
@@ -35,12 +33,16 @@ public record RestoreWorker(JobChannel job) {
 
   /** Returns once the restore is complete or cannot succeed, and the operator can know that. */
   public void run() throws InterruptedException {
+    run(WorkerMounts.OF_POD);
+  }
+
+  void run(WorkerMounts mounts) throws InterruptedException {
     RestoreProgress progress =
         job.lastReport(RestoreProgress.class).orElseGet(RestoreProgress::new);
     Backoff backoff = Backoff.doubling(Duration.ofSeconds(1), Duration.ofMinutes(2));
     while (true) {
       if (!progress.complete && !progress.hopeless) {
-        attempt(progress);
+        attempt(progress, mounts);
       }
       if (job.tryReport(progress) && (progress.complete || progress.hopeless)) {
         return;
@@ -49,14 +51,15 @@ public record RestoreWorker(JobChannel job) {
     }
   }
 
-  private void attempt(RestoreProgress progress) throws InterruptedException {
+  private void attempt(RestoreProgress progress, WorkerMounts mounts) throws InterruptedException {
     try (ScratchDirectory work = ScratchDirectory.create(KIND)) {
+      progress.staged = false;
       RestoreTask task = job.task(RestoreTask.class);
-      RepositorySettings settings = task.repository().toRepository(SecretEntry.MOUNTED);
+      RepositorySettings settings = task.repository().toRepository(mounts.secrets());
       RestoreSource backup =
           RestorePoints.source(settings).withLineage(task.point().lineage()).withoutRecording();
       Restore restore = Restore.from(backup).at(task.point().revision());
-      new RestoreAttempt(job, progress, restore, work.path()).run(task);
+      new RestoreAttempt(job, progress, restore, mounts, work.path()).run(task);
       progress.percent = 100;
       progress.failure = Optional.empty();
       progress.complete = true;
@@ -65,7 +68,7 @@ public record RestoreWorker(JobChannel job) {
         | LodestoneException
         | UncheckedIOException
         | KubernetesClientException e) {
-      progress.failure = Optional.of(assess(e));
+      progress.failure = Optional.of(assess(e, mounts.volume()));
       LOG.atWarn()
           .addKeyValue("reason", progress.failure.get().message())
           .log(
@@ -73,7 +76,7 @@ public record RestoreWorker(JobChannel job) {
     }
   }
 
-  private static Assessment assess(Exception failure) {
+  private static Assessment assess(Exception failure, Path volume) {
     return Throwables.getCausalChain(failure).stream()
         .flatMap(
             cause ->
@@ -81,14 +84,14 @@ public record RestoreWorker(JobChannel job) {
                     ? Stream.ofNullable(denied.getFile())
                     : Stream.empty())
         .map(Path::of)
-        .filter(file -> file.startsWith(PodTemplates.DATA))
+        .filter(file -> file.startsWith(volume))
         .findFirst()
         .map(
             file ->
                 Assessment.no(
                     RestoreProgress.VOLUME_NOT_ACCESSIBLE,
                     "the Job's user has no access to /"
-                        + PodTemplates.DATA.relativize(file)
+                        + volume.relativize(file)
                         + " in its volume; if that is another user's data and you no longer need it,"
                         + " delete the claims and the restore will continue. New volumes that only root"
                         + " can write need an fsGroup in the members' pods"))

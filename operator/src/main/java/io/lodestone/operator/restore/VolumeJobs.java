@@ -9,6 +9,8 @@ import io.fabric8.kubernetes.api.model.PodAntiAffinity;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.WeightedPodAffinityTerm;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.rbac.PolicyRule;
 import io.lodestone.api.Quantities;
 import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.etcdfile.member.MemberSpec;
@@ -29,6 +31,8 @@ import io.lodestone.restore.RevisionBump;
 import io.lodestone.settings.InvalidConfigException;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -103,6 +107,7 @@ record VolumeJobs(
               + members(),
           "create it again with volumes.members: " + running + ", or scale the StatefulSet to 0");
     }
+    volume.pods().requireRetainedClaims();
     new StartOrder(volume).requireNoDeadlock(members());
     requireNoOldClaim();
     WorkerJob job = WorkerJob.of(operator, resource, suffix(0));
@@ -110,29 +115,37 @@ record VolumeJobs(
     RestoreTask unusedTask = task(repository, 0); // or its directory
   }
 
-  /**
-   * Returns the Jobs as they were before. Starts none while members run on the volumes, or if the
-   * members could not start on what it writes.
-   */
-  List<WorkerJob> ensure(AccessSettings repository) {
-    List<Integer> ordinals = ordinals();
-    List<WorkerJob> jobs = ordinals.stream().map(this::jobOfPresentClaim).toList();
-    for (int i = 0; i < jobs.size(); i++) {
-      int ordinal = ordinals.get(i);
-      WorkerJob job = jobs.get(i);
-      if (job.exists()) {
-        job.update(task(repository, ordinal), List.of());
-        continue;
-      }
-      // First what the user has to know before stopping the members and deleting their claims.
-      new StartOrder(volume).requireNoDeadlock(members());
-      PodTemplateSpec pod = pod(job, repository, ordinal);
-      requireStopped();
-      requireNoOldClaim();
-      ensureClaim(ordinal);
-      job.ensure(task(repository, ordinal), pod, List.of());
-    }
+  /** Looks up the Job of each volume, by its ordinal. They need not exist. */
+  SortedMap<Integer, WorkerJob> find() {
+    SortedMap<Integer, WorkerJob> jobs = new TreeMap<>();
+    ordinals().forEach(ordinal -> jobs.put(ordinal, jobOfPresentClaim(ordinal)));
     return jobs;
+  }
+
+  /**
+   * Creates or updates the Jobs. Fails while members run on the volumes, or if the members could
+   * not start on what the Jobs write.
+   */
+  void ensure(SortedMap<Integer, WorkerJob> jobs, AccessSettings repository, MemberStop stop) {
+    List<PolicyRule> rules =
+        replaces()
+            ? List.of(WorkerJob.rule(StatefulSet.class, volume.pods().spec().name(), "get"))
+            : List.of();
+    jobs.forEach(
+        (ordinal, job) -> {
+          if (job.exists()) {
+            stop.require();
+            job.update(task(repository, ordinal), rules);
+            return;
+          }
+          // First what the user has to know before stopping the members and deleting their claims.
+          new StartOrder(volume).requireNoDeadlock(members());
+          PodTemplateSpec pod = pod(job, repository, ordinal);
+          stop.require();
+          requireNoOldClaim();
+          ensureClaim(ordinal);
+          job.ensure(task(repository, ordinal), pod, rules);
+        });
   }
 
   /** The volumes that are restored, then those that are emptied for members that join later. */
@@ -167,31 +180,6 @@ record VolumeJobs(
       job.suspend();
     }
     return job;
-  }
-
-  private void requireStopped() {
-    MemberPods pods = volume.pods();
-    if (pods.replicas() == 0 && pods.set().getStatus().getReplicas() == 0) {
-      return;
-    }
-    if (replaces()) {
-      if (pods.replicas() > 0 && !growsByItself()) {
-        pods.scale(operator.client(), 0); // the EtcdCluster does this for the chart's store
-      }
-      throw new ConditionException(
-          "Stopping",
-          "waiting for the pods of the StatefulSet " + pods.spec().name() + " to terminate",
-          "a pod on a lost node terminates once you delete the node");
-    }
-    throw new ConditionException(
-        "MembersRunning",
-        "the StatefulSet " + pods.spec().name() + " has pods",
-        "create this restore again with volumes.replace: ifLost, which stops them and"
-            + " keeps their data. Or "
-            + (growsByItself()
-                ? "set its members to 0"
-                : "kubectl scale statefulset " + pods.spec().name() + " --replicas 0")
-            + ", and delete its claims if you no longer need their data");
   }
 
   private void requireNoOldClaim() {
@@ -246,10 +234,18 @@ record VolumeJobs(
             pods.name(ordinal),
             cluster,
             spec.bumpRevision() ? bumpOf(point) : 0,
-            spec.replace()
-                .map(any -> new RestoreTask.Replacement(replacementName(), ordinal >= members())));
+            spec.dropLeasedKeys(),
+            spec.replace().map(any -> replacement(ordinal)));
     return new RestoreTask(
         repository, point, Optional.empty(), Optional.empty(), Optional.of(target));
+  }
+
+  private RestoreTask.Replacement replacement(int ordinal) {
+    String set = volume.pods().spec().name();
+    return new RestoreTask.Replacement(
+        replacementName(),
+        ordinal >= members(),
+        resource.getStatus().swapGeneration.map(at -> new RestoreTask.SwapPermit(set, at)));
   }
 
   /** A point that an older operator chose has no bump, and its Jobs must agree with ours. */

@@ -186,7 +186,7 @@ final class LostClusterTest {
   }
 
   /** Where the node keeps a member's data directory. */
-  private static Path dataOf(TestNamespace here, String member) {
+  static Path dataOf(TestNamespace here, String member) {
     String volume =
         here.get(PersistentVolumeClaim.class, "data-" + member).getSpec().getVolumeName();
     PersistentVolume bound = here.node().client().persistentVolumes().withName(volume).get();

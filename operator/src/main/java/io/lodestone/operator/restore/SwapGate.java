@@ -1,0 +1,79 @@
+package io.lodestone.operator.restore;
+
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.lodestone.api.FailureText;
+import io.lodestone.operator.crd.ConditionException;
+import io.lodestone.operator.job.JobChannel;
+import io.lodestone.operator.restore.RestoreTask.SwapPermit;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Holds a worker back from moving a member's old data. It is the worker's side of {@link
+ * MemberStop}. Confined to the worker's thread.
+ */
+record SwapGate(JobChannel job, RestoreProgress progress) {
+  private static final Logger LOG = LoggerFactory.getLogger(SwapGate.class);
+  private static final long POLL_MILLIS = 500;
+
+  /** Fails if the restore was given up, or if its permit no longer holds. */
+  void requireNotRevoked() {
+    boolean unused = isOpen();
+  }
+
+  /** Reports that the data are staged, and waits for a permit. Fails if none will come. */
+  void await() throws InterruptedException {
+    progress.staged = true;
+    progress.percent = 99;
+    progress.failure = Optional.empty();
+    boolean reported = false;
+    while (true) {
+      reported = reported || job.tryReport(progress);
+      try {
+        if (isOpen()) {
+          return;
+        }
+      } catch (KubernetesClientException e) {
+        LOG.atWarn()
+            .addKeyValue("reason", FailureText.reason(e))
+            .log("cannot check that the members are stopped; trying again");
+      }
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+    }
+  }
+
+  private boolean isOpen() {
+    if (job.isCancelled()) {
+      progress.hopeless = true;
+      throw new ConditionException(
+          "Cancelled", "the operator has ended this restore", "the EtcdRestore's status says why");
+    }
+    Optional<SwapPermit> permit =
+        job.task(RestoreTask.class)
+            .volume()
+            .flatMap(RestoreTask.MemberVolume::replacement)
+            .flatMap(RestoreTask.Replacement::permit);
+    permit.ifPresent(this::requireStillStopped);
+    return permit.isPresent();
+  }
+
+  private void requireStillStopped(SwapPermit permit) {
+    StatefulSet set =
+        job.client()
+            .resources(StatefulSet.class)
+            .inNamespace(job.namespace())
+            .withName(permit.statefulSet())
+            .require();
+    if (set.getMetadata().getGeneration() != permit.generation()
+        || set.getSpec().getReplicas() > 0
+        || set.getStatus().getReplicas() > 0) {
+      throw new ConditionException(
+          MemberStop.SWAP_INTERRUPTED,
+          "the StatefulSet " + permit.statefulSet() + " has changed, so its members may be running",
+          "the EtcdRestore's status says how to continue");
+    }
+  }
+}

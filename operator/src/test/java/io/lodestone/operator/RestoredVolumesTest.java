@@ -1,0 +1,487 @@
+package io.lodestone.operator;
+
+import static io.lodestone.operator.ControlPlane.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.fabric8.kubernetes.api.model.Condition;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.Resource;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.etcdfile.db.EtcdDatabase;
+import io.lodestone.operator.access.MemberPods;
+import io.lodestone.operator.crd.BackupResource;
+import io.lodestone.operator.crd.ClusterResource;
+import io.lodestone.operator.crd.ConditionException;
+import io.lodestone.operator.crd.EtcdRestoreStatus;
+import io.lodestone.operator.crd.EtcdRestoreStatus.ChangedHolder;
+import io.lodestone.operator.crd.EtcdRestoreStatus.RestorePhase;
+import io.lodestone.operator.crd.LodestoneResource;
+import io.lodestone.operator.crd.ResourceJson;
+import io.lodestone.operator.crd.RestoreResource;
+import io.lodestone.operator.restore.LocalWorker;
+import io.lodestone.revisions.digest.HashKv;
+import io.lodestone.sandbox.ChildProcess;
+import io.lodestone.sandbox.EtcdCluster;
+import io.lodestone.sandbox.EtcdRelease;
+import io.lodestone.sandbox.S3Server;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Restores into the volumes of StatefulSets that their real controller manages. No pod gets a node,
+ * so the workers run in this process, with their Jobs' accounts and with folders as volumes.
+ */
+@Tag("slow")
+@EnabledIf("io.lodestone.operator.ControlPlane#isPossible")
+final class RestoredVolumesTest {
+  private static final String NAMESPACE = "default";
+  private static final String OLD_FILE = "member/old";
+
+  /** Longer than the pause between two steps of a restore. */
+  private static final Duration SOME_STEPS = Duration.ofSeconds(3);
+
+  @TempDir static Path folder;
+  private static ControlPlane cluster;
+  private static KubernetesClient client;
+  private static S3Server objects;
+  private static EtcdCluster source;
+  private static ChildProcess operator;
+
+  /** The revision before another lease took over the key {@code leader}. */
+  private static long point;
+
+  private final List<LocalWorker> workers = new ArrayList<>();
+
+  @BeforeAll
+  static void start() throws Exception {
+    cluster = new ControlPlane(folder, "statefulset-controller");
+    client = ResourceJson.client(cluster.administrator());
+    objects = S3Server.start(folder.resolve("s3"));
+    source = EtcdCluster.of(EtcdRelease.of("3.5"), folder.resolve("source")).start();
+    cluster.helmUpgrade("{}");
+    operator = cluster.startOperator();
+    Path secret = Files.createDirectories(folder.resolve("secrets/backups"));
+    Files.writeString(secret.resolve("AWS_ACCESS_KEY_ID"), objects.accessKey());
+    Files.writeString(secret.resolve("AWS_SECRET_ACCESS_KEY"), objects.secretKey());
+    cluster.kubectl("create secret generic backups --from-file=" + secret);
+    declare("EtcdCluster", "source", "endpoints: ['" + source.endpoints().get(0) + "']");
+    declare(
+        "EtcdBackup",
+        "source",
+        "cluster: source, repository: {credentialsSecret: backups, address: 's3://"
+            + objects.bucket()
+            + "/source?region=us-east-1&endpoint="
+            + objects.endpoint()
+            + "'}");
+    point = electLeader();
+    awaitDurable(point);
+    awaitDurable(electLeader());
+  }
+
+  private static long electLeader() throws Exception {
+    String lease = source.etcdctl("lease", "grant", "3600").split(" ", 3)[1];
+    source.etcdctl("put", "leader", lease, "--lease=" + lease);
+    try (EtcdConnection etcd = EtcdConnection.open(ClientOptions.of(source.endpoints().get(0)))) {
+      return etcd.revision();
+    }
+  }
+
+  private static void awaitDurable(long revision) {
+    eventually()
+        .until(
+            () ->
+                get(BackupResource.class, "source").getStatus().durableRevision.orElse(0L)
+                    >= revision);
+  }
+
+  @AfterEach
+  void deleteWhatWaits() throws Exception {
+    workers.forEach(LocalWorker::close);
+    cluster.kubectl("delete ers,ec --field-selector=metadata.name!=source --wait=false");
+  }
+
+  @AfterAll
+  static void stop() {
+    // After a start that has failed, some are missing.
+    Optional.ofNullable(operator).ifPresent(ChildProcess::close);
+    Optional.ofNullable(source).ifPresent(EtcdCluster::close);
+    Optional.ofNullable(objects).ifPresent(S3Server::close);
+    Optional.ofNullable(client).ifPresent(KubernetesClient::close);
+    Optional.ofNullable(cluster).ifPresent(ControlPlane::close);
+  }
+
+  @Test
+  void stopsTheMembersOnlyOnceTheirClaimsAreRetained() throws Exception {
+    declareMembers("doomed");
+    setWhenScaled("doomed", "Delete");
+    List<String> claims = claimUids("doomed");
+
+    declareRestore("doomed", "replace: always");
+
+    assertThat(awaitReason("doomed", "ClaimsNotRetained")).contains("whenScaled", "Retain");
+    assertThat(replicas("doomed")).isEqualTo(2);
+
+    setWhenScaled("doomed", "Retain");
+
+    awaitReason("doomed", "Restoring");
+    assertThat(claimUids("doomed")).isEqualTo(claims);
+  }
+
+  @Test
+  void checksThePolicyAtTheMomentOfTheScaleDown() throws Exception {
+    declareMembers("late");
+    MemberPods checked = memberPods("late");
+
+    setWhenScaled("late", "Delete");
+
+    assertThatThrownBy(() -> checked.stop(client))
+        .isInstanceOfSatisfying(
+            KubernetesClientException.class, e -> assertThat(e.getCode()).isEqualTo(409));
+    assertThatThrownBy(() -> memberPods("late").stop(client))
+        .isInstanceOf(ConditionException.class);
+    assertThat(replicas("late")).isEqualTo(2);
+  }
+
+  @Test
+  void doesNotStopAStoreWhoseClaimsWouldBeDeleted() throws Exception {
+    declareMembers("store");
+    setWhenScaled("store", "Delete");
+
+    declare("EtcdCluster", "store", "statefulSet: {name: store, members: 0}");
+
+    awaitReason(ClusterResource.class, "store", "ClaimsNotRetained");
+    assertThat(replicas("store")).isEqualTo(2);
+  }
+
+  @Test
+  void replacesNothingIfAManagerStartsTheMembersBeforeAllVolumesAreReady() throws Exception {
+    declareMembers("synced");
+    cluster.kubectl("annotate statefulset/synced argocd.argoproj.io/tracking-id=shop");
+    declareRestore("synced", "replace: always");
+    assertThat(awaitReason("synced", "ManagerFound")).contains("tracking-id=shop");
+    LocalWorker first = startWorker("synced", 0);
+    awaitReport("synced", 0, "\"staged\":true");
+
+    scale("synced", 2);
+
+    assertThat(awaitReason("synced", "MembersRestarted"))
+        .contains(
+            "gitops scaled",
+            "tracking-id=shop",
+            "no data was replaced",
+            "create this restore again");
+    first.awaitEnd();
+    assertThat(status("synced").phase).isEqualTo(RestorePhase.FAILED);
+    try (Stream<Path> files = Files.walk(dataDir("synced", 0))) {
+      assertThat(files)
+          .contains(dataDir("synced", 0).resolve(OLD_FILE))
+          .noneMatch(file -> file.endsWith("snap/db"));
+    }
+    assertStaysAt("synced", 2);
+    awaitWarning("synced", "MembersRestarted");
+  }
+
+  @Test
+  void stopsMembersOnceThatAreStartedOnMixedVolumes() throws Exception {
+    declareMembers("mixed");
+    declareRestore("mixed", "replace: always");
+    LocalWorker first = startWorker("mixed", 0);
+    // The second worker has died after it had staged its data.
+    cluster.kubectl("annotate job/mixed-restore-1 lodestone.io/report={\"staged\":true}");
+    first.awaitEnd();
+    // Without the EtcdCluster, the operator cannot act, so the next worker must check by itself.
+    cluster.kubectl("delete etcdcluster/mixed");
+    awaitReason("mixed", "EtcdClusterNotFound");
+
+    scale("mixed", 2);
+    LocalWorker second = startWorker("mixed", 1);
+    awaitReport("mixed", 1, "SwapInterrupted");
+    declare("EtcdCluster", "mixed", "statefulSet: {name: mixed}");
+
+    assertThat(awaitReason("mixed", "SwapInterrupted"))
+        .contains("gitops scaled", "volumes.replace: always");
+    assertThat(replicas("mixed")).isZero();
+    second.awaitEnd();
+    assertThat(oldData("mixed", 0).resolve(OLD_FILE)).exists();
+    assertThat(dataDir("mixed", 1).resolve(OLD_FILE)).exists();
+    scale("mixed", 2);
+    assertStaysAt("mixed", 2);
+  }
+
+  @Test
+  void retriesASwapThatFailsAndKeepsTheMembersStoppedMeanwhile() throws Exception {
+    declareMembers("blocked");
+    declareRestore("blocked", "replace: always");
+    LocalWorker first = startWorker("blocked", 0);
+    awaitReport("blocked", 0, "\"staged\":true");
+    Path inTheWay = Files.createFile(oldData("blocked", 0));
+
+    startWorker("blocked", 1).awaitEnd();
+
+    assertThat(awaitReason("blocked", "RestoreFailed")).contains("keeps retrying");
+    assertThat(replicas("blocked")).isZero();
+
+    Files.delete(inTheWay);
+
+    first.awaitEnd();
+    eventually().until(() -> status("blocked").phase == RestorePhase.STARTING);
+    assertVolumesHaveTheExpectedHash("blocked", point);
+  }
+
+  @Test
+  void reportsMembersThatStartWhileEmptyVolumesAreWritten() throws Exception {
+    declareMembers("empty");
+    scale("empty", 0);
+    declareRestore("empty", "");
+    awaitReason("empty", "Restoring");
+
+    scale("empty", 2);
+
+    awaitReason("empty", "MembersRunning");
+  }
+
+  @Test
+  void namesChangedLockHoldersAndStartsTheMembersOnlyOnce() throws Exception {
+    declareMembers("earlier");
+    declareRestore("earlier", "replace: always");
+
+    runWorkers("earlier");
+
+    assertThat(awaitReason("earlier", "HoldersChanged"))
+        .contains("leader (taken over)", "volumes.dropLeasedKeys");
+    assertThat(status("earlier").changedLeaseHolders.orElseThrow().keys())
+        .containsExactly(new ChangedHolder("leader", "taken over"));
+    awaitWarning("earlier", "HoldersChanged");
+    assertVolumesHaveTheExpectedHash("earlier", point);
+
+    scale("earlier", 0);
+
+    awaitReason("earlier", "MembersStopped");
+    assertStaysAt("earlier", 0);
+  }
+
+  @Test
+  void dropsLeasedKeysFromAllVolumesAlike() throws Exception {
+    declareMembers("unleased");
+    declareRestore("unleased", "replace: always, dropLeasedKeys: true");
+
+    runWorkers("unleased");
+
+    assertVolumesHaveTheExpectedHash("unleased", point + 1);
+    assertThat(get(RestoreResource.class, "unleased").condition("LeaseHoldersUnchanged")).isEmpty();
+  }
+
+  private static void assertVolumesHaveTheExpectedHash(String name, long revision)
+      throws IOException {
+    EtcdRestoreStatus.ExpectedHash expected = status(name).hashKv.orElseThrow();
+    assertThat(expected.revision()).isEqualTo(revision);
+    for (int ordinal = 0; ordinal < 2; ordinal++) {
+      assertThat(oldData(name, ordinal).resolve(OLD_FILE)).exists();
+      try (EtcdDatabase data =
+          EtcdDatabase.open(dataDir(name, ordinal).resolve("member/snap/db"))) {
+        assertThat(data.revision()).isEqualTo(revision);
+        assertThat(expected.hashes())
+            .contains(
+                Integer.toUnsignedLong(
+                    HashKv.of(data.rows(), expected.compactRevision(), revision).hash()));
+      }
+    }
+  }
+
+  /** Declares a StatefulSet of two members with old data, and an EtcdCluster of the same name. */
+  private static void declareMembers(String name) throws Exception {
+    cluster.apply(
+        NAMESPACE,
+        """
+        apiVersion: apps/v1
+        kind: StatefulSet
+        metadata: {name: NAME}
+        spec:
+          serviceName: NAME
+          replicas: 2
+          podManagementPolicy: Parallel
+          selector: {matchLabels: {app: NAME}}
+          template:
+            metadata: {labels: {app: NAME}}
+            spec:
+              initContainers: [{name: volume, image: etcd}] # as the chart's store has
+              containers:
+                - name: etcd
+                  image: etcd
+                  args: [--data-dir=/data/etcd]
+                  volumeMounts: [{name: data, mountPath: /data}]
+          volumeClaimTemplates:
+            - metadata: {name: data}
+              spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+        """
+            .replace("NAME", name));
+    declare("EtcdCluster", name, "statefulSet: {name: " + name + "}");
+    for (int ordinal = 0; ordinal < 2; ordinal++) {
+      Path old = dataDir(name, ordinal).resolve(OLD_FILE);
+      Files.createDirectories(old.getParent());
+      Files.writeString(old, "old");
+    }
+    eventually().until(() -> get(StatefulSet.class, name).getStatus().getReplicas() == 2);
+  }
+
+  private static void declareRestore(String name, String options) throws Exception {
+    declare(
+        "EtcdRestore",
+        name,
+        "cluster: "
+            + name
+            + ", backup: source, toRevision: "
+            + point
+            + ", volumes: {members: 2, "
+            + options
+            + "}");
+  }
+
+  private static void declare(String kind, String name, String spec) throws Exception {
+    cluster.apply(
+        NAMESPACE,
+        "apiVersion: lodestone.io/v1alpha1\nkind: "
+            + kind
+            + "\nmetadata: {name: "
+            + name
+            + "}\nspec: {"
+            + spec
+            + "}");
+  }
+
+  private LocalWorker startWorker(String name, int ordinal) throws Exception {
+    eventually().until(() -> object(Job.class, name + "-restore-1").get() != null);
+    String job = name + "-restore-" + ordinal;
+    LocalWorker worker =
+        LocalWorker.start(
+            cluster.account(NAMESPACE, job),
+            NAMESPACE,
+            job,
+            folder.resolve("secrets"),
+            dataDir(name, ordinal).getParent());
+    workers.add(worker);
+    return worker;
+  }
+
+  /** Returns once the operator has started the members on the restored volumes. */
+  private void runWorkers(String name) throws Exception {
+    for (LocalWorker worker : List.of(startWorker(name, 0), startWorker(name, 1))) {
+      worker.awaitEnd();
+    }
+    eventually().until(() -> status(name).scaledTo.equals(Optional.of(2)));
+  }
+
+  private static Path dataDir(String name, int ordinal) {
+    return folder.resolve(name + "-" + ordinal).resolve("etcd");
+  }
+
+  private static Path oldData(String name, int ordinal) {
+    return dataDir(name, ordinal).resolve(status(name).oldData.orElseThrow());
+  }
+
+  private static void scale(String name, int replicas) throws Exception {
+    cluster.kubectl(
+        "patch statefulset/"
+            + name
+            + " --field-manager=gitops -p {\"spec\":{\"replicas\":"
+            + replicas
+            + "}}");
+  }
+
+  private static void setWhenScaled(String name, String policy) throws Exception {
+    cluster.kubectl(
+        "patch statefulset/"
+            + name
+            + " -p {\"spec\":{\"persistentVolumeClaimRetentionPolicy\":{\"whenScaled\":\""
+            + policy
+            + "\"}}}");
+  }
+
+  private static void assertStaysAt(String name, int replicas) {
+    eventually().during(SOME_STEPS).until(() -> replicas(name) == replicas);
+  }
+
+  private static int replicas(String name) {
+    return get(StatefulSet.class, name).getSpec().getReplicas();
+  }
+
+  private static MemberPods memberPods(String name) {
+    return new MemberPods(
+        get(StatefulSet.class, name),
+        get(ClusterResource.class, name).getSpec().statefulSet().orElseThrow());
+  }
+
+  private static List<String> claimUids(String name) {
+    return Stream.of(0, 1)
+        .map(ordinal -> get(PersistentVolumeClaim.class, "data-" + name + "-" + ordinal))
+        .map(claim -> claim.getMetadata().getUid())
+        .toList();
+  }
+
+  private static EtcdRestoreStatus status(String name) {
+    return get(RestoreResource.class, name).getStatus();
+  }
+
+  private static void awaitReport(String name, int ordinal, String part) {
+    eventually()
+        .until(
+            () -> get(Job.class, name + "-restore-" + ordinal).getMetadata().getAnnotations(),
+            annotations -> annotations.getOrDefault("lodestone.io/report", "").contains(part));
+  }
+
+  private static void awaitWarning(String restore, String reason) {
+    eventually()
+        .until(
+            () -> cluster.kubectl("events --types=Warning --for=etcdrestore/" + restore),
+            events -> events.contains(reason));
+  }
+
+  /** Waits until a condition of a restore has this reason, and returns its message. */
+  @CanIgnoreReturnValue
+  private static String awaitReason(String restore, String reason) {
+    return awaitReason(RestoreResource.class, restore, reason);
+  }
+
+  @CanIgnoreReturnValue
+  private static String awaitReason(
+      Class<? extends LodestoneResource<?, ?>> type, String name, String reason) {
+    return eventually()
+        .until(
+            () -> get(type, name).getStatus().conditions,
+            all -> all.stream().map(Condition::getReason).anyMatch(reason::equals))
+        .stream()
+        .filter(condition -> condition.getReason().equals(reason))
+        .findFirst()
+        .orElseThrow()
+        .getMessage();
+  }
+
+  private static <T extends HasMetadata> T get(Class<T> type, String name) {
+    return object(type, name).require();
+  }
+
+  private static <T extends HasMetadata> Resource<T> object(Class<T> type, String name) {
+    return client.resources(type).inNamespace(NAMESPACE).withName(name);
+  }
+}
