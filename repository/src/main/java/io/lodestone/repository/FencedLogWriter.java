@@ -94,9 +94,7 @@ public final class FencedLogWriter {
               claim);
       long seq = sealed.header.seq();
       boolean notices = new RepositoryRoot(log.store()).requiresNotices();
-      if (notices) {
-        TakeoverNotices.leave(log, sealed.header.epoch() - 1);
-      }
+      TakeoverNotices.leave(log, sealed.header.epoch() - 1, notices);
       if (!log.append(seq, sealed.object)) {
         checkNotClaimed(log.header(seq), lineage, timeout);
       } else if (log.isSpanned(seq) || log.hasEntryAfter(seq)) {

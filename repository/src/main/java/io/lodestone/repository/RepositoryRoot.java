@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.UnsupportedFormatException;
+import io.lodestone.repository.FeatureMarkers.Feature;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.IdempotentCreate;
@@ -21,11 +22,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Reads and writes {@code repository.json}, which names the format and its version. Every other
  * object has a version of its own, so backups can be read while this one is damaged or missing, and
- * a writer makes it again. Thread-safe.
+ * a writer makes it again. {@link FeatureMarkers} keep concurrent changes from being lost.
+ * Thread-safe.
  */
 final class RepositoryRoot implements TakeoverNotices.Rule {
 
@@ -60,11 +63,13 @@ final class RepositoryRoot implements TakeoverNotices.Rule {
   }
 
   private final ObjectStore store;
+  private final FeatureMarkers markers;
   private volatile boolean ballotsRecorded;
   private volatile boolean noticesRecorded;
 
   RepositoryRoot(ObjectStore store) {
     this.store = store;
+    this.markers = new FeatureMarkers(store);
   }
 
   /**
@@ -97,22 +102,59 @@ final class RepositoryRoot implements TakeoverNotices.Rule {
   /** Creates the object if it is missing or damaged, with {@code least} as its lowest version. */
   void createOrRepair(int least) throws IOException {
     try {
-      recordBallots(storedVersion());
+      int unused = storedVersion();
+      recordBallots();
     } catch (MissingObjectException e) {
-      if (!IdempotentCreate.create(store, NAME, bytes(joined(versionInUse(), least)))) {
-        int unused = storedVersion();
-      }
+      create(least);
     } catch (CorruptDataException e) {
       if (!hasLineages()) {
         throw e;
       }
-      store.overwrite(NAME, bytes(joined(versionInUse(), least)));
+      overwrite(least);
     }
   }
 
-  private void recordBallots(int version) throws IOException {
+  /** Reads the result, which may be that of another writer. */
+  private void create(int least) throws IOException {
+    ByteString content = bytes(joined(versionInUse(), least), markers.read());
+    boolean unusedCreated = IdempotentCreate.create(store, NAME, content);
+    int unusedVersion = storedVersion();
+  }
+
+  private void recordBallots() throws IOException {
     if (store.usesBallots() && !ballotsRecorded) {
-      store.overwrite(NAME, bytes(version));
+      overwrite(FIRST_VERSION);
+    }
+  }
+
+  /**
+   * Writes the object with all that it allows now, {@code least}, and all marked features. This may
+   * undo the change of a concurrent writer. That writer has stored its marker before, so the
+   * markers are read again afterwards.
+   */
+  private void overwrite(int least) throws IOException {
+    if (store.usesBallots()) {
+      markers.add(Feature.BALLOTS);
+    }
+    Set<Feature> marked = markers.read();
+    Set<Feature> written;
+    do {
+      written = marked;
+      store.overwrite(NAME, bytes(joined(version(), least), written));
+      marked = markers.read();
+    } while (!written.containsAll(marked));
+    int unused = storedVersion();
+  }
+
+  /** Makes a change again whose writer, or the writer that undid it, was killed halfway. */
+  private void repairLostChange() throws IOException {
+    Set<Feature> marked = markers.read();
+    if (marked.isEmpty()) {
+      return;
+    }
+    int version = version();
+    if (!bytes(version, marked).equals(bytes(version, Set.of()))) {
+      overwrite(version);
     }
   }
 
@@ -133,11 +175,12 @@ final class RepositoryRoot implements TakeoverNotices.Rule {
 
   /** Raises the version to one with takeover notices. Returns false if it has those or ballots. */
   boolean announceNotices() throws IOException {
-    int version = version();
+    int unused = version();
     if (noticesRecorded || ballotsRecorded || store.usesBallots()) {
       return false;
     }
-    store.overwrite(NAME, bytes(version, NOTICES));
+    markers.add(Feature.NOTICES);
+    overwrite(SPAN_VERSION);
     return true;
   }
 
@@ -149,19 +192,29 @@ final class RepositoryRoot implements TakeoverNotices.Rule {
   /** Raises the format version. Features that the present version allows stay allowed. */
   void announce(int version) throws IOException {
     int now = version();
-    if (now < joined(now, version)) {
-      store.overwrite(NAME, bytes(joined(now, version)));
+    if (now >= joined(now, version)) {
+      return;
     }
+    if (version == ENCRYPTED_VERSION || version == NEWEST_VERSION) {
+      markers.add(Feature.ENCRYPTION);
+    }
+    if (version >= PART_VERSION) {
+      markers.add(Feature.PREFIXES);
+    }
+    overwrite(version);
   }
 
   /**
    * Fails if the store ignores conditions. To find out, requests the creation of an object that
    * exists, with its present content. A store that does not refuse this would let two writers share
-   * one log. Ballots need no conditions; their use is recorded for all other writers.
+   * one log. Ballots need no conditions; their use is recorded for all other writers. Every writer
+   * calls this first, so it also repairs a lost change.
    */
   void requireConditions() throws IOException {
+    repairLostChange();
     if (store.usesBallots()) {
-      recordBallots(version());
+      int unused = version();
+      recordBallots();
     } else if (IdempotentCreate.replaces(store, NAME, read())) {
       throw new LodestoneException(
           store.location()
@@ -246,11 +299,15 @@ final class RepositoryRoot implements TakeoverNotices.Rule {
     }
   }
 
-  private ByteString bytes(int version) {
-    if (ballotsRecorded || store.usesBallots()) {
+  private ByteString bytes(int least, Set<Feature> marked) {
+    int version = marked.contains(Feature.ENCRYPTION) ? joined(least, ENCRYPTED_VERSION) : least;
+    version = marked.contains(Feature.PREFIXES) ? joined(version, PART_VERSION) : version;
+    if (ballotsRecorded || store.usesBallots() || marked.contains(Feature.BALLOTS)) {
       return bytes(version, BALLOTS);
     }
-    return noticesRecorded ? bytes(version, NOTICES) : HeaderJson.write(new Root(FORMAT, version));
+    return noticesRecorded || marked.contains(Feature.NOTICES)
+        ? bytes(version, NOTICES)
+        : HeaderJson.write(new Root(FORMAT, version));
   }
 
   private static ByteString bytes(int version, int feature) {

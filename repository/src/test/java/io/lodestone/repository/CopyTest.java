@@ -74,6 +74,7 @@ final class CopyTest {
       }
     }
     contents.remove(NAMES.writer());
+    contents.keySet().removeIf(name -> name.contains("/takeovers/"));
     return contents;
   }
 

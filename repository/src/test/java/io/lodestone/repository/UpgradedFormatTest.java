@@ -30,6 +30,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Repositories of versions 10 to 13, whose writers neither list the log nor send most heartbeats.
@@ -112,6 +114,33 @@ final class UpgradedFormatTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void fencesPausedWriterAfterSwitchToBallots(boolean switchedEarlier) throws Exception {
+    try (RepositoryWriter paused = start(Duration.ofHours(1))) {
+      idle(paused, 3);
+      String next = log.names().entry(Histories.lastSeq(store) + 1);
+      Repository withBallots = Repository.openOrCreate(new BallotStore(store));
+      repository = switchedEarlier ? Repository.open(store) : withBallots;
+      try (RepositoryWriter other = open(OTHER, TakeoverTimeout.FORCED, Duration.ofHours(1))) {
+        idle(other, 20);
+      }
+      repository.compact(Histories.LINEAGE, CompactionLevels.DEFAULT, WriterSettings.DEFAULT);
+      assertThat(store.size(next)).isEmpty();
+
+      assertThatThrownBy(() -> idle(paused, 1)).isInstanceOf(FencedException.class);
+    }
+  }
+
+  @Test
+  void doesNotUpgradePlainRepositoryWhoseRootIsLost() throws Exception {
+    ObjectStore plain = new MemoryObjectStore();
+    Histories.write(plain, Histories.some(1), 10);
+    plain.delete(RepositoryRoot.NAME);
+
+    assertThat(Repository.openOrCreate(plain).isUpgraded()).isFalse();
+  }
+
   @Test
   void continuesAfterTakeoverThatLeftOnlyItsNotice() throws Exception {
     try (RepositoryWriter writer = start(Duration.ofHours(1))) {
@@ -157,6 +186,7 @@ final class UpgradedFormatTest {
   void keepsVersionWhenRootIsLost() throws Exception {
     start(Duration.ofHours(1)).close();
     store.delete(RepositoryRoot.NAME);
+    store.delete("features/notices"); // as in a repository that an earlier build has upgraded
 
     assertThat(Repository.openOrCreate(store).isUpgraded()).isTrue();
   }

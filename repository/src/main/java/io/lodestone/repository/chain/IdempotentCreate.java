@@ -44,13 +44,30 @@ public final class IdempotentCreate {
     return twice(name, () -> store.create(name, bytes));
   }
 
+  /** Overwrites an object, and tries once more if the outcome is unknown. */
+  public static void overwrite(ObjectStore store, String name, ByteString bytes)
+      throws IOException {
+    boolean unused =
+        twice(
+            name,
+            () -> {
+              store.overwrite(name, bytes);
+              return true;
+            });
+  }
+
   private static boolean twice(String name, Attempt attempt) throws IOException {
     try {
       return attempt.run();
     } catch (UnreachableStoreException | IOException e) {
-      LOG.atWarn().addKeyValue("object", name).setCause(e).log("create has an unknown outcome");
+      // If this fails too, as in a read-only folder, the caller reports that.
+      boolean result = attempt.run();
+      LOG.atWarn()
+          .addKeyValue("object", name)
+          .setCause(e)
+          .log("repeated a write whose outcome was unknown");
+      return result;
     }
-    return attempt.run();
   }
 
   private static boolean holds(ObjectStore store, String name, ByteString bytes)

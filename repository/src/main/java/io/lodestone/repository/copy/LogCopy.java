@@ -307,8 +307,8 @@ final class LogCopy {
 
   private void create(Piece piece) throws IOException {
     long seq = piece.header.seq();
-    if (durableEpoch != noticedEpoch && rule.requiresNotices()) {
-      TakeoverNotices.leave(to, durableEpoch);
+    if (durableEpoch != noticedEpoch) {
+      TakeoverNotices.leave(to, durableEpoch, rule.requiresNotices());
     }
     noticedEpoch = durableEpoch;
     OptionalLong replaced = reservation;
