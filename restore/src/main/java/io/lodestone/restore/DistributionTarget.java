@@ -37,6 +37,11 @@ final class DistributionTarget extends RestoreTarget {
   }
 
   @Override
+  boolean keepsMembers() {
+    return true;
+  }
+
+  @Override
   RevisionSink open(StoreImportOptions rules) throws IOException {
     return layout.open(folder, rules);
   }

@@ -3,6 +3,7 @@ package io.lodestone.restore;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.ClusterStart;
+import io.lodestone.repository.MemberList;
 import io.lodestone.repository.UsedRevisions;
 import io.lodestone.restore.leases.LaterLog;
 import io.lodestone.revisions.LeasePolicy;
@@ -94,7 +95,7 @@ public final class FullRestore {
               .map(one -> one.startRevision() - one.revision())
               .orElseGet(() -> bump.revisions(leftOut));
       StoreImportOptions rules = new StoreImportOptions(leases, skipped);
-      TransferReport transfer = write(state, folders, rules);
+      TransferReport transfer = write(state, folders, rules, reportedMembers(source));
       folders.keep();
       warnOfImportedSnapshots(transfer);
       source.recordRestore();
@@ -167,15 +168,38 @@ public final class FullRestore {
             : first.resolveSibling("." + first.getFileName() + ".download"));
   }
 
+  /** The keys do not depend on the members, so a failure to read them is only a warning. */
+  private Optional<MemberList> reportedMembers(OpenedSource source) throws InterruptedException {
+    if (!target.keepsMembers() || source.history().isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      return Interrupts.checked(() -> RecordedMembers.lastReported(source.history().orElseThrow()));
+    } catch (IOException | LodestoneException e) {
+
+      restore
+          .listener()
+          .warning(
+              "the snapshot keeps the members of its base, since later ones cannot be read: "
+                  + e.getMessage());
+      return Optional.empty();
+    }
+  }
+
   private TransferReport write(
-      RevisionStream source, TargetParentFolders folders, StoreImportOptions rules)
+      RevisionStream source,
+      TargetParentFolders folders,
+      StoreImportOptions rules,
+      Optional<MemberList> members)
       throws IOException, InterruptedException {
     warnOfLeaseCheckpoints();
     for (Path path : target.paths()) {
       folders.createFor(path);
     }
     try (RevisionSink sink = Interrupts.checked(() -> target.open(rules))) {
-      return Interrupts.checked(() -> new StreamTransfer(rows -> {}).run(source, sink));
+      RevisionSink corrected =
+          members.isPresent() ? new ReportedMembersSink(sink, members.get()) : sink;
+      return Interrupts.checked(() -> new StreamTransfer(rows -> {}).run(source, corrected));
     }
   }
 

@@ -66,10 +66,16 @@ public record RecordedMembers(List<MemberList.Entry> members, boolean reliable) 
             rows,
             UPDATES_ROWS.matcher(version).matches()
                 || rows.stream().allMatch(RecordedMembers::isNamed));
-    return live.isPresent()
-            && (!live.get().at().isBefore(capturedAt) || ofBase.hasSameIds(live.get().members()))
+    return live.isPresent() && ofBase.isReplacedBy(live.get(), capturedAt)
         ? new RecordedMembers(live.get().members(), true)
         : ofBase;
+  }
+
+  /**
+   * Returns whether a list counts instead of these rows, which a base has captured at that time.
+   */
+  boolean isReplacedBy(MemberList live, Instant capturedAt) {
+    return !live.at().isBefore(capturedAt) || hasSameIds(live.members());
   }
 
   /** Returns the last list that the running cluster gave the agent of this lineage. */

@@ -76,6 +76,11 @@ public abstract class RestoreTarget {
   /** Opens the sink. The folders above {@link #paths} exist. */
   abstract RevisionSink open(StoreImportOptions rules) throws IOException;
 
+  /** Returns whether the source's members are written, as into a snapshot. */
+  boolean keepsMembers() {
+    return false;
+  }
+
   /** Returns whether etcd will run on these data, and not a Lodestone store. */
   boolean isForEtcd() {
     return true;

@@ -36,6 +36,11 @@ final class SnapshotFileTarget extends RestoreTarget {
   }
 
   @Override
+  boolean keepsMembers() {
+    return true;
+  }
+
+  @Override
   RevisionSink open(StoreImportOptions rules) throws IOException {
     return new SnapshotFileSink(file, rules);
   }
