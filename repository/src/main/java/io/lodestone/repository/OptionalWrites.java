@@ -1,5 +1,6 @@
 package io.lodestone.repository;
 
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,7 +22,7 @@ public final class OptionalWrites {
     try {
       write.run();
     } catch (IOException | UncheckedIOException | LodestoneException e) {
-      warnings.accept("cannot record " + what + " in the repository: " + e.getMessage());
+      warnings.accept("cannot record " + what + " in the repository: " + FailureText.reason(e));
     }
   }
 }

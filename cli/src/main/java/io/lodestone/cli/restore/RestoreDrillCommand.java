@@ -2,6 +2,7 @@ package io.lodestone.cli.restore;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.cli.option.ClusterOptions;
+import io.lodestone.cli.option.RepositoryOption;
 import io.lodestone.cli.option.RepositoryPointOptions;
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.ProgressDisplay;
@@ -22,7 +23,9 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /**
  * Implements {@code restore drill}, which restores a backup into temporary directories, only to
@@ -47,6 +50,7 @@ import picocli.CommandLine.Option;
       "  lodestone restore drill --repository s3://backups/prod --compare-source --endpoints 10.0.0.1:2379"
     })
 public final class RestoreDrillCommand implements Callable<Integer> {
+  @Spec private CommandSpec command;
   @Mixin private final RepositoryPointOptions point = new RepositoryPointOptions();
 
   @Option(
@@ -85,7 +89,9 @@ public final class RestoreDrillCommand implements Callable<Integer> {
         ProgressDisplay progress = ProgressDisplay.of("restored", " rows", 1)) {
       RepositorySource source = point.toCheck(repository);
       RepositoryDrill drill =
-          new RepositoryDrill(repository, parent, liveCluster, progress::at).withEtcd(etcdBinary);
+          new RepositoryDrill(repository, parent, liveCluster, progress::at)
+              .withEtcd(etcdBinary)
+              .warningIfReadOnly(RepositoryOption.warningsOf(command));
       Outcome outcome = drill.run(source);
       output.print(describe(source, outcome));
       return outcome.report().proved() ? ExitCodes.DONE : ExitCodes.DAMAGE;

@@ -53,6 +53,7 @@ record DrillAction(Cluster cluster, Lineage lineage, Path spoolDirectory) implem
 
   @Override
   public String run(Consumer<String> progress) throws IOException, InterruptedException {
+    StringBuilder warnings = new StringBuilder();
     DrillReport report =
         new RepositoryDrill(
                 cluster.repository(),
@@ -60,6 +61,7 @@ record DrillAction(Cluster cluster, Lineage lineage, Path spoolDirectory) implem
                 Optional.empty(),
                 rows -> progress.accept(Formats.count(rows, "row") + " restored"))
             .withEtcd(cluster.backupConfig().etcdBinary())
+            .warningIfReadOnly(warning -> warnings.append(' ').append(Formats.sentence(warning)))
             .run(lineage)
             .report();
     String revision = "revision " + Formats.number(report.transfer().revision());
@@ -78,6 +80,7 @@ record DrillAction(Cluster cluster, Lineage lineage, Path spoolDirectory) implem
         + report.etcdVersion().map(version -> " with stock etcd " + version).orElse("")
         + (report.agreesWithSource()
             ? ", and the data matches the cluster's own hash."
-            : ". The backup has no hash of the cluster to compare with.");
+            : ". The backup has no hash of the cluster to compare with.")
+        + warnings;
   }
 }

@@ -79,6 +79,8 @@ public record Rehearsal(
       DrillReport drill =
           new RepositoryDrill(repository, scratch.path(), Optional.empty(), rows -> {})
               .withEtcd(etcd.or(StockEtcd::find))
+              // Recording the rehearsal warns of the same refusal.
+              .warningIfReadOnly(warning -> {})
               .run(
                   source,
                   restored -> checks.add(checkKubernetes(machines, restored, scratch.path())))

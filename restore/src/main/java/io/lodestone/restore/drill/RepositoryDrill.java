@@ -1,6 +1,7 @@
 package io.lodestone.restore.drill;
 
 import io.lodestone.api.CorruptDataException;
+import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.etcdfile.member.MemberSpec;
@@ -15,6 +16,7 @@ import io.lodestone.repository.RestorePlan;
 import io.lodestone.repository.SourceHash;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.format.ThisHost;
+import io.lodestone.repository.objects.RefusedStoreException;
 import io.lodestone.restore.RecordedMembers;
 import io.lodestone.revisions.PrefetchedStream;
 import io.lodestone.revisions.RevisionStream;
@@ -26,9 +28,11 @@ import io.lodestone.revisions.leases.LeaseRules;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
@@ -44,6 +48,7 @@ public final class RepositoryDrill {
   private final Optional<EtcdConnection> liveCluster;
   private final LongConsumer progress;
   private final Optional<Path> etcd;
+  private final Optional<Consumer<String>> refusals;
 
   /**
    * The result of a drill.
@@ -71,7 +76,7 @@ public final class RepositoryDrill {
       Path parent,
       Optional<EtcdConnection> liveCluster,
       LongConsumer progress) {
-    this(repository, parent, liveCluster, progress, Optional.empty());
+    this(repository, parent, liveCluster, progress, Optional.empty(), Optional.empty());
   }
 
   private RepositoryDrill(
@@ -79,8 +84,10 @@ public final class RepositoryDrill {
       Path parent,
       Optional<EtcdConnection> liveCluster,
       LongConsumer progress,
-      Optional<Path> etcd) {
+      Optional<Path> etcd,
+      Optional<Consumer<String>> refusals) {
     this.etcd = etcd;
+    this.refusals = refusals;
     this.repository = repository;
     this.parent = parent;
     this.liveCluster = liveCluster;
@@ -89,7 +96,13 @@ public final class RepositoryDrill {
 
   /** Returns a drill that also starts this etcd program on the result, if one is given. */
   public RepositoryDrill withEtcd(Optional<Path> program) {
-    return new RepositoryDrill(repository, parent, liveCluster, progress, program);
+    return new RepositoryDrill(repository, parent, liveCluster, progress, program, refusals);
+  }
+
+  /** Returns a drill that needs only read access: it warns if it may not record its proof. */
+  public RepositoryDrill warningIfReadOnly(Consumer<String> warnings) {
+    return new RepositoryDrill(
+        repository, parent, liveCluster, progress, etcd, Optional.of(warnings));
   }
 
   /** Restores the newest point of a lineage. */
@@ -151,8 +164,7 @@ public final class RepositoryDrill {
               .withViolations(
                   source.until().isPresent() ? List.of() : checkMembers(members, reported));
       if (report.proved()) {
-        repository.prove(
-            source.lineage(), proof(report, plan.bytes()), report.transfer().completeAt());
+        recordProof(source.lineage(), proof(report, plan.bytes()), report.transfer().completeAt());
       } else {
         fail(
             source,
@@ -163,6 +175,21 @@ public final class RepositoryDrill {
       }
       return new Outcome(
           report, plan.bytes(), members.reliable() ? members.namedVoters() : List.of());
+    }
+  }
+
+  private void recordProof(Lineage lineage, DrillProof proof, Instant stateAt) throws IOException {
+    try {
+      repository.prove(lineage, proof, stateAt);
+    } catch (RefusedStoreException | IOException e) {
+      if (refusals.isEmpty()) {
+        throw e;
+      }
+      refusals
+          .get()
+          .accept(
+              "the drill has passed, but the backup's status will not show it: "
+                  + FailureText.reason(e));
     }
   }
 
