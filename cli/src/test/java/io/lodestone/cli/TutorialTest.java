@@ -41,7 +41,8 @@ final class TutorialTest {
 
   /** Lines that depend on the machine's speed, or on what ran there before. */
   private static final Pattern OCCASIONAL =
-      Pattern.compile("(?m)^(waiting|deleted temporary files) .*\n");
+      Pattern.compile(
+          "(?m)^(waiting|deleted temporary files|hint:  only root|hint:  that user) .*\n");
 
   @TempDir Path folder;
 

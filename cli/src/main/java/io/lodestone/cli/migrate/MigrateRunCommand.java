@@ -2,6 +2,7 @@ package io.lodestone.cli.migrate;
 
 import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.process.ExitCodes;
+import io.lodestone.cli.restore.DirectoryOwnerHint;
 import io.lodestone.metrics.MetricsServer;
 import io.lodestone.migrate.Migration;
 import io.lodestone.migrate.MigrationBuilder;
@@ -12,8 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
 
 /** Implements {@code migrate run}, which begins or continues a migration, in the foreground. */
 @Command(
@@ -33,6 +36,7 @@ import picocli.CommandLine.ParentCommand;
 public final class MigrateRunCommand implements Callable<Integer> {
   private static final Logger LOG = LoggerFactory.getLogger(MigrateRunCommand.class);
 
+  @Spec private CommandSpec command;
   @ParentCommand private MigrateCommand parent;
 
   @Mixin private final MigrationSettings settings;
@@ -57,6 +61,8 @@ public final class MigrateRunCommand implements Callable<Integer> {
     settings
         .unusedOptions()
         .forEach(unused -> LOG.atWarn().addKeyValue("reason", unused).log("an option is not used"));
+    DirectoryOwnerHint.beforeCreating(settings.seedDirectories())
+        .ifPresent(command.commandLine().getErr()::println);
     if (cutover) {
       builder.cutoverWhenSteady();
     }

@@ -369,4 +369,14 @@ public final class MigrationSettings {
   private ParameterException misuse(String what) {
     return new ParameterException(command.commandLine(), what);
   }
+
+  /** Returns the data directories that the migration writes for its destination. */
+  List<Path> seedDirectories() {
+    if (dataDir.isEmpty()) {
+      return storeDir.stream().toList();
+    }
+    return InitialCluster.parse(token, initialCluster).members().stream()
+        .map(member -> dataDir.get().resolve(member.name()))
+        .toList();
+  }
 }

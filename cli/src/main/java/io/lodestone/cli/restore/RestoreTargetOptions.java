@@ -199,6 +199,17 @@ public final class RestoreTargetOptions {
         .orElseGet(() -> members().dataDirectories());
   }
 
+  /** Returns the directories that a server will open; none for a snapshot. */
+  List<Path> serverDirectories() {
+    if (dataDir.isEmpty()) {
+      return storeDir.stream().toList();
+    }
+    DataDirectories target = members();
+    return Stream.concat(
+            target.dataDirectories().values().stream(), target.walDirectories().values().stream())
+        .toList();
+  }
+
   /** Lines that tell a person how to start a cluster from what was written. */
   List<String> nextSteps() {
     if (distribution.folder().isPresent()) {
