@@ -53,6 +53,9 @@
                   @if(frame.mayChange() && replica.promotion().isPresent())
                     <a href="${frame.action("promote").with("replica", replica.endpoint()).href()}">Promote…</a>
                   @endif
+                  @if(frame.mayChange() && replica.standby().isPresent() && replica.standby().get().paused())
+                    <a href="${frame.action("promote").with("replica", replica.endpoint()).with("dropLeasedKeys", "true").href()}">Promote without leased keys…</a>
+                  @endif
                 </td>
               @endif
             </tr>

@@ -345,8 +345,9 @@ final class ClustersInBrowserTest {
               .delay(Duration.ofHours(1))
               .build();
       runUntilClosed(stage, standby::run, standby::stop);
+      stage.client(from).putWithLease("key/lock", "held");
       long good = stage.client(from).put("key", "good");
-      stage.awaitBackup("backups", stage.client(from).put("key", "mistake"));
+      stage.awaitBackup("backups", stage.client(from).deletePrefix("key"));
       stage.console();
       try (Visitor visitor = chromium.visit(stage.link())) {
         visitor.follow("prod").follow("Replicas").sees("standby, delayed by", "no known write");
@@ -355,7 +356,7 @@ final class ClustersInBrowserTest {
             .confirm("Pause the standby")
             .follow("Continue")
             .follow("Replicas")
-            .sees("standby, paused", "2 revisions");
+            .sees("standby, paused", "3 revisions");
         visitor
             .type("Time or revision to roll forward to", Long.toString(good))
             .press("Roll forward…")
@@ -365,7 +366,9 @@ final class ClustersInBrowserTest {
             .follow("Replicas")
             .sees("after revision " + good)
             .inspect("standby");
-        visitor.follow("Promote…").sees("1 later revision will be lost", "Stop its members first");
+        visitor
+            .follow("Promote…")
+            .sees("1 later revision will be lost", "key/lock (released)", "Stop its members first");
 
         cluster.member(0).kill();
 

@@ -5,6 +5,8 @@ import io.lodestone.api.ErrorCode;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
+import io.lodestone.api.replicapb.CompareHoldersRequest;
+import io.lodestone.api.replicapb.LeaseHolderChanges;
 import io.lodestone.api.replicapb.PromoteRequest;
 import io.lodestone.api.replicapb.ReplicaResponse;
 import io.lodestone.api.replicapb.RollForwardRequest;
@@ -41,6 +43,11 @@ final class ReplicaAdmin implements ReplicaAdminService.Commands, AutoCloseable 
    */
   private static final Duration LONGEST_WAIT = Duration.ofSeconds(5);
 
+  /** How long a promotion looks for leased keys that changed their holder. */
+  private static final Duration HOLDER_CHECK = Duration.ofSeconds(10);
+
+  private static final Duration FORCED_HOLDER_CHECK = Duration.ofSeconds(2);
+
   private static final long POLL_MILLIS = 20;
   private static final int THREADS = 2;
 
@@ -48,6 +55,12 @@ final class ReplicaAdmin implements ReplicaAdminService.Commands, AutoCloseable 
   private final ServedEngine served;
   private final ExecutorService threads =
       Executors.newFixedThreadPool(THREADS, Threads.daemons("replica-admin"));
+
+  /** Comparisons may take long, and must not keep a promotion waiting. */
+  private final ExecutorService comparisons =
+      Executors.newFixedThreadPool(THREADS, Threads.daemons("replica-compare"));
+
+  private volatile boolean droppedLeasedKeys;
   private volatile Optional<Promotable> promotable = Optional.empty();
   private volatile Optional<StandbyFollower> standby = Optional.empty();
   private volatile Optional<ReplicaResponse> promoted = Optional.empty();
@@ -73,7 +86,10 @@ final class ReplicaAdmin implements ReplicaAdminService.Commands, AutoCloseable 
 
   @Override
   public ReplicaResponse status() {
-    return promoted.orElseGet(source::status).toBuilder().setRevision(served.revision()).build();
+    return promoted.orElseGet(source::status).toBuilder()
+        .setRevision(served.revision())
+        .setCanDropLeasedKeys(true)
+        .build();
   }
 
   @Override
@@ -89,6 +105,29 @@ final class ReplicaAdmin implements ReplicaAdminService.Commands, AutoCloseable 
   @Override
   public CompletableFuture<ReplicaResponse> rollForward(RollForwardRequest request) {
     return submit(() -> standby().rollForward(target(request)));
+  }
+
+  @Override
+  public CompletableFuture<ReplicaResponse> compareHolders(CompareHoldersRequest request) {
+    Duration budget = Duration.ofMillis(request.getBudgetMillis());
+    return CompletableFuture.supplyAsync(() -> statusWithHolders(budget), comparisons);
+  }
+
+  private ReplicaResponse statusWithHolders(Duration budget) {
+    try {
+      ReplicaResponse.Builder response = status().toBuilder();
+      holderChanges(budget).ifPresent(response::setHolderChanges);
+      return response.build();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new StoreException(ErrorCode.STOPPED);
+    }
+  }
+
+  private Optional<LeaseHolderChanges> holderChanges(Duration budget) throws InterruptedException {
+    return standby.isPresent() && promoted.isEmpty()
+        ? standby.get().holderChanges(budget)
+        : Optional.empty();
   }
 
   private static RecoveryTarget target(RollForwardRequest request) {
@@ -128,6 +167,11 @@ final class ReplicaAdmin implements ReplicaAdminService.Commands, AutoCloseable 
   private synchronized void promoteOnce(PromoteRequest request)
       throws IOException, InterruptedException {
     if (promoted.isPresent()) {
+      if (request.getDropLeasedKeys() && !droppedLeasedKeys) {
+        throw new LodestoneException(
+            "this server has been promoted already, with its leased keys",
+            "revoke their leases: 'etcdctl lease list' shows them");
+      }
       return;
     }
     Promotable follower =
@@ -144,10 +188,17 @@ final class ReplicaAdmin implements ReplicaAdminService.Commands, AutoCloseable 
     if (!request.getForce()) {
       awaitSilence();
     }
-    long last = served.promote(follower, request.getForce(), bump);
+    Optional<LeaseHolderChanges> changes =
+        request.getDropLeasedKeys()
+            ? Optional.of(LeaseHolderChanges.getDefaultInstance())
+            : holderChanges(request.getForce() ? FORCED_HOLDER_CHECK : HOLDER_CHECK);
+    long last = served.promote(follower, request);
+    droppedLeasedKeys = request.getDropLeasedKeys();
+    ReplicaResponse.Builder result = source.status().toBuilder();
+    changes.ifPresent(result::setHolderChanges);
     promoted =
         Optional.of(
-            source.status().toBuilder()
+            result
                 .setRole(ReplicaResponse.Role.PROMOTED)
                 .setPromotedAtRevision(last)
                 .clearFault()
@@ -201,5 +252,6 @@ final class ReplicaAdmin implements ReplicaAdminService.Commands, AutoCloseable 
   @Override
   public void close() {
     threads.shutdownNow();
+    comparisons.shutdownNow();
   }
 }

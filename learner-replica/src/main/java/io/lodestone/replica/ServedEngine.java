@@ -4,10 +4,12 @@ import io.lodestone.api.ErrorCode;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Quantities;
 import io.lodestone.api.StoreException;
+import io.lodestone.api.replicapb.PromoteRequest;
 import io.lodestone.mvcc.Engine;
 import io.lodestone.server.ReplicaServer;
 import io.lodestone.server.ReplicaServer.Identity;
 import io.lodestone.server.StartupPorts;
+import io.lodestone.server.StoreServer;
 import io.lodestone.server.config.StoreConfig;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -147,15 +149,14 @@ final class ServedEngine implements SourceFollower.Listener, AutoCloseable {
   /**
    * Takes the engine from its follower, and serves it as a store.
    *
-   * @param bump how many revisions to skip after the source's newest; 0 for none
    * @return the last revision that the copy has of its source
    */
-  long promote(Promotable follower, boolean force, long bump)
+  long promote(Promotable follower, PromoteRequest request)
       throws IOException, InterruptedException {
-    requireWithinQuota(force);
+    requireWithinQuota(request.getForce());
     promoting.lockInterruptibly();
     try {
-      return becomeStore(follower, follower.handOver(force), bump);
+      return becomeStore(follower, follower.handOver(request.getForce()), request);
     } finally {
       promoting.unlock();
     }
@@ -176,12 +177,21 @@ final class ServedEngine implements SourceFollower.Listener, AutoCloseable {
   }
 
   private synchronized long becomeStore(
-      Promotable follower, Promotable.Handover handover, long bump) throws IOException {
+      Promotable follower, Promotable.Handover handover, PromoteRequest request)
+      throws IOException {
     Served served = now.orElseThrow(() -> new StoreException(ErrorCode.STOPPED));
     long last = served.engine().revision();
-    long first = bump == 0 ? last : Math.max(last, handover.sourceRevision()) + bump;
+    long bump = request.getBumpRevisions();
+    boolean drops = request.getDropLeasedKeys();
+    // The deletion of the leased keys takes a revision.
+    long used = Math.max(drops ? last + 1 : last, handover.sourceRevision());
+    long first = bump == 0 ? last : used + bump;
     try {
-      storeEnded = Optional.of(served.server().promote(handover.engineDirectory(), first).ended());
+      StoreServer store =
+          drops
+              ? served.server().promoteWithoutLeases(handover.engineDirectory(), first)
+              : served.server().promote(handover.engineDirectory(), first);
+      storeEnded = Optional.of(store.ended());
     } catch (IOException | RuntimeException e) {
       storeEnded = Optional.of(CompletableFuture.failedFuture(e));
       throw e;

@@ -168,6 +168,11 @@ final class StandbyCopy {
     return loaded.orElseThrow().lineage();
   }
 
+  /** Returns the directory for temporary files. */
+  Path spool() {
+    return directory.spool();
+  }
+
   Pace pace() {
     return pace;
   }

@@ -1,10 +1,12 @@
 package io.lodestone.replica;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Streams;
 import io.lodestone.api.ErrorCode;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
+import io.lodestone.api.replicapb.LeaseHolderChanges;
 import io.lodestone.concurrent.Backoff;
 import io.lodestone.concurrent.Interrupts;
 import io.lodestone.concurrent.Threads;
@@ -66,6 +68,7 @@ final class StandbyFollower implements SourceFollower, Promotable {
   private final Listener audience;
   private final Clock clock;
   private final RevisionFloor floor;
+  private final StandbyHolders holders;
   private final Backoff backoff = Backoff.doubling(POLL, LONGEST_RETRY);
   private final CatchUpRequests requests = new CatchUpRequests();
   private Optional<LineageReading> reading = Optional.empty();
@@ -87,6 +90,7 @@ final class StandbyFollower implements SourceFollower, Promotable {
     this.audience = audience;
     this.clock = clock;
     this.floor = new RevisionFloor(options.serving().dataDir());
+    this.holders = new StandbyHolders(copy, upstream, this::newestLineage);
   }
 
   @Override
@@ -434,6 +438,18 @@ final class StandbyFollower implements SourceFollower, Promotable {
               + revision,
           "look at its status: somebody may have paused or resumed it meanwhile");
     }
+  }
+
+  /**
+   * Returns the leased keys whose holder changed after the revision at which the standby is paused.
+   * Empty if it is not paused, or if the backup cannot be read within {@code budget}.
+   */
+  Optional<LeaseHolderChanges> holderChanges(Duration budget) throws InterruptedException {
+    return copy.pace().limit().isPresent() ? holders.compare(budget) : Optional.empty();
+  }
+
+  private RepositorySource newestLineage() throws IOException {
+    return repository.get().source(Iterables.getLast(continuations(copy.lineage())));
   }
 
   /** Asks the last lineage that continues the standby's, then the ones before it. */

@@ -256,6 +256,14 @@ public final class RepositorySource implements RevisionSource {
         : cut(changes(log, recoveryPoints, holding.get(), revision));
   }
 
+  /**
+   * Leads from the state at {@code revision} to the newest one: by the newest base if that is
+   * later, else by the changes. Reads at most what a restore of the newest state would.
+   */
+  public RevisionStream openFromStateAt(long revision) throws IOException {
+    return plan().baseRevision() > revision ? openAtBase(Reason.INITIAL) : openAfter(revision);
+  }
+
   private RevisionStream changes(
       EntryLog log, RecoveryPointIndex recoveryPoints, RecoverableRange range, long revision)
       throws IOException {

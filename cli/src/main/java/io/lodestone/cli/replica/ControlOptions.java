@@ -2,13 +2,18 @@ package io.lodestone.cli.replica;
 
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.output.OutputOption;
+import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.ReplicaControl;
 import io.lodestone.client.ReplicaState;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
 
 /** The options of a command that controls a running standby, and the report that it prints. */
 @NullMarked
@@ -18,13 +23,27 @@ final class ControlOptions {
     ReplicaState on(ReplicaControl control) throws InterruptedException;
   }
 
+  /** How long a paused standby may look for leased keys that changed their holder. */
+  private static final Duration HOLDER_CHECK = Duration.ofMinutes(1);
+
+  @SuppressWarnings("NullAway.Init") // picocli sets it
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command;
+
   @Mixin private final ReplicaOption replica = new ReplicaOption();
   @Mixin private final ClusterOptions access = new ClusterOptions();
   @Mixin private final OutputOption output = new OutputOption();
 
   int run(Call call) throws IOException, InterruptedException {
     try (EtcdConnection standby = replica.connect(access)) {
-      output.print(ReplicaReports.of(call.on(new ReplicaControl(standby))));
+      ReplicaControl control = new ReplicaControl(standby);
+      ReplicaState state = call.on(control);
+      Report report = ReplicaReports.of(state);
+      Optional<PromotionHolderReport> holders =
+          PromotionHolderReport.ifPaused(state, control, HOLDER_CHECK);
+      holders.ifPresent(found -> found.addTo(report));
+      output.print(report);
+      holders.ifPresent(found -> found.warnBeforePromotion(command.commandLine().getErr()));
     }
     return ExitCodes.DONE;
   }

@@ -6,6 +6,8 @@ import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.cli.process.Program;
+import io.lodestone.cli.restore.DirectoryOwnerHint;
+import io.lodestone.cli.restore.LeaseHolderReport;
 import io.lodestone.cli.restore.RestoreDisplay;
 import io.lodestone.cli.restore.RestoreSourceOptions;
 import io.lodestone.cli.restore.RestoreTargetOptions;
@@ -93,6 +95,9 @@ public final class ReplicaPromoteCommand implements Callable<Integer> {
               + " restored since the copy last followed it; a running standby checks its own repository")
   private Optional<String> aboveRepository = Optional.empty();
 
+  @Option(names = "--drop-leased-keys", description = LeaseHolderReport.DROP_HELP)
+  private boolean dropLeasedKeys;
+
   @Mixin private final ReplicaOption replica = new ReplicaOption();
   @Mixin private final ClusterOptions source = new ClusterOptions();
   @Mixin private final OutputOption output = new OutputOption();
@@ -122,7 +127,10 @@ public final class ReplicaPromoteCommand implements Callable<Integer> {
   private Report inPlace() throws IOException, InterruptedException {
     ReplicaControl.Promotion promotion;
     try (EtcdConnection running = replica.connect(source)) {
-      ReplicaControl control = new ReplicaControl(running);
+      ReplicaControl control =
+          dropLeasedKeys
+              ? new ReplicaControl(running).withoutLeasedKeys()
+              : new ReplicaControl(running);
       long highest = highestInRepository();
       long bump =
           bumpRevision == 0 || highest == 0
@@ -138,6 +146,10 @@ public final class ReplicaPromoteCommand implements Callable<Integer> {
             .fact("revisionsLeftInBackup", state.unappliedRevisions());
     state.stateAt().ifPresent(at -> report.fact("stateAt", at));
     PrintWriter err = command.commandLine().getErr();
+    PromotionHolderReport holders =
+        new PromotionHolderReport(state.promotionRevision(), promotion.holderChanges());
+    holders.addTo(report);
+    holders.warnAfterPromotion(err);
     err.println(
         "The replica takes writes now. Point your clients and a backup agent at it, and keep the old cluster stopped.");
     err.flush();
@@ -146,7 +158,15 @@ public final class ReplicaPromoteCommand implements Callable<Integer> {
 
   private Report copy(Path from, Path into) throws IOException, InterruptedException {
     List<String> answering = force ? List.of() : probe().requireNoQuorum();
-    return withMembers(report(promote(from, into), into), answering);
+    RestoreResult result = promote(from, into);
+    TransferReport transfer = result.transfer();
+    PrintWriter err = command.commandLine().getErr();
+    if (transfer.leases() > 0
+        && new ReplicaDirectorySource(from).highestSeenRevision() > transfer.revision()) {
+      new PromotionHolderReport(transfer.revision(), Optional.empty()).warnBeforePromotion(err);
+    }
+    DirectoryOwnerHint.of(List.of(into)).forEach(err::println);
+    return withMembers(report(result, into), answering);
   }
 
   private long bumpAbove(long highest, long revision) {
@@ -181,7 +201,7 @@ public final class ReplicaPromoteCommand implements Callable<Integer> {
             ? bumpRevision
             : bumpAbove(highest, restore.plan().revision());
     try (Display display = new Display(command)) {
-      return restore
+      return (dropLeasedKeys ? restore.withoutLeasedKeys() : restore)
           .reportingTo(display)
           .into(RestoreTargetOptions.store(into))
           .withBump(RevisionBump.of(bump))

@@ -10,11 +10,14 @@ import io.lodestone.client.ReplicaControl;
 import io.lodestone.client.ReplicaState;
 import io.lodestone.compare.ReplicaProof;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
 
 /** Implements {@code replica status}, which shows how far a replica is behind its source. */
 @Command(
@@ -28,6 +31,10 @@ import picocli.CommandLine.Mixin;
     footerHeading = "%nExample:%n",
     footer = "  lodestone replica status --replica 127.0.0.1:2389 --endpoints 10.0.0.1:2379")
 public final class ReplicaStatusCommand implements Callable<Integer> {
+  /** How long a paused standby may look for leased keys that changed their holder. */
+  private static final Duration HOLDER_CHECK = Duration.ofSeconds(2);
+
+  @Spec private CommandSpec command;
   @Mixin private final ReplicaOption replica = new ReplicaOption();
   @Mixin private final ClusterOptions source = new ClusterOptions();
   @Mixin private final OutputOption output = new OutputOption();
@@ -45,7 +52,13 @@ public final class ReplicaStatusCommand implements Callable<Integer> {
           .ifPresent(
               proof ->
                   report.fact("provedRevision", proof.revision()).fact("provedAt", proof.at()));
+      Optional<PromotionHolderReport> holders =
+          sourceless.flatMap(
+              state ->
+                  PromotionHolderReport.ifPaused(state, new ReplicaControl(ours), HOLDER_CHECK));
+      holders.ifPresent(found -> found.addTo(report));
       output.print(report);
+      holders.ifPresent(found -> found.warnBeforePromotion(command.commandLine().getErr()));
       return ExitCodes.DONE;
     }
   }

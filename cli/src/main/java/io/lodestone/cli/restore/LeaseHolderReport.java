@@ -6,8 +6,8 @@ import java.io.PrintWriter;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Shows the leased keys whose holder changed after a point, for restores, recoveries and their
- * plans.
+ * Shows the leased keys whose holder changed after a point, for restores, recoveries, promotions
+ * and their plans.
  */
 @NullMarked
 public final class LeaseHolderReport {
@@ -19,10 +19,15 @@ public final class LeaseHolderReport {
 
   /** Prints a warning with its remedy, unless no holder changed. */
   public static void warn(HolderChanges changes, PrintWriter err) {
+    warn(changes, "--drop-leased-keys leaves them out", err);
+  }
+
+  /** The same with another remedy. */
+  public static void warn(HolderChanges changes, String remedy, PrintWriter err) {
     if (changes.count() > 0) {
       err.println("warning: " + changes.describe());
       err.println(
-          "hint:  an old lock or leader key can depose a client that still runs; --drop-leased-keys leaves them out");
+          "hint:  an old lock or leader key can depose a client that still runs; " + remedy);
       err.flush();
     }
   }

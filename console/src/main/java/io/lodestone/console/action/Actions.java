@@ -47,7 +47,9 @@ public final class Actions {
       case "roll-forward" ->
           StandbyAction.rollForward(
               ConfiguredReplica.named(cluster, parameters), moment(cluster, parameters));
-      case "promote" -> new PromoteAction(ConfiguredReplica.named(cluster, parameters));
+      case "promote" ->
+          new PromoteAction(
+              ConfiguredReplica.named(cluster, parameters), parameters.flag("dropLeasedKeys"));
       case "cutover" -> new CutoverAction(cluster);
       case "rollback" -> new RollbackAction(cluster);
       default ->

@@ -1,17 +1,23 @@
 package io.lodestone.console.action;
 
+import io.lodestone.api.KeyText;
 import io.lodestone.client.QuorumProbe;
 import io.lodestone.client.ReplicaControl;
-import io.lodestone.client.ReplicaState;
 import io.lodestone.console.monitor.ReplicaHealth;
 import io.lodestone.console.text.Formats;
+import io.lodestone.console.text.ShellCommand;
+import io.lodestone.revisions.leases.HolderChanges;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /** Makes a running replica or standby a store, as {@code replica promote} does. */
 @NullMarked
-record PromoteAction(ConfiguredReplica replica) implements Action {
+record PromoteAction(ConfiguredReplica replica, boolean dropLeasedKeys) implements Action {
+  private static final Duration HOLDER_CHECK = Duration.ofSeconds(10);
+
   @Override
   public String title() {
     return "Promote";
@@ -40,7 +46,9 @@ record PromoteAction(ConfiguredReplica replica) implements Action {
   }
 
   @Override
-  public ActionPlan plan() {
+  public ActionPlan plan() throws InterruptedException {
+    Optional<HolderChanges> changes = holderChanges();
+    ShellCommand command = replica.command("promote");
     return ActionPlan.of(
             replica
                 .health()
@@ -48,9 +56,41 @@ record PromoteAction(ConfiguredReplica replica) implements Action {
                 .map(PromoteAction::loss)
                 .orElse("What it would keep is unknown."),
             "It takes writes on the same port, as the only member of a new cluster. This cannot be undone.",
-            "Revisions jump by a million, so watches and caches start over. Leases restart with their full TTL.",
+            "Revisions jump by a million, so watches and caches start over.",
+            dropLeasedKeys
+                ? "All leases and their keys are deleted, so clients register and campaign again."
+                : "Leases restart with their full TTL." + holders(changes),
             "Afterwards, point your clients and a backup agent at it, and keep the old cluster stopped.")
-        .withCommand(replica.command("promote"));
+        .withItems(changes.orElse(HolderChanges.NONE).listed().stream().map(this::item).toList())
+        .withCommand(dropLeasedKeys ? command.words("--drop-leased-keys") : command);
+  }
+
+  private Optional<HolderChanges> holderChanges() throws InterruptedException {
+    boolean paused =
+        replica
+            .health()
+            .flatMap(ReplicaHealth::standby)
+            .filter(ReplicaHealth.Standby::paused)
+            .isPresent();
+    return paused
+        ? replica.call(control -> control.holderChanges(HOLDER_CHECK))
+        : Optional.of(HolderChanges.NONE);
+  }
+
+  private static String holders(Optional<HolderChanges> changes) {
+    String danger =
+        " An old lock or leader key can depose a client that still runs; promote without leased keys to prevent that.";
+    if (changes.isEmpty()) {
+      return " Leased keys may have changed their holder after this point." + danger;
+    }
+    return changes.get().count() == 0 ? "" : " But " + changes.get().describe() + "." + danger;
+  }
+
+  private ActionPlan.Item item(HolderChanges.Change change) {
+    return new ActionPlan.Item(
+        dropLeasedKeys ? "deleted" : "changed",
+        KeyText.of(change.key()),
+        change.kind().label() + " after this point");
   }
 
   private static String loss(ReplicaHealth.Promotion promotion) {
@@ -67,10 +107,18 @@ record PromoteAction(ConfiguredReplica replica) implements Action {
   @Override
   public String run(Consumer<String> progress) throws InterruptedException {
     QuorumProbe source = new QuorumProbe(replica.cluster().config().source());
-    ReplicaState state =
-        replica.call(control -> control.promote(source, ReplicaControl.DEFAULT_BUMP)).state();
+    ReplicaControl.Promotion promotion =
+        replica.call(
+            control ->
+                (dropLeasedKeys ? control.withoutLeasedKeys() : control)
+                    .promote(source, ReplicaControl.DEFAULT_BUMP));
     return "It takes writes now, and has everything up to revision "
-        + Formats.number(state.promotionRevision())
-        + " of the old cluster.";
+        + Formats.number(promotion.state().promotionRevision())
+        + " of the old cluster."
+        + promotion
+            .holderChanges()
+            .filter(changes -> changes.count() > 0)
+            .map(changes -> " But " + changes.describe() + ".")
+            .orElse("");
   }
 }

@@ -3,6 +3,8 @@ package io.lodestone.client;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.replicapb.CompareHoldersRequest;
+import io.lodestone.api.replicapb.LeaseHolderChanges;
 import io.lodestone.api.replicapb.PauseRequest;
 import io.lodestone.api.replicapb.PromoteRequest;
 import io.lodestone.api.replicapb.ReplicaAdminGrpc;
@@ -12,6 +14,7 @@ import io.lodestone.api.replicapb.ResumeRequest;
 import io.lodestone.api.replicapb.RollForwardRequest;
 import io.lodestone.concurrent.Backoff;
 import io.lodestone.concurrent.Threads;
+import io.lodestone.revisions.leases.HolderChanges;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -46,29 +49,53 @@ public final class ReplicaControl {
 
   private final EtcdConnection replica;
   private final Endpoint endpoint;
+  private final boolean dropLeasedKeys;
 
   /**
    * The result of a promotion.
    *
    * @param answering the members of the source that still respond without a quorum
+   * @param holderChanges as from {@link ReplicaControl#holderChanges}; none if the leased keys were
+   *     dropped
    */
-  public record Promotion(ReplicaState state, List<String> answering) {}
+  public record Promotion(
+      ReplicaState state, List<String> answering, Optional<HolderChanges> holderChanges) {
+    public Promotion(ReplicaState state, List<String> answering) {
+      this(state, answering, Optional.empty());
+    }
+  }
 
   /** Talks to the first endpoint of {@code replica}, which the caller closes. */
   public ReplicaControl(EtcdConnection replica) {
+    this(replica, false);
+  }
+
+  private ReplicaControl(EtcdConnection replica, boolean dropLeasedKeys) {
+    this.dropLeasedKeys = dropLeasedKeys;
     this.replica = replica;
     this.endpoint = replica.endpoints().get(0);
   }
 
+  /**
+   * Returns a control whose promotions delete all leases and their keys. Running clients then
+   * notice the loss of their leases, and register or campaign again.
+   */
+  public ReplicaControl withoutLeasedKeys() {
+    return new ReplicaControl(replica, true);
+  }
+
   /** Returns the state; empty if the server is no replica, or one of an older release. */
   public Optional<ReplicaState> status() {
+    return askStatus().map(ReplicaState::of);
+  }
+
+  private Optional<ReplicaResponse> askStatus() {
     try {
       return Optional.of(
-          ReplicaState.of(
-              replica.ask(
-                  endpoint,
-                  ReplicaAdminGrpc.getStatusMethod(),
-                  ReplicaStatusRequest.getDefaultInstance())));
+          replica.ask(
+              endpoint,
+              ReplicaAdminGrpc.getStatusMethod(),
+              ReplicaStatusRequest.getDefaultInstance()));
     } catch (LodestoneException e) {
       if (CallFailures.isUnimplemented(e)) {
         return Optional.empty();
@@ -79,12 +106,14 @@ public final class ReplicaControl {
 
   /** Keeps a standby at its present revision, also after a restart. */
   public ReplicaState pause() throws InterruptedException {
-    return command(ReplicaAdminGrpc.getPauseMethod(), PauseRequest.getDefaultInstance());
+    return ReplicaState.of(
+        command(ReplicaAdminGrpc.getPauseMethod(), PauseRequest.getDefaultInstance()));
   }
 
   /** Lets a paused standby follow again, with its delay. */
   public ReplicaState resume() throws InterruptedException {
-    return command(ReplicaAdminGrpc.getResumeMethod(), ResumeRequest.getDefaultInstance());
+    return ReplicaState.of(
+        command(ReplicaAdminGrpc.getResumeMethod(), ResumeRequest.getDefaultInstance()));
   }
 
   /**
@@ -100,7 +129,46 @@ public final class ReplicaControl {
     revision.ifPresent(request::setRevision);
     time.ifPresent(at -> request.setTimeMillis(at.toEpochMilli()));
     before.ifPresent(incident -> request.setBefore(incident.name()));
-    return command(ReplicaAdminGrpc.getRollForwardMethod(), request.build());
+    return ReplicaState.of(command(ReplicaAdminGrpc.getRollForwardMethod(), request.build()));
+  }
+
+  /**
+   * Returns the leased keys whose holder changed after the revision that a promotion would keep.
+   * Only a paused standby has any. Empty if it cannot read the later backup within {@code budget},
+   * or is of an older release.
+   */
+  public Optional<HolderChanges> holderChanges(Duration budget) {
+    CompareHoldersRequest request =
+        CompareHoldersRequest.newBuilder().setBudgetMillis(budget.toMillis()).build();
+    try {
+      return holderChangesOf(
+          replica.ask(
+              endpoint, ReplicaAdminGrpc.getCompareHoldersMethod(), request, LONGEST_COMMAND));
+    } catch (LodestoneException e) {
+      if (CallFailures.isUnimplemented(e)) {
+        return askStatus().flatMap(ReplicaControl::holderChangesOf);
+      }
+      throw e;
+    }
+  }
+
+  private static Optional<HolderChanges> holderChangesOf(ReplicaResponse response) {
+    if (!response.hasHolderChanges()) {
+      ReplicaState state = ReplicaState.of(response);
+      boolean leavesOutRevisions =
+          state.paused() || (state.isPromoted() && state.unappliedRevisions() > 0);
+      return leavesOutRevisions ? Optional.empty() : Optional.of(HolderChanges.NONE);
+    }
+    LeaseHolderChanges told = response.getHolderChanges();
+    return Optional.of(
+        new HolderChanges(
+            told.getCount(),
+            told.getListedList().stream()
+                .map(
+                    change ->
+                        new HolderChanges.Change(
+                            change.getKey(), HolderChanges.Kind.valueOf(change.getKind().name())))
+                .toList()));
   }
 
   /**
@@ -118,7 +186,7 @@ public final class ReplicaControl {
     List<String> answering = source.requireNoQuorum();
     var unused =
         asked.exceptionally(failure -> Optional.empty()).join(); // the command reports a failure
-    return new Promotion(promote(bump, false), answering);
+    return promote(bump, false, answering);
   }
 
   /**
@@ -126,7 +194,7 @@ public final class ReplicaControl {
    * heard from one.
    */
   public Promotion promoteWithoutProbe(long bump) throws InterruptedException {
-    return new Promotion(promote(bump, false), List.of());
+    return promote(bump, false, List.of());
   }
 
   /**
@@ -134,17 +202,29 @@ public final class ReplicaControl {
    * cannot be read.
    */
   public Promotion forcePromotion(long bump) throws InterruptedException {
-    return new Promotion(promote(bump, true), List.of());
+    return promote(bump, true, List.of());
   }
 
-  private ReplicaState promote(long bump, boolean force) throws InterruptedException {
-    return command(
-        ReplicaAdminGrpc.getPromoteMethod(),
-        PromoteRequest.newBuilder().setBumpRevisions(bump).setForce(force).build());
+  private Promotion promote(long bump, boolean force, List<String> answering)
+      throws InterruptedException {
+    if (dropLeasedKeys && askStatus().filter(told -> !told.getCanDropLeasedKeys()).isPresent()) {
+      throw new LodestoneException(
+          endpoint + " runs an older release, which cannot drop leased keys",
+          "restart it with this release; it keeps its copy and its pause");
+    }
+    ReplicaResponse response =
+        command(
+            ReplicaAdminGrpc.getPromoteMethod(),
+            PromoteRequest.newBuilder()
+                .setBumpRevisions(bump)
+                .setForce(force)
+                .setDropLeasedKeys(dropLeasedKeys)
+                .build());
+    return new Promotion(ReplicaState.of(response), answering, holderChangesOf(response));
   }
 
   /** Repeats a call that breaks off, as it does when the standby has loaded a new base for it. */
-  private <Q extends Message> ReplicaState command(
+  private <Q extends Message> ReplicaResponse command(
       MethodDescriptor<Q, ReplicaResponse> method, Q request) throws InterruptedException {
     if (status().isEmpty()) {
       throw new LodestoneException(
@@ -154,7 +234,7 @@ public final class ReplicaControl {
     Backoff backoff = Backoff.doubling(FIRST_PAUSE, LONGEST_PAUSE);
     for (int attempt = 1; ; attempt++) {
       try {
-        return stateOf(replica.ask(endpoint, method, request, LONGEST_COMMAND));
+        return accepted(replica.ask(endpoint, method, request, LONGEST_COMMAND));
       } catch (UnavailableException e) {
         if (attempt == ATTEMPTS) {
           throw e;
@@ -164,9 +244,9 @@ public final class ReplicaControl {
     }
   }
 
-  private static ReplicaState stateOf(ReplicaResponse response) {
+  private static ReplicaResponse accepted(ReplicaResponse response) {
     if (response.getRefusal().isEmpty()) {
-      return ReplicaState.of(response);
+      return response;
     }
     LodestoneException refusal = new LodestoneException(response.getRefusal(), response.getHint());
     throw response.getForceable() ? refusal.remediedBy(ClientRemedy.FORCE_PROMOTION) : refusal;

@@ -11,7 +11,6 @@ import io.lodestone.revisions.StreamItem.BaseStart;
 import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.revisions.StreamItem.End;
 import io.lodestone.revisions.StreamItem.LeaseState;
-import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.revisions.leases.HolderChanges;
 import io.lodestone.revisions.leases.LeaseLookup;
 import io.lodestone.revisions.leases.LeaseRepairStream;
@@ -86,10 +85,7 @@ public final class LaterLog implements LeaseLookup {
       return Optional.of(HolderChanges.NONE);
     }
     String unknown = "leased keys may have changed their holder after revision " + revision;
-    try (RevisionStream later =
-        lineage.plan().baseRevision() > revision
-            ? lineage.openAtBase(Reason.INITIAL)
-            : lineage.openAfter(revision)) {
+    try (RevisionStream later = lineage.openFromStateAt(revision)) {
       Optional<HolderChanges> changes = point.compareHolders(later, budget);
       if (changes.isEmpty()) {
         warnings.accept(unknown + "; the restore's plan takes the time to list them");

@@ -48,6 +48,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -330,11 +331,23 @@ public final class Engine implements AutoCloseable {
    *     compacted, and all watches end
    */
   public void promote(long revision) throws IOException {
+    promote(revision, applier -> applier.apply(revision));
+  }
+
+  /**
+   * Like {@link #promote(long)}, and deletes all leases and their keys in the same write. The keys
+   * take the next revision, so {@code revision} must be above that to compact the history.
+   */
+  public void promoteWithoutLeases(long revision) throws IOException {
+    promote(revision, applier -> applier.applyWithoutLeases(revision));
+  }
+
+  private void promote(long revision, Consumer<PromotionApplier> change) throws IOException {
     if (appliedTerm() > 0) {
       return;
     }
     boolean skips = revision > revision();
-    attempt(() -> new PromotionApplier(batch, nonKeyState).apply(revision), Durability.SYNCED);
+    attempt(() -> change.accept(new PromotionApplier(batch, nonKeyState)), Durability.SYNCED);
     if (skips) {
       listeners.forEach(listener -> listener.skipped(revision));
     }

@@ -1,6 +1,5 @@
 package io.lodestone.server;
 
-import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.mvcc.Engine;
 import io.lodestone.mvcc.EngineOptions;
@@ -18,10 +17,10 @@ import org.jspecify.annotations.NullMarked;
  * Turns the data directory of a running replica into that of a store, without copying. Immutable.
  *
  * <p>The file {@code members} decides: with it the directory is a store's, without it a replica's.
- * Before that file, {@link #commit} writes {@code promotion}, with the revision at which the store
- * continues, and makes {@code store} a link to the replica's engine, since RocksDB cannot be moved
- * while it is open. The next start puts the engine in the link's place, and deletes the replica's
- * files. Each of its steps can be repeated after a crash.
+ * Before that file, {@link #commit} writes {@code promotion}, a {@link PromotionRecord}, and makes
+ * {@code store} a link to the replica's engine, since RocksDB cannot be moved while it is open. The
+ * next start puts the engine in the link's place, and deletes the replica's files. Each of its
+ * steps can be repeated after a crash.
  */
 @NullMarked
 public final class PromotedDirectory {
@@ -54,8 +53,8 @@ public final class PromotedDirectory {
   }
 
   /** Makes the directory a store's. When this returns, that is on disk. */
-  void commit(Path engine, Stored self, long revision) throws IOException {
-    DurableFiles.replace(record, revision + "\n");
+  void commit(Path engine, Stored self, PromotionRecord promotion) throws IOException {
+    promotion.write(record);
     Files.deleteIfExists(dataDir.engine());
     Files.createSymbolicLink(dataDir.engine(), dataDir.path().relativize(engine));
     DurableFiles.syncDirectory(dataDir.path());
@@ -98,18 +97,7 @@ public final class PromotedDirectory {
       return;
     }
     try (Engine engine = Engine.open(dataDir.engine(), EngineOptions.DEFAULT)) {
-      engine.promote(revision());
-    }
-  }
-
-  private long revision() throws IOException {
-    try {
-      return Long.parseLong(Files.readString(record).strip());
-    } catch (NumberFormatException e) {
-      throw new CorruptDataException(
-          record + " does not hold a revision",
-          "write the revision at which the store should continue into it, or 0 for the replica's last",
-          e);
+      PromotionRecord.read(record).applyTo(engine);
     }
   }
 }

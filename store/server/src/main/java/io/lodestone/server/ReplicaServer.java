@@ -152,11 +152,21 @@ public final class ReplicaServer implements AutoCloseable {
    * @param revision where the store continues; see {@link Engine#promote}
    * @return the store, which takes writes; closing this server closes it
    */
-  public synchronized StoreServer promote(Path engineDirectory, long revision) throws IOException {
+  public StoreServer promote(Path engineDirectory, long revision) throws IOException {
+    return promote(engineDirectory, new PromotionRecord(revision, false));
+  }
+
+  /** The same without leases and their keys; see {@link Engine#promoteWithoutLeases}. */
+  public StoreServer promoteWithoutLeases(Path engineDirectory, long revision) throws IOException {
+    return promote(engineDirectory, new PromotionRecord(revision, true));
+  }
+
+  private synchronized StoreServer promote(Path engineDirectory, PromotionRecord promotion)
+      throws IOException {
     Stored self = InitialMembership.ofPromotedReplica(config, identity.replicaId());
     parts.engine().sync();
-    new PromotedDirectory(config.dataDir()).commit(engineDirectory, self, revision);
-    parts.engine().promote(revision);
+    new PromotedDirectory(config.dataDir()).commit(engineDirectory, self, promotion);
+    promotion.applyTo(parts.engine());
     useClusterId(self.clusterId());
     StoreServer started = StoreServer.takeOver(config, self, parts);
     store = Optional.of(started);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.LeaseId;
 import io.lodestone.api.Revision;
 import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.api.etcdserverpb.RangeRequest;
@@ -14,6 +15,7 @@ import io.lodestone.mvcc.EngineOptions;
 import io.lodestone.mvcc.EngineView;
 import io.lodestone.mvcc.rocks.DirectoryLock;
 import io.lodestone.revisions.RevisionRecord;
+import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.server.cluster.MembersFile.Stored;
@@ -21,6 +23,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
@@ -60,7 +63,8 @@ final class PromotedDirectoryTest {
           Durability.SYNCED);
     }
     Member self = Member.newBuilder().setID(7).addPeerURLs("http://127.0.0.1:2380").build();
-    new PromotedDirectory(root).commit(base(), new Stored(5, 7, List.of(self)), BUMPED);
+    new PromotedDirectory(root)
+        .commit(base(), new Stored(5, 7, List.of(self)), new PromotionRecord(BUMPED, false));
   }
 
   @ParameterizedTest
@@ -91,6 +95,40 @@ final class PromotedDirectoryTest {
               view.range(RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build())
                   .getCount())
           .isOne();
+    }
+  }
+
+  @Test
+  void dropsLeasedKeysAfterCrashBetweenCommitAndEngine() throws IOException {
+    List<StreamItem> leased =
+        new ArrayList<>(List.of(new StreamItem.LeaseState(new LeaseId(1), 60, 0)));
+    // More keys than are deleted at once; lease 2 has not arrived.
+    for (int i = 0; i < 2500; i++) {
+      KeyValue row =
+          KeyValue.newBuilder()
+              .setKey(ByteString.copyFromUtf8("lock/" + i))
+              .setCreateRevision(3)
+              .setModRevision(3)
+              .setVersion(1)
+              .setLease(1 + i % 2)
+              .build();
+      leased.add(new RevisionRecord(new Revision(3, i), false, row.toByteString()));
+    }
+    leased.add(new Complete(3, Instant.EPOCH));
+    try (Engine engine = Engine.open(base(), EngineOptions.DEFAULT)) {
+      engine.follow(leased, Durability.SYNCED);
+    }
+    new PromotionRecord(BUMPED, true).write(root.resolve("promotion"));
+
+    new PromotedDirectory(root).finish();
+
+    try (Engine engine = Engine.open(root.resolve("store"), EngineOptions.DEFAULT);
+        EngineView view = engine.view()) {
+      assertThat(view.revision()).isEqualTo(BUMPED);
+      assertThat(view.keysFrom(ByteString.copyFromUtf8("a"), 10))
+          .extracting(row -> row.getKey().toStringUtf8())
+          .containsExactly("a");
+      assertThat(engine.leases().list()).isEmpty();
     }
   }
 

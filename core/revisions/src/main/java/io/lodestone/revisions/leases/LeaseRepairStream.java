@@ -171,17 +171,7 @@ public final class LeaseRepairStream implements RevisionStream {
    */
   public Optional<HolderChanges> compareHolders(RevisionStream toNewest, Duration budget)
       throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + budget.toNanos();
-    try (LeasedKeys newest = new LeasedKeys(scratch)) {
-      newest.putAll(keys);
-      for (StreamItem item = toNewest.next(); !(item instanceof End); item = toNewest.next()) {
-        if (System.nanoTime() - deadline > 0) {
-          return Optional.empty();
-        }
-        newest.accept(item);
-      }
-      return Optional.of(HolderChanges.between(keys, newest, live.keySet()));
-    }
+    return LeaseHolders.compare(keys, live.keySet(), toNewest, budget, scratch);
   }
 
   @Override

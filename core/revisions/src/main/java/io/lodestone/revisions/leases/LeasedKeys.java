@@ -57,7 +57,7 @@ final class LeasedKeys implements Closeable {
     }
   }
 
-  private void put(ByteString key, long lease) throws IOException {
+  void put(ByteString key, long lease) throws IOException {
     everLeased.set(bitOf(key));
     leaseByKey.put(key, ByteString.copyFrom(Longs.toByteArray(lease)));
   }

@@ -1,5 +1,7 @@
 package io.lodestone.mvcc.apply;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.etcdserverpb.AlarmMember;
@@ -12,8 +14,10 @@ import io.lodestone.mvcc.keyspace.LeaseKeys;
 import io.lodestone.mvcc.keyspace.RowKeys;
 import io.lodestone.mvcc.members.MemberChange;
 import io.lodestone.mvcc.rocks.ColumnFamily;
+import io.lodestone.mvcc.rocks.Rows;
 import io.lodestone.revisions.leases.LeaseRules;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +46,32 @@ public final class PromotionApplier {
    */
   public void apply(long revision) {
     createMissingLeases();
+    finish(revision);
+  }
+
+  /**
+   * Like {@link #apply}, but deletes all leases, and their keys in one further revision.
+   *
+   * @param revision where the store continues, if that is above the revision of the deletions
+   */
+  public void applyWithoutLeases(long revision) {
+    Rows rows = batch.settled();
+    List<Long> leases =
+        Stream.concat(
+                state.leases().all().stream().map(Lease::getID),
+                LeaseKeys.missingLeases(rows).stream().map(LeaseId::value))
+            .sorted()
+            .toList();
+    new KeyChanges(batch, state.leases())
+        .deleteAll(Iterables.concat(Lists.transform(leases, id -> LeaseKeys.attached(rows, id))));
+    for (long id : leases) {
+      batch.delete(ColumnFamily.LEASE, LeaseKeys.id(id));
+      state.leases().remove(id);
+    }
+    finish(revision);
+  }
+
+  private void finish(long revision) {
     state.alarms().raised().forEach(this::disarm);
     for (Member member : state.members().all()) {
       state.members().apply(new MemberChange.Removed(member.getID()), batch::put);

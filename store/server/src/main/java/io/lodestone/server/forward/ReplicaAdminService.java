@@ -1,6 +1,7 @@
 package io.lodestone.server.forward;
 
 import io.grpc.stub.StreamObserver;
+import io.lodestone.api.replicapb.CompareHoldersRequest;
 import io.lodestone.api.replicapb.PauseRequest;
 import io.lodestone.api.replicapb.PromoteRequest;
 import io.lodestone.api.replicapb.ReplicaAdminGrpc;
@@ -26,6 +27,11 @@ public final class ReplicaAdminService extends ReplicaAdminGrpc.ReplicaAdminImpl
     CompletableFuture<ReplicaResponse> resume();
 
     CompletableFuture<ReplicaResponse> rollForward(RollForwardRequest request);
+
+    /** By default, the response does not tell. */
+    default CompletableFuture<ReplicaResponse> compareHolders(CompareHoldersRequest request) {
+      return CompletableFuture.completedFuture(status());
+    }
 
     CompletableFuture<ReplicaResponse> promote(PromoteRequest request);
   }
@@ -61,6 +67,11 @@ public final class ReplicaAdminService extends ReplicaAdminGrpc.ReplicaAdminImpl
   @Override
   public void promote(PromoteRequest request, StreamObserver<ReplicaResponse> out) {
     asAdmin(out, () -> commands.promote(request));
+  }
+
+  @Override
+  public void compareHolders(CompareHoldersRequest request, StreamObserver<ReplicaResponse> out) {
+    asAdmin(out, () -> commands.compareHolders(request));
   }
 
   private void asAdmin(
