@@ -133,7 +133,7 @@ final class ArchitectureTest {
         .whereLayer("inspect")
         .mayOnlyBeAccessedByLayers("backup", "operator", "console", "cli")
         .whereLayer("kubernetes")
-        .mayOnlyBeAccessedByLayers("inspect", "console", "ctl", "cli")
+        .mayOnlyBeAccessedByLayers("restore", "inspect", "console", "ctl", "cli")
         .whereLayer("migrate")
         .mayOnlyBeAccessedByLayers("operator", "console", "cli")
         .whereLayer("backup")

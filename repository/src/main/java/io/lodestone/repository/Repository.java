@@ -18,6 +18,7 @@ import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.lineage.LineageDrop;
 import io.lodestone.repository.lineage.OriginFinder;
+import io.lodestone.repository.lineage.SuccessionLog;
 import io.lodestone.repository.lookup.SelectedRows;
 import io.lodestone.repository.notes.AgentBuilds;
 import io.lodestone.repository.notes.CheckResults;
@@ -684,7 +685,7 @@ public final class Repository implements AutoCloseable {
         && copy.origins().recorded(lineage).map(origin.get()::updates).orElse(true)) {
       copy.origins().record(lineage, origin.get());
     }
-    origins().successions().copyTo(copy.origins().successions());
+    new SuccessionLog(origins()).copyTo(new SuccessionLog(copy.origins()));
     fileSets().copyTo(copy.fileSets());
     // Read first, so that the copy never counts as repaired by a base that it lacks.
     MemberFindings members = memberChecks(lineage).read();

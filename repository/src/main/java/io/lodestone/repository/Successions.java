@@ -4,6 +4,7 @@ import io.lodestone.repository.Succession.Cause;
 import io.lodestone.repository.Succession.Position;
 import io.lodestone.repository.lineage.ClusterHistory;
 import io.lodestone.repository.lineage.LineageOutline;
+import io.lodestone.repository.lineage.SuccessionLog;
 import io.lodestone.repository.notes.Origins;
 import java.io.IOException;
 import java.time.Instant;
@@ -100,16 +101,16 @@ public final class Successions {
 
   /** Returns the lineage that was in use when a cluster was recorded to take its place. */
   public Optional<Lineage> replacedBy(long clusterId) throws IOException {
-    return origins.successions().read().stream()
-        .filter(one -> leadsTo(one, clusterId))
-        .reduce((earlier, later) -> later)
-        .flatMap(one -> one.replaced().stream().reduce((earlier, later) -> later))
-        .map(Position::parsedLineage);
+    return new SuccessionLog(origins)
+        .read().stream()
+            .filter(one -> leadsTo(one, clusterId))
+            .reduce((earlier, later) -> later)
+            .flatMap(one -> one.replaced().stream().reduce((earlier, later) -> later))
+            .map(Position::parsedLineage);
   }
 
   /** Records that the cluster which another had replaced is put back as it was. */
-  public void recordReturn(long undoneClusterId, long replacedRevision, Instant now)
-      throws IOException {
+  public void recordReturn(long undoneClusterId, Instant now) throws IOException {
     Optional<Lineage> old = replacedBy(undoneClusterId);
     if (old.isPresent()) {
       long clusterId = old.get().clusterId();
@@ -120,7 +121,7 @@ public final class Successions {
               now,
               endOf(clusterId),
               0,
-              inUse(new Lineage(undoneClusterId, 1), clusterId, replacedRevision),
+              inUse(new Lineage(undoneClusterId, 1), clusterId, 0),
               Optional.empty()));
     }
   }
@@ -159,7 +160,7 @@ public final class Successions {
               isNew && own.wasRestored() ? Cause.RESTORE : Cause.OBSERVATION,
               now,
               isNew ? new Position(lineage.toString(), 0, Instant.EPOCH) : own.end(),
-              0,
+              isNew ? own.start().revision() : 0,
               unrecorded,
               Optional.empty()));
     }
@@ -196,6 +197,11 @@ public final class Successions {
         : history(current).before(current).stream().map(LineageOutline::lineage).toList();
   }
 
+  /** Returns the successions of a lineage's cluster and of its copies, the oldest first. */
+  public List<Succession> list(Lineage lineage) throws IOException {
+    return ClusterHistory.of(origins, lineage, repository.lineages()).successions();
+  }
+
   /** Returns the lineages that may be in use now in the place of {@code lineage}, or itself. */
   public List<Lineage> inUse(Lineage lineage) throws IOException {
     return headsAfter(history(lineage), lineage).stream().map(LineageOutline::lineage).toList();
@@ -207,12 +213,14 @@ public final class Successions {
    */
   Optional<Succession> rollbackWithoutBackup(Lineage lineage, Instant time) throws IOException {
     Optional<Succession> last =
-        origins.successions().read().stream()
-            .filter(one -> !one.at().isAfter(time))
-            .filter(
-                one -> leadsTo(one, lineage.clusterId()) || hasReplaced(one, lineage.clusterId()))
-            .reduce((earlier, later) -> later)
-            .filter(one -> one.source().isPresent() && !leadsTo(one, lineage.clusterId()));
+        new SuccessionLog(origins)
+            .read().stream()
+                .filter(one -> !one.at().isAfter(time))
+                .filter(
+                    one ->
+                        leadsTo(one, lineage.clusterId()) || hasReplaced(one, lineage.clusterId()))
+                .reduce((earlier, later) -> later)
+                .filter(one -> one.source().isPresent() && !leadsTo(one, lineage.clusterId()));
     if (last.isEmpty()) {
       return last;
     }
@@ -288,7 +296,7 @@ public final class Successions {
             .filter(last -> last.replaced().equals(next.replaced()))
             .isPresent();
     if (!repeats && !next.replaced().isEmpty()) {
-      origins.successions().append(next);
+      new SuccessionLog(origins).append(next);
     }
   }
 }

@@ -15,6 +15,7 @@ import io.lodestone.repository.remedy.IntactRevisionRemedy;
 import io.lodestone.repository.remedy.LineageRemedy;
 import io.lodestone.repository.remedy.RepositoryRemedy;
 import io.lodestone.restore.remedy.RecoveryRemedy;
+import io.lodestone.restore.remedy.RemainingHostsRemedy;
 import io.lodestone.restore.remedy.RestoreRemedy;
 import io.lodestone.revisions.StreamRemedy;
 import java.util.List;
@@ -48,6 +49,7 @@ public final class Hints {
           new Table<>(ComparisonRemedy.class, ComparisonRemedies::text),
           new Table<>(ObjectRemedy.class, ObjectRemedies::text),
           new Table<>(RecoveryRemedy.class, RecoveryRemedies::text),
+          new Table<>(RemainingHostsRemedy.class, RecoveryRemedies::text),
           new Table<>(StreamRemedy.class, RestoreRemedies::text),
           new Table<>(MemberRemedy.class, RestoreRemedies::text),
           new Table<>(DatabaseAloneRemedy.class, RestoreRemedies::text),

@@ -1,6 +1,7 @@
 package io.lodestone.cli.hint;
 
 import io.lodestone.restore.remedy.RecoveryRemedy;
+import io.lodestone.restore.remedy.RemainingHostsRemedy;
 import org.jspecify.annotations.NullMarked;
 
 /** The flags for the remedies of a recovery. {@link Hints} adds them to a hint. */
@@ -22,10 +23,16 @@ final class RecoveryRemedies {
       case RECOVER_CLUSTER -> "without --rejoin, 'lodestone recover' restores the whole cluster";
       case MAP_HOSTS -> "--map OLD=NEW";
       case COPY_PROGRAM -> "--copy-program";
+      case REPLACE_FILES -> "--replace-files";
+      case CANCEL_REJOIN -> "lodestone recover --undo";
       case UNDO -> "--undo reverts the recovery";
       case NAME_HOSTS -> "--hosts";
       case NAME_REMOTE_COMMAND -> "--remote-command 'sudo /opt/lodestone/lodestone'";
       case SALVAGE -> "'lodestone restore salvage' saves what is left";
     };
+  }
+
+  static String text(RemainingHostsRemedy remedy) {
+    return "--hosts " + String.join(",", remedy.hosts());
   }
 }

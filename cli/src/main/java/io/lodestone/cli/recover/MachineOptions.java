@@ -5,6 +5,7 @@ import io.lodestone.cli.option.RemoteProgramOptions;
 import io.lodestone.cli.option.UsageErrors;
 import io.lodestone.restore.InitialCluster;
 import io.lodestone.restore.machine.HostMap;
+import io.lodestone.restore.machine.UnreachableHostsException;
 import io.lodestone.restore.recover.MemberLogin;
 import io.lodestone.restore.recover.Recovery;
 import io.lodestone.settings.InvalidConfigException;
@@ -12,7 +13,10 @@ import io.lodestone.tls.ReloadingSecret;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -107,7 +111,25 @@ final class MachineOptions {
     if (!members.isEmpty()) {
       recovery.withMembers(InitialCluster.parse(String.join(",", members)).members());
     }
-    return recovery.withLogin(login()).onHosts(remote.prepare(command, hosts, "recover --serve"));
+    return recovery.withLogin(login()).onHosts(remoteCommands(command));
+  }
+
+  /** Tries all machines, so that a failure can name those that are left. */
+  private Map<String, List<String>> remoteCommands(CommandSpec command)
+      throws IOException, InterruptedException {
+    Map<String, List<String>> commands = new LinkedHashMap<>();
+    List<String> lost = new ArrayList<>();
+    for (String host : hosts) {
+      try {
+        commands.putAll(remote.prepare(command, List.of(host), "recover --serve"));
+      } catch (UnreachableHostsException e) {
+        lost.add(host);
+      }
+    }
+    if (!lost.isEmpty()) {
+      throw UnreachableHostsException.inRecovery(lost, List.copyOf(commands.keySet()));
+    }
+    return commands;
   }
 
   private MemberLogin login() {

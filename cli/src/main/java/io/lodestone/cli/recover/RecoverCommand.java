@@ -25,6 +25,7 @@ import io.lodestone.restore.recover.RecoveryOverview;
 import io.lodestone.restore.recover.RecoveryPlan;
 import io.lodestone.restore.recover.RecoverySource;
 import io.lodestone.restore.recover.Rejoin;
+import io.lodestone.restore.recover.UndoOverview;
 import io.lodestone.revisions.leases.HolderChanges;
 import io.lodestone.server.DataDirectorySink;
 import java.io.BufferedReader;
@@ -69,6 +70,8 @@ import picocli.CommandLine.Spec;
       "  # from a snapshot, or from the surviving member",
       "  lodestone recover --from-snapshot-file last-night.zip",
       "  lodestone recover --hosts root@cp1,root@cp2,root@cp3",
+      "  # only this machine is left; it becomes a cluster of one",
+      "  lodestone recover --hosts root@cp1",
       "  lodestone recover --undo"
     })
 public final class RecoverCommand implements Callable<Integer> {
@@ -127,7 +130,10 @@ public final class RecoverCommand implements Callable<Integer> {
   @Option(names = "--drop-leased-keys", description = LeaseHolderReport.DROP_HELP)
   private boolean dropLeasedKeys;
 
-  @Option(names = "--undo", description = "undo the last recovery by moving the old data back")
+  @Option(
+      names = "--undo",
+      description =
+          "undo the last recovery: bring the old data back, at a revision that clients have not seen")
   private boolean undo;
 
   @Option(
@@ -348,10 +354,14 @@ public final class RecoverCommand implements Callable<Integer> {
 
   private int undo(Recovery recovery, RecoveryDisplay display, Questions questions)
       throws IOException, InterruptedException {
-    RecoveryPlan plan = recovery.planToUndo();
-    display.undoPlan(plan);
+    if (recovery.hasInterruptedRejoin()) {
+      return cancelRejoin(recovery, display, questions);
+    }
+    UndoOverview undo = recovery.planUndo();
+    RecoveryPlan plan = undo.undone();
+    display.undoPlan(undo);
     if (dryRun) {
-      output.print(describe(plan, plan.point()));
+      output.print(withRevision(describe(plan, plan.point()), undo));
       return ExitCodes.DONE;
     }
     if (!yes) {
@@ -366,8 +376,28 @@ public final class RecoverCommand implements Callable<Integer> {
                   "members", "host", one.host(), "member", one.member(), "aside", one.aside()));
       output.print(report);
     } else {
-      output.print(withMembers(describe(plan, plan.point()).fact("undone", true), members));
+      Report report = withRevision(describe(plan, plan.point()), undo).fact("undone", true);
+      output.print(withMembers(report, members));
     }
+    display.afterUndo(undo);
+    return ExitCodes.DONE;
+  }
+
+  private static Report withRevision(Report report, UndoOverview undo) {
+    undo.replacement().ifPresent(raised -> report.fact("continuesAt", raised.plan().newRevision()));
+    return report.fact("revisionFalls", undo.whyRevisionFalls().isPresent());
+  }
+
+  private int cancelRejoin(Recovery recovery, RecoveryDisplay display, Questions questions)
+      throws IOException, InterruptedException {
+    display.cancelPlan();
+    if (!dryRun) {
+      if (!yes) {
+        questions.confirm();
+      }
+      recovery.cancelRejoin();
+    }
+    output.print(new Report().fact("undone", !dryRun));
     return ExitCodes.DONE;
   }
 
@@ -394,6 +424,8 @@ public final class RecoverCommand implements Callable<Integer> {
           hash.isPresent(),
           "hashKv",
           hash.map(String::valueOf).orElse(""),
+          "atRevision",
+          one.proof().flatMap(HashProof::revision).map(String::valueOf).orElse(""),
           "aside",
           one.aside());
     }

@@ -7,6 +7,7 @@ import io.lodestone.api.ShellWords;
 import io.lodestone.cli.restore.RestoreDisplay;
 import io.lodestone.restore.BackupPoint;
 import io.lodestone.restore.machine.AgentFiles;
+import io.lodestone.restore.machine.FileRestore;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Service;
 import io.lodestone.restore.machine.StaticPod;
@@ -14,8 +15,10 @@ import io.lodestone.restore.recover.RecoveredMember;
 import io.lodestone.restore.recover.RecoveryListener;
 import io.lodestone.restore.recover.RecoveryListener.Step;
 import io.lodestone.restore.recover.RecoveryOverview;
+import io.lodestone.restore.recover.RecoveryOverview.Remaining;
 import io.lodestone.restore.recover.RecoveryPlan;
 import io.lodestone.restore.recover.Rejoin;
+import io.lodestone.restore.recover.UndoOverview;
 import io.lodestone.revisions.files.DurableFiles;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -31,6 +34,7 @@ import picocli.CommandLine.Model.CommandSpec;
 final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
   private final PrintWriter err;
   private List<String> elsewhere = List.of();
+  private List<String> leftOut = List.of();
   private boolean hasControlPlane;
   private boolean startedAgent;
 
@@ -45,8 +49,6 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
 
   void plan(RecoveryOverview overview, RecoveryPlan.Point point) {
     RecoveryPlan plan = overview.plan();
-
-    elsewhere = overview.elsewhere();
     err.println(
         switch (overview.origin()) {
           case NEW -> "The plan:";
@@ -65,6 +67,22 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
     if (plan.dropsLeasedKeys()) {
       line("left out", "all leases and their keys");
     }
+    outcome(overview);
+    if (!elsewhere.isEmpty() && overview.origin() != RecoveryOverview.Origin.JOINED) {
+      line(
+          "or",
+          "if they are lost for good, "
+              + (overview.origin() == RecoveryOverview.Origin.NEW ? "answer no" : "--undo this")
+              + ", and make the remaining machines the whole cluster: lodestone recover --hosts "
+              + overview.hosts().stream()
+                  .map(host -> "root@" + host.name())
+                  .collect(Collectors.joining(",")));
+    }
+  }
+
+  private void outcome(RecoveryOverview overview) {
+    RecoveryPlan plan = overview.plan();
+    elsewhere = overview.elsewhere();
     line("revision", "continues at " + plan.newRevision() + ", so clients never see it decrease");
     plan.members()
         .forEach(
@@ -108,38 +126,64 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
                 + "), as member "
                 + host.member()
                 + ":"));
-    line("stop", names(Lists.reverse(installation.services())));
-    if (!host.missingFiles().isEmpty()) {
-      line(
-          "put back",
-          Quantities.count(host.missingFiles().size(), "missing file")
-              + ", in "
-              + String.join(", ", folders(host.missingFiles())));
+    Remaining remaining = host.remaining();
+    if (remaining.stopsServices()) {
+      line("stop", names(Lists.reverse(installation.services())));
     }
-    host.files().rewritten().forEach(file -> line("adapt", file));
-    host.files()
-        .replaced()
-        .forEach(
-            file -> line("replace", file + ", which differs from the kept file; a copy is saved"));
-    host.files()
-        .differing()
-        .forEach(
-            file ->
-                line("leave", file + ", which differs from the kept file; see --replace-files"));
-    line(
-        "put aside",
-        "the old data, within "
-            + installation.dataDirectory()
-            + installation.walDirectory().map(wal -> " and " + wal).orElse(""));
-    line("start", installation.member().describe() + afterStart);
-    if (!installation.dependents().isEmpty()) {
-      hasControlPlane = true;
-      line("then start", names(installation.dependents()));
+    files(host);
+    if (remaining == Remaining.EVERYTHING) {
+      line(
+          "put aside",
+          "the old data, within "
+              + installation.dataDirectory()
+              + installation.walDirectory().map(wal -> " and " + wal).orElse(""));
+    } else {
+      line("done", remaining == Remaining.NOTHING ? "all steps" : "the new data are in place");
+    }
+    if (remaining != Remaining.NOTHING) {
+      line("start", installation.member().describe() + afterStart);
+      if (!installation.dependents().isEmpty()) {
+        hasControlPlane = true;
+        line("then start", names(installation.dependents()));
+      }
     }
     if (host.restoresAgent()) {
       line(
           "install",
           "the backup agent, with its last settings; for a copy of a cluster, use --no-agent");
+    }
+  }
+
+  private void files(RecoveryOverview.Host host) {
+    FileRestore.Changes files = host.files();
+    if (!files.missing().isEmpty()) {
+      line(
+          "put back",
+          Quantities.count(files.missing().size(), "missing file")
+              + ", in "
+              + String.join(", ", folders(files.missing())));
+    }
+    files.rewritten().forEach(file -> line("adapt", file));
+    files
+        .replaced()
+        .forEach(
+            file -> line("replace", file + ", which differs from the kept file; a copy is saved"));
+    files
+        .addedKeys()
+        .forEach(key -> line("add", key + ", to read the point's values; a copy is saved"));
+    if (host.remaining() == Remaining.NOTHING) {
+      return;
+    }
+    files.differing().stream()
+        .filter(file -> !files.renewed().contains(file))
+        .forEach(
+            file ->
+                line("leave", file + ", which differs from the kept file; see --replace-files"));
+    if (!files.renewed().isEmpty()) {
+      line(
+          "keep",
+          Quantities.count(files.renewed().size(), "certificate, key or kubeconfig file")
+              + " that changed after the point; the data do not depend on them");
     }
   }
 
@@ -214,11 +258,55 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
         "hint:  to keep those writes, add --from-survivor, on that machine or with --hosts");
   }
 
-  void undoPlan(RecoveryPlan plan) {
-    err.println("The plan:");
+  void undoPlan(UndoOverview undo) {
+    RecoveryPlan plan = undo.undone();
+    Optional<RecoveryOverview> raised = undo.replacement();
+    err.println(
+        switch (raised.map(RecoveryOverview::origin).orElse(RecoveryOverview.Origin.NEW)) {
+          case NEW -> "The plan:";
+          case JOINED -> "The plan, started by another machine:";
+          case CONTINUED -> "Resuming the plan:";
+          case FINISHED -> "This undo has finished, and will not be repeated:";
+        });
     line("undo", "the recovery of " + time(plan.madeAt()) + " to " + describe(plan.point()));
     line("put aside", "the recovered data, with whatever was written since");
-    line("bring back", "the old data, and start what ran before");
+    if (raised.isPresent()) {
+      line(
+          "bring back",
+          describe(raised.get().plan().point()) + ", and the files that were replaced");
+      outcome(raised.get());
+    } else {
+      line("bring back", "the old data, and start what ran before");
+      undo.whyRevisionFalls()
+          .ifPresent(
+              why -> line("revision", "falls back below " + plan.newRevision() + ": " + why));
+    }
+    afterUndo(undo);
+  }
+
+  void afterUndo(UndoOverview undo) {
+    if (undo.whyRevisionFalls().isPresent()) {
+      err.println(
+          "warning: clients that have used the recovered cluster get no events from the old one."
+              + " Once all members run again, restart them: with Kubernetes, every kubelet and controller");
+    }
+  }
+
+  void cancelPlan() {
+    err.println("The plan:");
+    line("undo", "the interrupted rejoin, and start the member again with its old data");
+  }
+
+  @Override
+  public void membersLeftOut(List<String> names) {
+    RecoveryListener.super.membersLeftOut(names);
+    leftOut = names;
+  }
+
+  @Override
+  public void planning(String activity) {
+    err.println(KeyText.visible(activity));
+    err.flush();
   }
 
   private void line(String name, String text) {
@@ -288,6 +376,13 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
               "next:  start the agent or restart 'backup run'. On a replaced machine: lodestone init "
                   + ShellWords.quote(overview.plan().point().source())
                   + " --keyset FILE --service, with your earlier --keep"));
+    }
+    if (!leftOut.isEmpty()) {
+      err.println(
+          KeyText.visible(
+              "next:  to grow again, run 'lodestone recover --rejoin' on "
+                  + String.join(", ", leftOut)
+                  + " or their replacements, one at a time; or join new machines, then 'lodestone init --hosts'"));
     }
     err.println("next:  delete the old data once you no longer need --undo");
   }

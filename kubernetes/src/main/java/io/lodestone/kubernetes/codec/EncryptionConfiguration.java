@@ -32,10 +32,18 @@ public final class EncryptionConfiguration {
   }
 
   public static EncryptionConfiguration read(Path file) {
-    JsonNode root = JsonTrees.read(file);
+    return of(file, JsonTrees.read(file));
+  }
+
+  static EncryptionConfiguration of(Path file, JsonNode root) {
     if (!root.path("kind").asText().startsWith("EncryptionConfig")) {
       throw new InvalidConfigException(file + " is not an EncryptionConfiguration", HINT);
     }
+    return keysIn(file, root);
+  }
+
+  /** The keys in any part of a configuration. */
+  static EncryptionConfiguration keysIn(Path file, JsonNode root) {
     List<ProviderKey> keys = new ArrayList<>();
     for (EncryptionProvider provider : EncryptionProvider.values()) {
       String name = provider.name().toLowerCase(Locale.ROOT);

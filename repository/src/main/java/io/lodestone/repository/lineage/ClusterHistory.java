@@ -104,7 +104,7 @@ public final class ClusterHistory {
     for (Lineage lineage : lineages) {
       outlines.add(LineageOutline.read(origins, lineage));
     }
-    return group(outlines, origins.successions().read());
+    return group(outlines, new SuccessionLog(origins).read());
   }
 
   /** Reads the history that has {@code lineage}. */
@@ -189,6 +189,11 @@ public final class ClusterHistory {
 
   public boolean has(Lineage lineage) {
     return order.nodes().contains(lineage);
+  }
+
+  /** Returns the successions that name its lineages, the oldest first. */
+  public List<Succession> successions() {
+    return successions;
   }
 
   /** Has the lineage itself too. */

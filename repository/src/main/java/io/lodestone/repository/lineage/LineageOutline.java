@@ -81,7 +81,7 @@ public record LineageOutline(
   }
 
   /** Its oldest point. */
-  Position start() {
+  public Position start() {
     return position(
         index.recoverable().stream()
             .findFirst()

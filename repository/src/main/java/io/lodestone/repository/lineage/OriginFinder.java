@@ -62,7 +62,7 @@ public final class OriginFinder {
    * @param source the agent's host and endpoints, by which a cluster with a new id is recognized
    */
   public LineageOrigin find(List<Lineage> all, String source) throws IOException {
-    List<Succession> successions = all.size() > 1 ? origins.successions().read() : List.of();
+    List<Succession> successions = all.size() > 1 ? new SuccessionLog(origins).read() : List.of();
     collect(all, successions);
     Optional<Succession> announced = announcement(successions);
     Optional<Position> point = announced.flatMap(Succession::source);

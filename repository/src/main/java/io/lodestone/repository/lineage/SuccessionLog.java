@@ -6,6 +6,7 @@ import io.lodestone.repository.Succession;
 import io.lodestone.repository.chain.IdempotentCreate;
 import io.lodestone.repository.format.HeaderJson;
 import io.lodestone.repository.notes.Notes;
+import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.objects.ObjectStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,8 +28,8 @@ public final class SuccessionLog {
 
   private final ObjectStore store;
 
-  public SuccessionLog(ObjectStore store) {
-    this.store = store;
+  public SuccessionLog(Origins origins) {
+    this.store = origins.store();
   }
 
   /** Returns all successions, the oldest first. */

@@ -5,7 +5,6 @@ import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.LogState;
-import io.lodestone.repository.lineage.SuccessionLog;
 import io.lodestone.repository.notes.LineageOrigin.Loss;
 import io.lodestone.repository.notes.LineageOrigin.Relation;
 import io.lodestone.repository.objects.ObjectStore;
@@ -41,8 +40,8 @@ public final class Origins {
     return new EntryLog(store, cipher, lineage.toString());
   }
 
-  public SuccessionLog successions() {
-    return new SuccessionLog(store);
+  public ObjectStore store() {
+    return store;
   }
 
   public Optional<LineageOrigin> recorded(Lineage lineage) throws IOException {

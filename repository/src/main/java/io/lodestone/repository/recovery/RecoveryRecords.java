@@ -60,6 +60,20 @@ public final class RecoveryRecords {
     store.overwrite(joined(number, host), ByteString.copyFromUtf8(host));
   }
 
+  /** Records that a machine has left a plan before it moved any data, and may join it again. */
+  public void leave(long number, String host) throws IOException {
+    store.delete(joined(number, host));
+  }
+
+  /** Returns how many machines follow a plan. */
+  public int joined(long number) throws IOException {
+    return names(folder(number) + JOINED).size();
+  }
+
+  public boolean isWithdrawn(long number) throws IOException {
+    return store.size(folder(number) + WITHDRAWN).isPresent();
+  }
+
   /** Records that a plan was undone. */
   public void withdraw(long number) throws IOException {
     store.overwrite(folder(number) + WITHDRAWN, ByteString.copyFromUtf8(WITHDRAWN));

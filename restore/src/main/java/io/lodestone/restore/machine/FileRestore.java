@@ -31,10 +31,23 @@ public final class FileRestore {
 
   /** Describes a restore that replaces the differing files whose paths match {@code replaces}. */
   public FileRestore(Machine machine, List<KeptFile> kept, Predicate<String> replaces) {
+    this(machine, FileSetNotes.without(kept), FileSetNotes.in(kept), replaces);
+  }
+
+  private FileRestore(
+      Machine machine, List<KeptFile> kept, FileSetNotes notes, Predicate<String> replaces) {
     this.machine = machine;
-    this.kept = FileSetNotes.without(kept);
-    this.notes = FileSetNotes.in(kept);
+    this.kept = kept;
+    this.notes = notes;
     this.replaces = replaces;
+  }
+
+  /** Returns a restore that also writes this file, in place of any other of its path. */
+  public FileRestore replacing(KeptFile file) {
+    List<KeptFile> files = new ArrayList<>(kept);
+    files.removeIf(other -> other.path().equals(file.path()));
+    files.add(file);
+    return new FileRestore(machine, files, notes, replaces.or(file.path()::equals));
   }
 
   /**
@@ -43,25 +56,46 @@ public final class FileRestore {
    * @param replaced those that differ, and are replaced
    * @param differing those that differ, and stay as they are
    * @param rewritten those that are adapted to new names and addresses
+   * @param renewed those among {@code differing} that a renewal of certificates has changed
+   * @param addedKeys describes the keys that are added to the API server's encryption configuration
    */
   public record Changes(
-      List<String> missing, List<String> replaced, List<String> differing, List<String> rewritten) {
+      List<String> missing,
+      List<String> replaced,
+      List<String> differing,
+      List<String> rewritten,
+      List<String> renewed,
+      List<String> addedKeys) {
+    public Changes(
+        List<String> missing,
+        List<String> replaced,
+        List<String> differing,
+        List<String> rewritten) {
+      this(missing, replaced, differing, rewritten, List.of(), List.of());
+    }
+
     public Changes(List<String> missing, List<String> replaced, List<String> differing) {
       this(missing, replaced, differing, List.of());
     }
   }
 
   public Changes changes() throws IOException {
-    Changes changes = new Changes(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    List<String> missing = new ArrayList<>();
+    List<String> replaced = new ArrayList<>();
+    List<String> differing = new ArrayList<>();
+    List<String> renewed = new ArrayList<>();
     for (KeptFile file : kept) {
-      Path place = machine.resolve(file.path());
+      Path place = StaticPod.currentPlace(machine, file.path());
       if (file.contentBase64().isPresent() && isAbsent(place)) {
-        changes.missing().add(file.path());
+        missing.add(file.path());
       } else if (differs(file, place)) {
-        (replaces.test(file.path()) ? changes.replaced() : changes.differing()).add(file.path());
+        (replaces.test(file.path()) ? replaced : differing).add(file.path());
+        if (!replaces.test(file.path()) && Credentials.isRenewable(file, kept)) {
+          renewed.add(file.path());
+        }
       }
     }
-    return changes;
+    return new Changes(missing, replaced, differing, List.of(), renewed, List.of());
   }
 
   private static boolean isAbsent(Path place) {
@@ -84,7 +118,7 @@ public final class FileRestore {
   public Machine previewIn(Path tree) throws IOException {
     for (KeptFile file : kept) {
       Optional<ByteString> content = file.content();
-      Path own = machine.resolve(file.path());
+      Path own = StaticPod.currentPlace(machine, file.path());
       if (content.isPresent()
           && (Files.notExists(own) || needsWriting(file, own))
           && !isUnitAlias(file)) {

@@ -27,7 +27,7 @@ public record RemoteProgram(String host, List<String> ssh, String program) {
   /** Where the packages install it. Their class cache is valid only there. */
   private static final String HOME = "/opt/lodestone";
 
-  private static final int SSH_FAILED = 255;
+  public static final int SSH_FAILED = 255;
 
   /** Unpacks into $1, or into $2 if that is taken. The copy gets its name only once it has run. */
   private static final String UNPACK =
@@ -118,9 +118,7 @@ public record RemoteProgram(String host, List<String> ssh, String program) {
     process.getOutputStream().close();
     List<String> lines = process.inputReader(StandardCharsets.UTF_8).lines().toList();
     if (process.waitFor() == SSH_FAILED) {
-      throw new LodestoneException(
-          "cannot connect to " + host + "; see the messages above",
-          "check that ssh reaches it from here");
+      throw new UnreachableHostsException(host);
     }
     return lines;
   }

@@ -50,6 +50,15 @@ public record StaticPod(String program, List<String> arguments, boolean wanted) 
     return MANIFESTS + program + ".yaml";
   }
 
+  /** Where a file of the machine is now, since a recovery moves the manifests that it stops. */
+  static Path currentPlace(Machine machine, String path) {
+    Path usual = machine.resolve(path);
+    Path stopped = machine.resolve(STOPPED + Machine.baseName(path));
+    return path.startsWith(MANIFESTS) && Files.notExists(usual) && Files.exists(stopped)
+        ? stopped
+        : usual;
+  }
+
   String stoppedManifest() {
     return STOPPED + program + ".yaml";
   }

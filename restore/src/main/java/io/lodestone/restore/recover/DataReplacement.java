@@ -1,27 +1,59 @@
 package io.lodestone.restore.recover;
 
+import io.lodestone.api.LodestoneException;
+import io.lodestone.restore.machine.Installation;
+import io.lodestone.restore.machine.Machine;
 import io.lodestone.revisions.files.DurableFiles;
+import io.lodestone.revisions.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Replaces the data of a member that is stopped, and keeps the old data in a folder of its data
- * directory. It records its progress in that folder, so after a kill at any step, another one with
- * the same name continues. Immutable.
+ * directory. Recoveries, rejoins and the operator all swap data by this class. It records its
+ * progress in that folder, so after a kill at any step, another one with the same name continues.
+ *
+ * <p>It holds the member's file locks while it moves data. So it fails if the member runs, also in
+ * another container, and a member that starts meanwhile finds its log locked. Immutable.
  */
 public final class DataReplacement {
-  private static final String STAGED = "staged";
-  private static final String SET_ASIDE = "set-aside";
-  private static final String INSTALLED = "installed";
+  /** What is done for certain, in order. Each but the first is recorded by an empty file. */
+  enum Progress {
+    NONE(""),
+    /** The new data are complete. Old data may have been moved. */
+    STAGED("staged"),
+    SET_ASIDE("set-aside"),
+    INSTALLED("installed"),
+    /** The place is free for the old data. */
+    NEW_SET_ASIDE("new-set-aside"),
+    REVERTED("reverted");
 
-  private final DataSwap swap;
+    private final String marker;
 
-  private DataReplacement(DataSwap swap) {
-    this.swap = swap;
+    Progress(String marker) {
+      this.marker = marker;
+    }
+
+    boolean isBefore(Progress other) {
+      return compareTo(other) < 0;
+    }
+  }
+
+  /** That of the data directory, then that of the log's if it has its own. */
+  private final List<DataSwap> swaps;
+
+  private final Progress recordedElsewhere;
+
+  private DataReplacement(List<DataSwap> swaps, Progress recordedElsewhere) {
+    this.swaps = swaps;
+    this.recordedElsewhere = recordedElsewhere;
   }
 
   /** Writes the new data. */
@@ -31,18 +63,36 @@ public final class DataReplacement {
     void writeTo(Path directory) throws IOException, InterruptedException;
   }
 
+  /** Writes the new data of a member that may keep its log apart. */
+  interface MemberWriter {
+    void writeTo(DataPlace staged) throws IOException, InterruptedException;
+  }
+
   /**
    * Describes the replacement of a member of etcd.
    *
    * @param name tells this replacement from all others of the directory
    */
   public static DataReplacement ofEtcd(Path dataDirectory, String name) {
-    return new DataReplacement(DataSwap.ofEtcd(dataDirectory, folder(name)));
+    return new DataReplacement(
+        List.of(DataSwap.ofEtcd(dataDirectory, folder(name))), Progress.NONE);
   }
 
   /** The same for a Lodestone store. */
   public static DataReplacement ofStore(Path dataDirectory, String name) {
-    return new DataReplacement(DataSwap.ofAll(dataDirectory, folder(name)));
+    return new DataReplacement(List.of(DataSwap.ofAll(dataDirectory, folder(name))), Progress.NONE);
+  }
+
+  /**
+   * @param recordedElsewhere how far the swap had come according to a journal of version 1
+   */
+  static DataReplacement of(
+      Machine machine,
+      Installation installation,
+      String aside,
+      Optional<Progress> recordedElsewhere) {
+    return new DataReplacement(
+        DataSwap.of(machine, installation, aside), recordedElsewhere.orElse(Progress.NONE));
   }
 
   /** Returns where the old data will be, relative to the data directory. */
@@ -54,37 +104,159 @@ public final class DataReplacement {
     return DataSwap.PREFIX + name;
   }
 
-  /** Moves nothing before the new data are complete. */
+  /** Moves nothing before the new data are complete. Fails with a hint if the member runs. */
   public void run(Writer writer) throws IOException, InterruptedException {
-    if (lacks(STAGED)) {
-      swap.prepare(Optional.empty());
-      writer.writeTo(swap.staged());
-      record(STAGED);
-    }
-    if (lacks(SET_ASIDE)) {
-      swap.setOldAside();
-      record(SET_ASIDE);
-    }
-    if (lacks(INSTALLED)) {
-      swap.installStaged();
-      record(INSTALLED);
+    stage(Optional.empty(), staged -> writer.writeTo(staged.data()));
+    install();
+  }
+
+  /**
+   * Has the new data written beside the present ones, which stay in use.
+   *
+   * @param user who gets the directory if it is lost
+   */
+  void stage(Optional<String> user, MemberWriter writer) throws IOException, InterruptedException {
+    if (progress().isBefore(Progress.STAGED)) {
+      for (DataSwap swap : swaps) {
+        swap.prepare(user);
+      }
+      writer.writeTo(place(DataSwap::staged));
+      for (DataSwap swap : swaps) {
+        swap.finishStaging();
+      }
+      record(Progress.STAGED);
     }
   }
 
-  private boolean lacks(String step) throws IOException {
+  /** Puts the old data aside, and the staged ones in their place. */
+  void install() throws IOException {
+    Progress progress = progress();
+    if (progress.isBefore(Progress.STAGED)) {
+      throw new LodestoneException(
+          "the restored data in " + swaps.get(0).staged() + " are gone", "run the command again");
+    }
+    if (!progress.isBefore(Progress.INSTALLED)) {
+      return;
+    }
+    try (DataLocks locks = new DataLocks()) {
+      hold(locks, DataSwap::staged);
+      if (progress.isBefore(Progress.SET_ASIDE)) {
+        move(locks, DataSwap::setOldAside);
+        record(Progress.SET_ASIDE);
+      }
+      move(locks, DataSwap::installStaged);
+      record(Progress.INSTALLED);
+    }
+  }
+
+  /** Puts the new data aside and the old ones back, however far the replacement has come. */
+  void revert() throws IOException {
+    Progress progress = progress();
+    if (progress == Progress.REVERTED) {
+      return;
+    }
+    if (progress.isBefore(Progress.SET_ASIDE) && !hasMovedData()) {
+      discardStaged();
+      return;
+    }
+    try (DataLocks locks = new DataLocks()) {
+      hold(locks, DataSwap::old);
+      // Until the old data are all aside, what is in place is old too.
+      if (progress == Progress.SET_ASIDE || progress == Progress.INSTALLED) {
+        move(locks, DataSwap::setNewAside);
+        record(Progress.NEW_SET_ASIDE);
+      }
+      move(locks, DataSwap::bringOldBack);
+      record(Progress.REVERTED);
+    }
+  }
+
+  private void discardStaged() throws IOException {
+    Files.deleteIfExists(marker(Progress.STAGED));
+    for (DataSwap swap : swaps) {
+      swap.discardStaged();
+    }
+  }
+
+  private interface Move {
+    void on(DataSwap swap) throws IOException;
+  }
+
+  /** Locks what is in place now, since a member may have been started on the emptied directory. */
+  private void move(DataLocks locks, Move move) throws IOException {
+    hold(locks, DataSwap::directory);
+    for (DataSwap swap : swaps) {
+      move.on(swap);
+    }
+  }
+
+  private void hold(DataLocks locks, Function<DataSwap, Path> folder) throws IOException {
+    for (DataSwap swap : swaps) {
+      locks.hold(swap.dataIn(folder.apply(swap)));
+    }
+  }
+
+  /** Whether a kill has left the member with neither all of its old data nor all of the new. */
+  boolean isHalfDone() throws IOException {
+    return switch (progress()) {
+      case NONE, STAGED -> hasMovedData();
+      case SET_ASIDE, NEW_SET_ASIDE -> true;
+      case INSTALLED, REVERTED -> false;
+    };
+  }
+
+  private boolean hasMovedData() throws IOException {
+    for (DataSwap swap : swaps) {
+      if (!swap.dataIn(swap.old()).isEmpty()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns where the data from before this replacement are now. */
+  DataPlace oldPlace() throws IOException {
+    Progress progress = progress();
+    List<Path> folders = new ArrayList<>();
+    for (DataSwap swap : swaps) {
+      boolean aside =
+          progress == Progress.SET_ASIDE
+              || progress == Progress.INSTALLED
+              || !swap.dataIn(swap.old()).isEmpty();
+      folders.add(aside ? swap.old() : swap.directory());
+    }
+    return DataPlace.of(folders);
+  }
+
+  private DataPlace place(Function<DataSwap, Path> folder) {
+    return DataPlace.of(swaps.stream().map(folder).toList());
+  }
+
+  Progress progress() throws IOException {
+    Progress reached = recordedElsewhere;
+    for (Progress step : Progress.values()) {
+      if (reached.isBefore(step) && isRecorded(step)) {
+        reached = step;
+      }
+    }
+    return reached;
+  }
+
+  private boolean isRecorded(Progress step) throws IOException {
     try {
       // Files.exists would take a folder that may not be read for one that is missing.
-      return !Files.readAttributes(marker(step), BasicFileAttributes.class).isRegularFile();
+      return Files.readAttributes(marker(step), BasicFileAttributes.class).isRegularFile();
     } catch (NoSuchFileException e) {
-      return true;
+      return false;
     }
   }
 
-  private void record(String step) throws IOException {
+  private void record(Progress step) throws IOException {
+    PrivateFiles.createDirectories(swaps.get(0).folder());
     DurableFiles.replace(marker(step), "");
   }
 
-  private Path marker(String step) {
-    return swap.directory().resolve(swap.aside()).resolve(step);
+  private Path marker(Progress step) {
+    return swaps.get(0).folder().resolve(step.marker);
   }
 }

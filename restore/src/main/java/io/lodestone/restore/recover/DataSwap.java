@@ -3,7 +3,6 @@ package io.lodestone.restore.recover;
 import io.lodestone.restore.machine.FileOwners;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.OpenFiles;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.revisions.files.InPlaceDirectory;
 import io.lodestone.revisions.files.PrivateFiles;
@@ -22,8 +21,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Exchanges the content of a data or log directory by renames. All happens inside that directory,
- * which may be a mount point. Every move may be repeated, and none replaces anything. Immutable.
+ * The renames by which a {@link DataReplacement} exchanges the content of one directory. All
+ * happens inside that directory, which may be a mount point. Every move may be repeated, and none
+ * replaces anything. Immutable.
  *
  * @param isData selects the entries of the directory that belong to the member's data
  */
@@ -55,47 +55,69 @@ record DataSwap(Path directory, String aside, Predicate<String> isData) {
         .orElse(List.of(data));
   }
 
-  /** Names the directory for the old and new data of a run that begins at this time. */
-  static String asideAt(Instant time) {
-    return PREFIX
-        + DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss.SSS'Z'", Locale.ROOT)
-            .withZone(ZoneOffset.UTC)
-            .format(time);
+  /**
+   * Names the directory for the old and new data of a run that begins at this time. A clock that
+   * was set back must not lead to the directory of an earlier run.
+   */
+  static String unusedAside(Machine machine, Installation installation, Instant time) {
+    DateTimeFormatter format =
+        DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss.SSS'Z'", Locale.ROOT)
+            .withZone(ZoneOffset.UTC);
+    Path directory = machine.resolve(installation.dataDirectory());
+    Instant named = time;
+    while (Files.exists(directory.resolve(PREFIX + format.format(named)))) {
+      named = named.plusMillis(1);
+    }
+    return PREFIX + format.format(named);
   }
 
-  /** Fails with a hint if another process has the member's data open. */
-  void requireUnused() throws IOException, InterruptedException {
-    if (Files.isDirectory(directory)) {
-      OpenFiles.requireClosed(
-          InPlaceDirectory.content(directory).stream()
-              .filter(entry -> isMemberData(entry.getFileName().toString()))
-              .toList());
-    }
+  /** Returns the member's entries in the directory, or in one of the folders with a copy. */
+  List<Path> dataIn(Path folder) throws IOException {
+    return Files.isDirectory(folder)
+        ? InPlaceDirectory.content(folder).stream()
+            .filter(entry -> isMemberData(entry.getFileName().toString()))
+            .toList()
+        : List.of();
   }
 
   private boolean isMemberData(String name) {
     return !name.startsWith(PREFIX) && isData.test(name);
   }
 
+  Path folder() {
+    return directory.resolve(aside);
+  }
+
   /** Where the restored data wait. */
   Path staged() {
-    return directory.resolve(aside).resolve("new");
+    return folder().resolve("new");
   }
 
   Path old() {
-    return directory.resolve(aside).resolve("old");
+    return folder().resolve("old");
   }
 
   /** Creates the directory if it is lost, and removes what an interrupted restore has written. */
   void prepare(Optional<String> user) throws IOException {
     FileOwners.createDataDirectory(directory, user);
-    discardStaged();
-    PrivateFiles.createDirectories(directory.resolve(aside));
+    DurableFiles.deleteTree(staged());
+    PrivateFiles.createDirectories(folder());
   }
 
-  /** Only before anything was set aside. */
+  void finishStaging() throws IOException {
+    InPlaceDirectory.giveToOwner(directory, folder());
+    DurableFiles.syncDirectory(folder());
+    DurableFiles.syncDirectory(directory);
+  }
+
+  /** Deletes the restored data, and their folder unless it has any others. */
   void discardStaged() throws IOException {
-    DurableFiles.deleteTree(directory.resolve(aside));
+    DurableFiles.deleteTree(staged());
+    for (Path emptied : List.of(old(), folder())) {
+      if (Files.isDirectory(emptied) && InPlaceDirectory.content(emptied).isEmpty()) {
+        DurableFiles.deleteTree(emptied);
+      }
+    }
   }
 
   void setOldAside() throws IOException {
@@ -107,7 +129,7 @@ record DataSwap(Path directory, String aside, Predicate<String> isData) {
   }
 
   void setNewAside() throws IOException {
-    moveAll(directory, directory.resolve(aside).resolve("undone"), false);
+    moveAll(directory, folder().resolve("undone"), false);
   }
 
   void bringOldBack() throws IOException {
@@ -130,15 +152,14 @@ record DataSwap(Path directory, String aside, Predicate<String> isData) {
       }
       Path target = to.resolve(name);
       if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
-        Path displaced =
-            Files.createTempDirectory(directory.resolve(aside), "displaced-").resolve(name);
+        Path displaced = Files.createTempDirectory(folder(), "displaced-").resolve(name);
         Files.move(intoUse ? target : entry, displaced, StandardCopyOption.ATOMIC_MOVE);
       }
       if (Files.exists(entry, LinkOption.NOFOLLOW_LINKS)) {
         Files.move(entry, target, StandardCopyOption.ATOMIC_MOVE);
       }
     }
-    for (Path changed : List.of(to, directory.resolve(aside), from)) {
+    for (Path changed : List.of(to, folder(), from)) {
       DurableFiles.syncDirectory(changed);
     }
   }

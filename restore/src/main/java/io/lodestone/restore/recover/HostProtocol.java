@@ -11,6 +11,8 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Remedy;
 import io.lodestone.concurrent.Processes;
 import io.lodestone.json.JsonMappers;
+import io.lodestone.restore.machine.RemoteProgram;
+import io.lodestone.restore.machine.UnreachableHostsException;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -77,6 +79,7 @@ final class HostProtocol {
   private static final class Client extends AbstractInvocationHandler {
     private final String host;
     private final Process process;
+    private boolean hasAnswered;
 
     Client(String host, Process process) {
       this.host = host;
@@ -95,6 +98,7 @@ final class HostProtocol {
           new Call(
               method.getName(), Stream.of(arguments).<JsonNode>map(JSON::valueToTree).toList());
       Reply reply = exchange(call).orElseThrow(this::ended);
+      hasAnswered = true;
       if (reply.failure().isPresent()) {
         throw reply.failure().get().on(host);
       }
@@ -115,6 +119,11 @@ final class HostProtocol {
     }
 
     private LodestoneException ended() {
+      Process ending =
+          Processes.onExit(process).completeOnTimeout(process, 2, TimeUnit.SECONDS).join();
+      if (!hasAnswered && !ending.isAlive() && ending.exitValue() == RemoteProgram.SSH_FAILED) {
+        return new UnreachableHostsException(host);
+      }
       return new LodestoneException(
               "the connection to " + host + " was closed; see the messages above",
               "check that ssh reaches it, and that it runs this build of Lodestone as root")

@@ -1,14 +1,22 @@
 package io.lodestone.restore.recover;
 
 import io.lodestone.restore.machine.Installation;
+import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.recover.DataReplacement.Progress;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * How far a recovery has come on one machine. Immutable.
+ * How far a recovery has come on one machine. The swap of the data has its own record, in {@link
+ * DataReplacement}. Immutable.
  *
  * @param member the name of this machine's member in the plan
  * @param aside the name of the directory, inside the data directory, that has new and old data
+ * @param replacesRunning whether a person has agreed to stop a cluster that has a quorum
+ * @param undoneAside in an undo, the {@code aside} of the recovery that it takes back
+ * @param swapInVersion1 how far the swap had come, if the journal began in version 1
  * @param proof present from {@link Stage#PROVED} on
  */
 record Journal(
@@ -17,28 +25,26 @@ record Journal(
     Installation installation,
     String member,
     String aside,
+    boolean replacesRunning,
+    Optional<String> undoneAside,
+    Optional<Progress> swapInVersion1,
     Stage stage,
     Optional<HashProof> proof,
     Instant changedAt) {
-  static final int VERSION = 1;
+  static final int VERSION = 2;
 
   /** What is done for certain, in order. */
   enum Stage {
+    /** Nothing is stopped or moved. */
     BEGUN,
-    /** The new data are complete, beside the old ones. */
-    STAGED,
-    /** Services may have been stopped, and old data moved. */
+    /** Services may have been stopped, and data moved. */
     STOPPING,
-    OLD_SET_ASIDE,
     /** The new data are in place, and the member may have been started. */
-    REPLACED,
+    STARTING,
     PROVED,
     DONE,
-    /** An undo may have stopped services, and moved the new data. */
+    /** An undo may have stopped services, and moved data back. */
     UNDOING,
-    /** The place is free for the old data. */
-    NEW_SET_ASIDE,
-    OLD_BACK,
     UNDONE;
 
     boolean isBefore(Stage other) {
@@ -46,13 +52,44 @@ record Journal(
     }
   }
 
+  Journal {
+    Stream.of(plan, installation, member, aside, stage, changedAt).forEach(Objects::requireNonNull);
+  }
+
   Journal at(Stage next, Instant now) {
-    return new Journal(version, plan, installation, member, aside, next, proof, now);
+    return with(replacesRunning, next, proof, now);
   }
 
   Journal proved(HashProof found, Instant now) {
+    return with(replacesRunning, Stage.PROVED, Optional.of(found), now);
+  }
+
+  Journal replacingRunning() {
+    return with(true, stage, proof, changedAt);
+  }
+
+  private Journal with(boolean agreed, Stage next, Optional<HashProof> found, Instant now) {
     return new Journal(
-        version, plan, installation, member, aside, Stage.PROVED, Optional.of(found), now);
+        version,
+        plan,
+        installation,
+        member,
+        aside,
+        agreed,
+        undoneAside,
+        swapInVersion1,
+        next,
+        found,
+        now);
+  }
+
+  DataReplacement swapOn(Machine machine) {
+    return DataReplacement.of(machine, installation, aside, swapInVersion1);
+  }
+
+  /** Whether its member has been started, as far as the journal still shows. */
+  boolean mayHaveServed() {
+    return proof.isPresent() || (underWay() && !stage.isBefore(Stage.STARTING));
   }
 
   boolean underWay() {
@@ -61,5 +98,10 @@ record Journal(
 
   boolean hasStoppedServices() {
     return underWay() && !stage.isBefore(Stage.STOPPING);
+  }
+
+  /** Whether it has come so far with this plan, and has not turned back. */
+  boolean hasReached(RecoveryPlan other, Stage wanted) {
+    return plan.equals(other) && !stage.isBefore(wanted) && stage.isBefore(Stage.UNDOING);
   }
 }

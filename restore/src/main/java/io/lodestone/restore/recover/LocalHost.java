@@ -1,79 +1,56 @@
 package io.lodestone.restore.recover;
 
-import io.grpc.Status;
-import io.lodestone.etcdfile.member.LogEnd;
+import io.lodestone.concurrent.Scheduler;
 import io.lodestone.repository.MemberList;
-import io.lodestone.restore.DataDirectories;
-import io.lodestone.restore.Restore;
-import io.lodestone.restore.RestoreSource;
-import io.lodestone.restore.RestoreTarget;
-import io.lodestone.restore.RevisionBump;
-import io.lodestone.restore.machine.AgentFiles;
-import io.lodestone.restore.machine.AgentUnit;
 import io.lodestone.restore.machine.FileRestore;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.machine.Service;
+import io.lodestone.restore.recover.DataReplacement.Progress;
 import io.lodestone.restore.recover.Journal.Stage;
-import io.lodestone.revisions.RevisionStream;
-import io.lodestone.revisions.StreamItem;
+import io.lodestone.restore.recover.RecoveryHost.MemberData;
+import io.lodestone.restore.recover.RecoveryOverview.Remaining;
 import io.lodestone.revisions.files.DurableFiles;
-import io.lodestone.revisions.files.InPlaceDirectory;
 import io.lodestone.revisions.files.PrivateFiles;
-import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * Does the steps of a recovery on the machine that this program runs on. Confined to one thread.
+ * Does the steps of a recovery on the machine that this program runs on, and keeps their journal.
+ * Confined to one thread.
  */
 final class LocalHost implements RecoveryHost {
   static final int CHUNK_BYTES = 2 << 20;
 
   private final Machine machine;
-  private final Optional<RestoreTarget.StoreFormat> storeFormat;
-  private final Clock clock;
+  private final LocalMember member;
+  private final Scheduler time;
   private final StateDirectory state;
-  private final ScratchDirectory scratch;
   private Optional<Journal> journal;
-  private Optional<Surveyed> surveyed = Optional.empty();
-  private Optional<Restore> source = Optional.empty();
+  private Optional<Survey> surveyed = Optional.empty();
+  private Optional<PointData> source = Optional.empty();
 
-  private record Surveyed(MemberSetup setup, MemberProbe probe) {
-    Installation installation() {
-      return setup.installation();
-    }
-  }
-
-  private LocalHost(
-      Machine machine,
-      Optional<RestoreTarget.StoreFormat> storeFormat,
-      Clock clock,
-      StateDirectory state)
+  private LocalHost(Machine machine, Environment environment, StateDirectory state)
       throws IOException {
     this.machine = machine;
-    this.storeFormat = storeFormat;
-    this.clock = clock;
+    this.time = environment.scheduler();
     this.state = state;
     this.journal = state.journal();
-    this.scratch = ScratchDirectory.create(state.path(), "scratch");
+    this.member = environment.memberOn(machine, state.path());
   }
 
-  static LocalHost open(
-      Machine machine, Optional<RestoreTarget.StoreFormat> storeFormat, Clock clock)
+  static LocalHost open(Machine machine, Environment environment)
       throws IOException, InterruptedException {
-    StateDirectory state = StateDirectory.open(machine);
+    StateDirectory state = StateDirectory.open(machine, environment.scheduler());
     try {
-      return new LocalHost(machine, storeFormat, clock, state);
+      return new LocalHost(machine, environment, state);
     } catch (IOException | RuntimeException e) {
       state.close();
       throw e;
@@ -81,19 +58,21 @@ final class LocalHost implements RecoveryHost {
   }
 
   /** Reads this source directly, instead of a snapshot that was received. */
-  void use(Restore restore) {
-    source = Optional.of(restore);
+  void use(PointData data) {
+    source = Optional.of(data);
   }
 
-  private Restore source() {
-    Restore restore =
-        source.orElseGet(() -> Restore.from(RestoreSource.snapshotFile(state.received())));
-    return journal().plan().dropsLeasedKeys() ? restore.withoutLeasedKeys() : restore;
+  private PointData source() {
+    return source.orElseGet(() -> PointData.inFile(state.received(), journal().plan().point()));
   }
 
   @Override
-  public Status status() {
-    return new Status(machine.hostName(), journal);
+  public Status status() throws IOException {
+    return new Status(
+        machine.hostName(),
+        journal,
+        journal.isPresent() ? swap().progress() : Progress.NONE,
+        state.rejoinJournal().isPresent() && journal.filter(Journal::underWay).isEmpty());
   }
 
   @Override
@@ -101,41 +80,76 @@ final class LocalHost implements RecoveryHost {
     Optional<Journal> unfinished = journal.filter(Journal::hasStoppedServices);
     Optional<Installation> rejoining =
         state.rejoinJournal().filter(RejoinJournal::underWay).map(RejoinJournal::installation);
-    MemberSetup found =
-        MemberSetup.find(
-            machine,
-            unfinished.filter(last -> state.isReplacingFiles(last.aside())).isPresent()
-                ? setup.replacingFiles()
-                : setup,
+    Optional<Journal> resumed =
+        journal.filter(last -> setup.resumes().equals(Optional.of(last.plan())));
+    boolean replacedFiles =
+        resumed.filter(last -> last.underWay() && state.isReplacingFiles(last.aside())).isPresent();
+    Survey found =
+        member.find(
+            replacedFiles ? setup.replacingFiles() : setup,
             unfinished.map(Journal::installation).or(() -> rejoining),
-            scratch.path());
-    surveyed = Optional.of(new Surveyed(found, found.probe(setup.login())));
-    return new Survey(found.installation(), found.changes());
+            setup.undoes().flatMap(this::asideOf).map(state::replacedFiles));
+    surveyed = Optional.of(found.with(remaining(resumed, found)));
+    return surveyed.get();
+  }
+
+  private Remaining remaining(Optional<Journal> resumed, Survey found) {
+    if (resumed.filter(last -> last.hasReached(last.plan(), Stage.STARTING)).isEmpty()) {
+      return Remaining.EVERYTHING;
+    }
+    if (resumed.get().stage() == Stage.DONE) {
+      return Remaining.NOTHING;
+    }
+    boolean changesFiles =
+        !found.files().addedKeys().isEmpty()
+            || (member.replacesAllFiles() && !found.files().replaced().isEmpty());
+    return changesFiles ? Remaining.FILES : Remaining.START;
+  }
+
+  /** The directory of a recovery here, also once the journal is that of its undo. */
+  private Optional<String> asideOf(RecoveryPlan undone) {
+    return journal.flatMap(
+        last ->
+            last.plan().equals(undone)
+                ? Optional.of(last.aside())
+                : last.undoneAside()
+                    .filter(any -> last.plan().undoes().equals(Optional.of(undone))));
   }
 
   @Override
   public List<PeerStatus> findRunning(List<MemberList.Entry> others)
       throws IOException, InterruptedException {
-    return surveyed.orElseThrow().probe().findRunning(others);
+    Peers peers = member.peers();
+    return Stream.concat(peers.askOwnMember().stream(), peers.probe(others).stream()).toList();
   }
 
-  private SurvivingMember survivor() {
-    return new SurvivingMember(machine, surveyed.orElseThrow().installation());
+  private DataPlace inUse() {
+    return DataPlace.inUse(machine, surveyed.orElseThrow().installation());
+  }
+
+  private DataPlace place(Optional<RecoveryPlan> before) throws IOException {
+    Optional<String> aside = before.flatMap(this::asideOf);
+    if (aside.isEmpty()) {
+      return inUse();
+    }
+    return aside.get().equals(journal().aside())
+        ? swap().oldPlace()
+        : DataReplacement.of(machine, installation(), aside.get(), Optional.empty()).oldPlace();
   }
 
   @Override
-  public Optional<LogEnd> logEnd() throws IOException {
-    return survivor().logEnd();
+  public Optional<MemberData> inspect(Optional<RecoveryPlan> before) throws IOException {
+    return member.inspect(place(before));
   }
 
   @Override
   public long storedRevision() {
-    return survivor().storedRevision();
+    return member.storedRevision(inUse());
   }
 
   @Override
-  public Export export() throws IOException, InterruptedException {
-    return survivor().export(state.exported(), scratch.path());
+  public Export export(Optional<RecoveryPlan> before) throws IOException, InterruptedException {
+    return member.export(place(before), state.exported());
   }
 
   /** The snapshot that {@link #export} has written, in this run or an earlier one. */
@@ -161,202 +175,161 @@ final class LocalHost implements RecoveryHost {
   }
 
   @Override
-  public void begin(RecoveryPlan plan, String member) throws IOException {
-    if (journal
-        .filter(last -> last.plan().equals(plan) && last.stage() != Stage.UNDONE)
-        .filter(
-            last ->
-                reached(Stage.STOPPING)
-                    || last.installation().equals(surveyed.orElseThrow().installation()))
-        .isEmpty()) {
-      if (journal.isPresent() && !reached(Stage.STOPPING)) {
-        discardStaged();
-      }
-      Instant now = clock.instant();
+  public boolean begin(RecoveryPlan plan, String name, boolean replacesRunning)
+      throws IOException, InterruptedException {
+    Installation installation = surveyed.orElseThrow().installation();
+    boolean resumes =
+        journal
+            .filter(last -> last.hasReached(plan, Stage.BEGUN))
+            .filter(last -> reached(Stage.STOPPING) || last.installation().equals(installation))
+            .isPresent();
+    if (!resumes) {
+      boolean stopped = journal.filter(Journal::hasStoppedServices).isPresent();
+      Optional<String> undoneAside = plan.undoes().flatMap(this::asideOf);
+      giveUpEarlierRun();
       write(
           new Journal(
               Journal.VERSION,
               plan,
-              surveyed.orElseThrow().installation(),
-              member,
-              DataSwap.asideAt(now),
-              Stage.BEGUN,
+              installation,
+              name,
+              DataSwap.unusedAside(machine, installation, time.now()),
+              replacesRunning,
+              undoneAside,
               Optional.empty(),
-              now));
+              stopped ? Stage.STOPPING : Stage.BEGUN,
+              Optional.empty(),
+              time.now()));
+    } else if (replacesRunning && !journal().replacesRunning()) {
+      write(journal().replacingRunning());
+    }
+    return !reached(Stage.STARTING) && swap().progress().isBefore(Progress.STAGED);
+  }
+
+  /** Leaves one whole copy of the data in place, so that the next run can be undone. */
+  private void giveUpEarlierRun() throws IOException, InterruptedException {
+    if (journal.filter(Journal::underWay).isEmpty()) {
+      return;
+    }
+    if (swap().isHalfDone()) {
+      advance(Stage.UNDOING);
+      member.stop(installation());
+      swap().revert();
+    } else if (swap().progress().isBefore(Progress.SET_ASIDE)) {
+      swap().revert();
     }
   }
 
   @Override
   public void stage() throws IOException, InterruptedException {
-    if (reached(Stage.STAGED)) {
+    if (reached(Stage.STARTING)) {
       return;
     }
-    for (DataSwap swap : swaps()) {
-      swap.prepare(installation().user());
-    }
-    source()
-        .into(target())
-        .withBump(RevisionBump.of(journal().plan().newRevision() - lastRevision()))
-        .run();
+    swap()
+        .stage(
+            installation().user(),
+            staged -> {
+              member.write(staged, journal().plan(), journal().member(), source());
+              syncReceived();
+            });
+  }
+
+  /** The proof reads it again, perhaps after a reboot. */
+  private void syncReceived() throws IOException {
     if (Files.exists(state.received())) {
-      // The proof reads it again, perhaps after a reboot.
       try (FileChannel file = FileChannel.open(state.received(), StandardOpenOption.WRITE)) {
         file.force(true);
       }
     }
-    for (DataSwap swap : swaps()) {
-      InPlaceDirectory.giveToOwner(swap.directory(), swap.directory().resolve(swap.aside()));
-    }
-    advance(Stage.STAGED);
   }
 
-  /** Dropping leased keys adds a revision to the point, but only if there are any. */
-  private long lastRevision() throws IOException, InterruptedException {
-    long revision = journal().plan().point().revision();
-    if (journal().plan().dropsLeasedKeys()) {
-      try (RevisionStream stream = source().openForNewCluster()) {
-        for (StreamItem item = stream.next();
-            !(item instanceof StreamItem.End);
-            item = stream.next()) {
-          if (item instanceof StreamItem.Complete end) {
-            revision = end.revision();
-          }
-        }
-      }
-    }
-    return revision;
-  }
-
-  private void discardStaged() throws IOException {
-    for (DataSwap swap : swaps()) {
-      swap.discardStaged();
-    }
-  }
-
-  private RestoreTarget target() {
-    List<DataSwap> swaps = swaps();
-    if (installation().kind() == Installation.Kind.STORE) {
-      return RestoreTarget.storeDirectory(
-          swaps.get(0).staged(),
-          storeFormat.orElseThrow(
-              () -> new IllegalStateException("a store needs Recovery.withStoreFormat")));
-    }
-    DataDirectories member =
-        RestoreTarget.dataDirectory(
-            swaps.get(0).staged(), journal().member(), journal().plan().cluster());
-    if (!journal().plan().raisesRaftIndex()) {
-      member = member.withLowestRaftIndex();
-    }
-    return swaps.size() == 1 ? member : member.withWalDirectory(swaps.get(1).staged());
-  }
-
-  private List<DataSwap> swaps() {
-    return DataSwap.of(machine, installation(), journal().aside());
+  private boolean needsStop() {
+    return surveyed.orElseThrow().remaining().stopsServices();
   }
 
   @Override
   public void stop() throws IOException, InterruptedException {
-    if (surveyed.orElseThrow().setup().replacesAll()) {
+    if (!needsStop()) {
+      return;
+    }
+    if (member.replacesAllFiles()) {
       state.recordReplacingFiles(journal().aside());
     }
     if (!reached(Stage.STOPPING)) {
       advance(Stage.STOPPING);
     }
-    if (!reached(Stage.REPLACED)) {
-      state.deleteRejoinJournal();
-      stopServices();
-    }
-  }
-
-  private void stopServices() throws IOException, InterruptedException {
-    installation().stop(machine);
-    for (DataSwap swap : swaps()) {
-      swap.requireUnused();
-    }
+    state.deleteRejoinJournal();
+    member.stop(installation());
   }
 
   @Override
   public void replace() throws IOException {
-    if (reached(Stage.REPLACED)) {
+    if (!needsStop()) {
       return;
     }
-    surveyed
-        .orElseThrow()
-        .setup()
-        .files()
-        .putBack(installation(), state.replacedFiles(journal().aside()));
-    if (!reached(Stage.OLD_SET_ASIDE)) {
-      for (DataSwap swap : swaps()) {
-        swap.setOldAside();
-      }
-      advance(Stage.OLD_SET_ASIDE);
+    Path saved = state.replacedFiles(journal().aside());
+    if (journal().undoneAside().isPresent()) {
+      FileRestore.undo(machine, state.replacedFiles(journal().undoneAside().get()));
     }
-    for (DataSwap swap : swaps()) {
-      swap.installStaged();
+    member.putFilesBack(saved);
+    if (reached(Stage.STARTING)) {
+      return;
     }
-    Path name = swaps().get(0).directory().resolve("name");
+    swap().install();
+    Path name = inUse().data().resolve("name");
     if (installation().kind().hasNameFile() && Files.notExists(name)) {
       DurableFiles.replace(name, journal().member());
     }
-    advance(Stage.REPLACED);
+    advance(Stage.STARTING);
   }
 
   @Override
   public void startMember() throws IOException, InterruptedException {
     if (!reached(Stage.DONE)) {
-      installation().member().start(machine);
+      member.start();
     }
   }
 
   @Override
   public Optional<String> probe() {
-    return reached(Stage.DONE) ? Optional.empty() : surveyed.orElseThrow().probe().probe();
+    return reached(Stage.DONE) ? Optional.empty() : member.probe();
   }
 
   @Override
   public HashProof prove() throws IOException, InterruptedException {
     if (!reached(Stage.PROVED)) {
-      HashProof proof =
-          surveyed.orElseThrow().probe().prove(journal().plan(), source(), scratch.path());
-      write(journal().proved(proof, clock.instant()));
+      write(journal().proved(member.prove(journal().plan(), source()), time.now()));
     }
     return journal().proof().orElseThrow();
   }
 
   @Override
   public String memberLog() throws IOException, InterruptedException {
-    return installation().member().recentLog(machine);
+    return member.recentLog();
   }
 
   @Override
-  public void startDependents(Duration timeout) throws IOException, InterruptedException {
-    if (!reached(Stage.DONE)) {
-      surveyed
-          .orElseThrow()
-          .setup()
-          .startDependents(machine, state.replacedFiles(journal().aside()), timeout);
-    }
+  public List<String> startDependents(Duration timeout) throws IOException, InterruptedException {
+    List<Path> changedFiles =
+        Stream.concat(Stream.of(journal().aside()), journal().undoneAside().stream())
+            .map(state::replacedFiles)
+            .toList();
+    return reached(Stage.DONE) ? List.of() : member.startDependents(changedFiles, timeout);
   }
 
   @Override
   public void startAgent() throws IOException, InterruptedException {
-    AgentUnit.of(machine, Path.of(AgentFiles.SETTINGS)).install();
+    member.startAgent();
   }
 
   @Override
   public boolean runsAgent() throws IOException {
-    return machine.runsBackupAgent();
-  }
-
-  /** Returns whether the member has rejoined its cluster, or begun to, since its last recovery. */
-  boolean hasRejoined() throws IOException {
-    return state.rejoinJournal().isPresent() && journal.filter(Journal::underWay).isEmpty();
+    return member.runsAgent();
   }
 
   @Override
-  public Journal finish() throws IOException, InterruptedException {
+  public Journal finish() throws IOException {
     if (!reached(Stage.DONE)) {
-
       Files.deleteIfExists(state.received());
       advance(Stage.DONE);
     }
@@ -366,45 +339,49 @@ final class LocalHost implements RecoveryHost {
   @Override
   public void bringBack() throws IOException, InterruptedException {
     if (!reached(Stage.STOPPING)) {
-      discardStaged();
-      advance(Stage.OLD_BACK);
+      swap().revert();
+      Files.deleteIfExists(state.received());
+      advance(Stage.UNDONE);
     } else if (!reached(Stage.UNDOING)) {
-      // Until the old data are all aside, what is in place is old too.
-      advance(reached(Stage.OLD_SET_ASIDE) ? Stage.UNDOING : Stage.NEW_SET_ASIDE);
+      advance(Stage.UNDOING);
     }
-    if (reached(Stage.OLD_BACK)) {
+    if (reached(Stage.UNDONE)) {
       return;
     }
-    stopServices();
-    if (!reached(Stage.NEW_SET_ASIDE)) {
-      for (DataSwap swap : swaps()) {
-        swap.setNewAside();
-      }
-      advance(Stage.NEW_SET_ASIDE);
+    Path saved = state.replacedFiles(journal().aside());
+    // A member that still has its old data and files may run again, and be needed for a quorum.
+    if (swap().isHalfDone() || swap().progress() == Progress.INSTALLED || Files.exists(saved)) {
+      member.stop(installation());
     }
-    for (DataSwap swap : swaps()) {
-      swap.bringOldBack();
-    }
-    FileRestore.undo(machine, state.replacedFiles(journal().aside()));
-    advance(Stage.OLD_BACK);
+    swap().revert();
+    FileRestore.undo(machine, saved);
   }
 
   @Override
   public Journal finishUndo() throws IOException, InterruptedException {
     if (!reached(Stage.UNDONE)) {
-      for (Service service : installation().services()) {
-        if (service.wanted()) {
-          service.start(machine);
-        }
-      }
+      member.startAsBefore(installation());
       Files.deleteIfExists(state.received());
       advance(Stage.UNDONE);
     }
     return journal();
   }
 
+  /** Returns whether a rejoin has stopped the member, and has not added its successor yet. */
+  boolean hasInterruptedRejoin() throws IOException {
+    return state.rejoinJournal().filter(RejoinJournal::canBeCancelled).isPresent();
+  }
+
+  void cancelRejoin() throws IOException, InterruptedException {
+    RejoinRun.cancel(state.rejoinJournal().orElseThrow(), member, state);
+  }
+
   private Journal journal() {
     return journal.orElseThrow();
+  }
+
+  private DataReplacement swap() {
+    return journal().swapOn(machine);
   }
 
   private Installation installation() {
@@ -416,7 +393,7 @@ final class LocalHost implements RecoveryHost {
   }
 
   private void advance(Stage stage) throws IOException {
-    write(journal().at(stage, clock.instant()));
+    write(journal().at(stage, time.now()));
   }
 
   private void write(Journal next) throws IOException {
@@ -427,7 +404,7 @@ final class LocalHost implements RecoveryHost {
   @Override
   public void close() throws IOException {
     try (state) {
-      scratch.close();
+      member.close();
     }
   }
 }

@@ -15,7 +15,6 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.FollowOptions;
 import io.lodestone.client.TlsOptions;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
-import io.lodestone.repository.MemberList;
 import io.lodestone.restore.Restore;
 import io.lodestone.restore.machine.Installation.ClientAccess;
 import io.lodestone.restore.machine.Machine;
@@ -39,7 +38,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Asks members whether they have a quorum, and proves the data of the machine's own. Immutable. */
 final class MemberProbe {
@@ -80,13 +78,6 @@ final class MemberProbe {
 
   private Path file(String path) {
     return machine.find(path).orElseGet(() -> machine.resolve(path));
-  }
-
-  /** Asks the machine's own member, then these others. Returns the status of those that respond. */
-  List<PeerStatus> findRunning(List<MemberList.Entry> others)
-      throws IOException, InterruptedException {
-    PeerProbe peers = new PeerProbe(this, access.endpoint());
-    return Stream.concat(peers.askOwnMember().stream(), peers.probe(others).stream()).toList();
   }
 
   static boolean needsLogin(LodestoneException failure) {
@@ -134,7 +125,8 @@ final class MemberProbe {
                 "check that it uses the data directory in the plan")
             .remediedBy(RecoveryRemedy.UNDO);
       }
-      return new HashProof(Optional.of(Integer.toUnsignedLong(found.hash())), "");
+      return new HashProof(
+          Optional.of(Integer.toUnsignedLong(found.hash())), "", Optional.of(revision));
     } catch (LodestoneException e) {
       if (needsLogin(e)) {
         return new HashProof(Optional.empty(), "reading its hash requires a root login");

@@ -1,8 +1,10 @@
 package io.lodestone.restore.recover;
 
+import io.lodestone.repository.files.KeptFile;
 import io.lodestone.restore.machine.AgentFiles;
 import io.lodestone.restore.machine.AgentUnit;
 import io.lodestone.restore.machine.ControlPlaneRole;
+import io.lodestone.restore.machine.EncryptionCheck;
 import io.lodestone.restore.machine.FileRestore;
 import io.lodestone.restore.machine.HostMap;
 import io.lodestone.restore.machine.Installation;
@@ -22,7 +24,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.slf4j.LoggerFactory;
 
 /**
  * A machine's member as it will be once its kept files are back. Decides which of the files that
@@ -30,6 +31,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param preview the machine with those files
  * @param request with {@code replacesFiles} set if every file that differs is replaced
+ * @param needsValues whether the check of its encryption keys still lacks the values of the point
  * @param listenUrls none if the installation comes from a journal
  */
 record MemberSetup(
@@ -38,17 +40,24 @@ record MemberSetup(
     FileRestore files,
     RecoveryHost.Setup request,
     FileRestore.Changes changes,
+    boolean needsValues,
+    List<String> warnings,
     List<String> listenUrls) {
   /**
    * Changes nothing outside of {@code scratch}.
    *
    * @param recorded the installation in the journal of an unfinished run, whose manifests may be
    *     moved
+   * @param undoneFiles in an undo, the tree with the files that come back
    */
   static MemberSetup find(
-      Machine machine, RecoveryHost.Setup setup, Optional<Installation> recorded, Path scratch)
+      Machine machine,
+      RecoveryHost.Setup setup,
+      Optional<Installation> recorded,
+      Optional<Path> undoneFiles,
+      Path scratch)
       throws IOException, InterruptedException {
-    Search search = new Search(machine, recorded, scratch);
+    Search search = new Search(machine, recorded, undoneFiles, scratch);
     MemberSetup found = search.asKept(setup);
     if (!setup.map().equals(HostMap.NONE)) {
       found = search.mapped(found);
@@ -56,10 +65,11 @@ record MemberSetup(
     if (machine.root().equals(Path.of("/"))) {
       ListenAddresses.requireLocal(machine.hostName(), found.listenUrls);
     }
-    return found;
+    return search.withEncryptionKeys(found);
   }
 
-  private record Search(Machine machine, Optional<Installation> recorded, Path scratch) {
+  private record Search(
+      Machine machine, Optional<Installation> recorded, Optional<Path> undoneFiles, Path scratch) {
     MemberSetup asKept(RecoveryHost.Setup setup) throws IOException, InterruptedException {
       MemberSetup found = preview(setup, path -> setup.replacesFiles(), List.of());
       if (setup.replacesFiles() || found.changes.differing().isEmpty()) {
@@ -90,6 +100,40 @@ record MemberSetup(
           old.request.with(files.files()), path -> old.replacesAll(), files.changedPaths());
     }
 
+    MemberSetup withEncryptionKeys(MemberSetup found) throws IOException {
+      RecoveryHost.Setup request = found.request;
+      Optional<EncryptionCheck> check =
+          request.keys().isPresent()
+              ? EncryptionCheck.of(found.preview, found.installation)
+              : Optional.empty();
+      if (check.isEmpty()) {
+        return found;
+      }
+      RecoveryHost.Keys keys = request.keys().orElseThrow();
+      if (keys.values().isEmpty()) {
+        boolean needed =
+            !keys.hasKeptFiles() || check.get().needsValues(keys.filesAtPoint(), keys.laterFiles());
+        return found.with(found.files, found.changes, needed, List.of());
+      }
+      List<KeptFile> kept =
+          Stream.concat(keys.filesAtPoint().stream(), keys.laterFiles().stream()).toList();
+      EncryptionCheck.Outcome outcome = check.get().run(keys.values().get(), kept, scratch);
+      if (outcome.amended().isEmpty()) {
+        return found.with(found.files, found.changes, false, outcome.warnings());
+      }
+      KeptFile amended = outcome.amended().get();
+      FileRestore.Changes before = found.changes;
+      FileRestore.Changes changes =
+          new FileRestore.Changes(
+              before.missing(),
+              before.replaced(),
+              before.differing().stream().filter(path -> !path.equals(amended.path())).toList(),
+              before.rewritten(),
+              before.renewed(),
+              outcome.added());
+      return found.with(found.files.replacing(amended), changes, false, outcome.warnings());
+    }
+
     /** An agent's own files are never older than the kept ones, so they are not replaced. */
     private MemberSetup preview(
         RecoveryHost.Setup setup, Predicate<String> replaces, List<String> rewritten)
@@ -100,7 +144,12 @@ record MemberSetup(
               setup.files(),
               path ->
                   rewritten.contains(path) || (replaces.test(path) && !AgentFiles.includes(path)));
-      Machine preview = files.previewIn(Files.createTempDirectory(scratch, "files"));
+      Path tree = Files.createTempDirectory(scratch, "files");
+      if (undoneFiles.isPresent()) {
+        FileRestore.undo(
+            new Machine(tree, machine.hostName(), Optional.empty()), undoneFiles.get());
+      }
+      Machine preview = files.previewIn(tree);
       InstallationFinder finder = new InstallationFinder(preview);
       Installation installation =
           recorded.isPresent() ? recorded.get() : finder.find(setup.installation());
@@ -118,7 +167,11 @@ record MemberSetup(
               missing,
               all.replaced().stream().filter(path -> !rewritten.contains(path)).toList(),
               all.differing().stream().filter(path -> !AgentFiles.includes(path)).toList(),
-              rewritten),
+              rewritten,
+              all.renewed().stream().filter(path -> !AgentFiles.includes(path)).toList(),
+              List.of()),
+          false,
+          List.of(),
           Stream.of("listen-peer-urls", "listen-client-urls")
               .flatMap(flag -> finder.setting(installation, flag).stream())
               .toList());
@@ -142,22 +195,30 @@ record MemberSetup(
     return request.replacesFiles();
   }
 
-  MemberProbe probe(MemberLogin login) {
-    return new MemberProbe(preview, installation.access(), login);
+  private MemberSetup with(
+      FileRestore restore, FileRestore.Changes changed, boolean lacksValues, List<String> remarks) {
+    return new MemberSetup(
+        installation, preview, restore, request, changed, lacksValues, remarks, listenUrls);
   }
 
-  /**
-   * Starts what depends on the member, and waits this long for the API server.
-   *
-   * @param saved the tree with the files that this run has replaced
-   */
-  void startDependents(Machine machine, Path saved, Duration timeout)
+  RecoveryHost.Survey survey() {
+    return new RecoveryHost.Survey(
+        installation, changes, RecoveryOverview.Remaining.EVERYTHING, needsValues, warnings);
+  }
+
+  MemberProbe probe() {
+    return new MemberProbe(preview, installation.access(), request.login());
+  }
+
+  /** See {@link LocalMember#startDependents}. */
+  List<String> startDependents(Machine machine, List<Path> changedFiles, Duration timeout)
       throws IOException, InterruptedException {
-    if (Files.exists(saved.resolve("var/lib/kubelet"))
-        || Files.exists(saved.resolve("etc/kubernetes/kubelet.conf"))) {
+    Predicate<String> changed =
+        path -> changedFiles.stream().anyMatch(tree -> Files.exists(tree.resolve(path)));
+    if (changed.test("var/lib/kubelet") || changed.test("etc/kubernetes/kubelet.conf")) {
       SystemdService.restartIfActive(machine, "kubelet.service");
     }
-    if (Files.exists(saved.resolve(AgentFiles.SETTINGS.substring(1)))) {
+    if (changed.test(AgentFiles.SETTINGS.substring(1))) {
       SystemdService.restartIfActive(machine, AgentUnit.UNIT);
     }
     installation.startDependents(machine, timeout);
@@ -168,9 +229,10 @@ record MemberSetup(
     if (node.isPresent()) {
       node.get().inheritRole();
     }
+    List<String> remarks = new ArrayList<>();
     if (installation.kind() == Installation.Kind.KUBEADM && !installation.dependents().isEmpty()) {
-      new ControlPlaneRole(machine, LoggerFactory.getLogger(MemberSetup.class)::warn)
-          .restore(timeout);
+      new ControlPlaneRole(machine, remarks::add).restore(timeout);
     }
+    return remarks;
   }
 }

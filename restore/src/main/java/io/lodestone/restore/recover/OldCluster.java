@@ -2,6 +2,7 @@ package io.lodestone.restore.recover;
 
 import io.lodestone.api.LodestoneException;
 import io.lodestone.etcdfile.member.ClusterSpec;
+import io.lodestone.etcdfile.member.MemberSpec;
 import io.lodestone.repository.MemberList;
 import io.lodestone.restore.RecordedMembers;
 import io.lodestone.restore.machine.Installation;
@@ -22,12 +23,22 @@ import java.util.stream.Stream;
  * @param healthy whether the members on the machines all have a leader, and no second cluster runs
  */
 record OldCluster(RecordedMembers recorded, List<PeerStatus> running, boolean healthy) {
+  /** Refuses a recovery because the old cluster is, or may be, in use. */
+  static final class AliveException extends LodestoneException {
+    private static final long serialVersionUID = 1L;
+
+    AliveException(String message, String hint) {
+      super(message, hint);
+    }
+  }
+
   /**
    * Probes the members on the recovery's machines, and every other one that is known.
    *
    * @param more members that are known from elsewhere than the point's own lineage
    */
   static OldCluster probe(
+      RecoveryHosts hosts,
       Map<RecoveryHosts.Host, RecoveryHost.Survey> surveys,
       RecordedMembers recorded,
       List<MemberList.Entry> more)
@@ -46,7 +57,7 @@ record OldCluster(RecordedMembers recorded, List<PeerStatus> running, boolean he
             .toList();
     RecoveryHosts.Host first = surveys.keySet().iterator().next();
     Map<RecoveryHosts.Host, List<PeerStatus>> answers =
-        RecoveryHosts.inParallel(
+        hosts.inParallel(
             surveys.keySet(),
             host -> host.steps().findRunning(host.equals(first) ? others : List.of()));
     boolean ownHaveLeader = true;
@@ -104,15 +115,25 @@ record OldCluster(RecordedMembers recorded, List<PeerStatus> running, boolean he
     return running.stream().mapToLong(PeerStatus::revision).max().orElse(0);
   }
 
-  /** Leaves out the members that other machines have already recovered by this plan. */
-  OldCluster withoutRecovered(RecoveryOverview overview) {
+  static MemberList.Entry entryOf(MemberSpec member) {
+    return new MemberList.Entry("", member.name(), member.peerUrls(), List.of(), false);
+  }
+
+  /**
+   * Leaves out the members that have already been recovered by this plan.
+   *
+   * @param othersFollow whether other machines follow the plan, whose members may not tell their
+   *     ids
+   */
+  OldCluster withoutRecovered(RecoveryOverview overview, boolean othersFollow) {
     return new OldCluster(
         recorded,
-        running.stream().filter(status -> !isRecovered(status, overview)).toList(),
+        running.stream().filter(status -> !isRecovered(status, overview, othersFollow)).toList(),
         healthy);
   }
 
-  private static boolean isRecovered(PeerStatus status, RecoveryOverview overview) {
+  private static boolean isRecovered(
+      PeerStatus status, RecoveryOverview overview, boolean othersFollow) {
     ClusterSpec cluster = overview.plan().cluster();
     if (!status.clusterId().isEmpty()) {
       // A store takes its cluster id from its own flags.
@@ -121,8 +142,8 @@ record OldCluster(RecordedMembers recorded, List<PeerStatus> running, boolean he
           : status.clusterId().equals(Long.toHexString(cluster.clusterId()));
     }
     if (status.members().isEmpty()) {
-      // The machine that began the plan has checked the old cluster.
-      return overview.origin() == RecoveryOverview.Origin.JOINED;
+      // Each of those machines has checked the old cluster.
+      return othersFollow;
     }
     String newId = Long.toHexString(cluster.memberId(cluster.members().get(0)));
     return status.members().stream().anyMatch(member -> member.id().equals(newId));
@@ -156,13 +177,22 @@ record OldCluster(RecordedMembers recorded, List<PeerStatus> running, boolean he
     // Without a reliable list, any nameless member may be a voter.
     int voters = members().reliable() ? members().namedVoters().size() : recorded.members().size();
     if (unasked.size() > voters / 2) {
-      throw new LodestoneException(
+      throw new AliveException(
               "the cluster may still have a quorum: members are running at "
                   + String.join(", ", unasked)
                   + ", and do not answer this machine's requests",
               "go on only if you are sure that they take no writes")
           .remediedBy(RecoveryRemedy.REPLACE_RUNNING);
     }
+  }
+
+  /** Returns a refusal for a recovery that has stopped members and cannot start them again. */
+  static LodestoneException cameBack(LodestoneException refusal) {
+    return new LodestoneException(
+            refusal.getMessage() + "; this recovery has already stopped members of it",
+            "take the recovery back, or go on and lose the cluster's writes",
+            refusal)
+        .remediedBy(RecoveryRemedy.UNDO, RecoveryRemedy.REPLACE_RUNNING);
   }
 
   private LodestoneException refusal(PeerStatus newest, long backedUp) {
@@ -172,7 +202,7 @@ record OldCluster(RecordedMembers recorded, List<PeerStatus> running, boolean he
     if (newest.revision() > 0
         && highestRevision() < backedUp
         && running.stream().allMatch(status -> status.revision() > 0)) {
-      return new LodestoneException(
+      return new AliveException(
               message,
               "the backup has revision "
                   + backedUp
@@ -180,10 +210,9 @@ record OldCluster(RecordedMembers recorded, List<PeerStatus> running, boolean he
           .remediedBy(RecoveryRemedy.REPLACE_RUNNING);
     }
     return healthy
-        ? new LodestoneException(
-                message, "restore only what was deleted, which loses no later write")
+        ? new AliveException(message, "restore only what was deleted, which loses no later write")
             .remediedBy(RecoveryRemedy.RESTORE_DELETED)
-        : new LodestoneException(
+        : new AliveException(
                 message, "replace only the lost member, on its machine, which loses no write")
             .remediedBy(RecoveryRemedy.REJOIN);
   }

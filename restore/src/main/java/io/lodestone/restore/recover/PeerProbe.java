@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * Finds out whether the members that a source records still run. Tries each one's client URLs, then
  * its peer port: some serve clients only on loopback, and a stale row has no client URL. Immutable.
  */
-final class PeerProbe {
+final class PeerProbe implements Peers {
   /** Allows for a busy member, and for three lost packets. A closed port answers at once. */
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -44,8 +44,9 @@ final class PeerProbe {
     this.ownEndpoint = ownEndpoint;
   }
 
-  /** Asks all members at once, and returns the status of those that respond. */
-  List<PeerStatus> probe(List<MemberList.Entry> members) throws IOException, InterruptedException {
+  @Override
+  public List<PeerStatus> probe(List<MemberList.Entry> members)
+      throws IOException, InterruptedException {
     List<BackgroundTask<Optional<PeerStatus>>> tasks =
         members.stream()
             .map(member -> BackgroundTask.start("peer-probe", () -> statusOf(member)))
@@ -92,11 +93,8 @@ final class PeerProbe {
     return LOCAL.matcher(url).matches();
   }
 
-  /**
-   * Returns the status of this machine's member. It counts as running if its port is open, even if
-   * it does not answer.
-   */
-  Optional<PeerStatus> askOwnMember() {
+  @Override
+  public Optional<PeerStatus> askOwnMember() {
     return askClientPort(ownEndpoint)
         .or(
             () ->
@@ -106,8 +104,8 @@ final class PeerProbe {
                     : Optional.empty());
   }
 
-  /** Returns the status of the member at a client URL; empty if it does not respond. */
-  Optional<PeerStatus> askClientPort(String url) {
+  @Override
+  public Optional<PeerStatus> askClientPort(String url) {
     if (!Endpoint.isSocket(url) && !isOpen(url)) {
       return Optional.empty();
     }

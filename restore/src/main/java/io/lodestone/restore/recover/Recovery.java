@@ -10,14 +10,12 @@ import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.restore.RestoreTarget;
 import io.lodestone.restore.machine.HostMap;
 import io.lodestone.restore.machine.Machine;
-import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.revisions.leases.HolderChanges;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -44,7 +42,6 @@ import java.util.Optional;
  */
 public final class Recovery implements AutoCloseable {
   private final RecoverySource source;
-  private final Clock clock = Clock.systemUTC();
   private RecoveryTarget target = RecoveryTarget.NEWEST;
   private String askedAs = "";
   private Machine machine = Machine.local();
@@ -63,9 +60,12 @@ public final class Recovery implements AutoCloseable {
   private Optional<Path> agentKeyset = Optional.empty();
   private RecoveryListener listener = new RecoveryListener() {};
 
+  private Optional<Environment> standIn = Optional.empty();
+
   private Optional<RecoveryHosts> connected = Optional.empty();
   private Optional<RecoveryPlanner> planner = Optional.empty();
-  private Optional<RecoveryOverview> overview = Optional.empty();
+  private Optional<RecoveryPlanner.Planned> planned = Optional.empty();
+  private Optional<UndoPlanner.Undo> plannedUndo = Optional.empty();
 
   private Recovery(RecoverySource source) {
     this.source = source;
@@ -210,6 +210,17 @@ public final class Recovery implements AutoCloseable {
     return this;
   }
 
+  /** Runs in a simulated world. */
+  @CanIgnoreReturnValue
+  Recovery within(Environment simulated) {
+    standIn = Optional.of(simulated);
+    return this;
+  }
+
+  private Environment environment() {
+    return standIn.orElseGet(() -> new SystemEnvironment(storeFormat));
+  }
+
   private HostOptions hostOptions() {
     return new HostOptions(
         new RecoveryHost.Setup(installation, List.of(), login, replacesFiles, map),
@@ -226,14 +237,18 @@ public final class Recovery implements AutoCloseable {
 
   /** Returns the points to choose from; none if a recovery is to be continued or joined. */
   public List<RecoveryMoment> moments() throws IOException, InterruptedException {
-    return planner().existing(askedAs).isPresent() ? List.of() : source.moments();
+    return isDecided() ? List.of() : source.moments();
+  }
+
+  private boolean isDecided() throws IOException, InterruptedException {
+    return planned.isPresent() || planner().earlier().find(askedAs).isPresent();
   }
 
   /**
    * Fails if the cluster is healthy, as {@link #plan} would, but before a point has to be chosen.
    */
   public void requireNeeded() throws IOException, InterruptedException {
-    if (!replacesRunning && planner().existing(askedAs).isEmpty()) {
+    if (!replacesRunning && !isDecided()) {
       planner().requireUnhealthy();
     }
   }
@@ -243,9 +258,11 @@ public final class Recovery implements AutoCloseable {
    * made.
    */
   public RecoveryPlan.Point currentPoint() throws IOException, InterruptedException {
-    return plan().origin() == RecoveryOverview.Origin.JOINED
-        ? source.recount(plan().plan().point())
-        : plan().plan().point();
+    RecoveryOverview overview = plan();
+    return overview.origin() == RecoveryOverview.Origin.NEW
+            || overview.origin() == RecoveryOverview.Origin.FINISHED
+        ? overview.plan().point()
+        : source.recount(overview.plan().point());
   }
 
   /** Returns the machines on which no backup agent runs. */
@@ -286,20 +303,27 @@ public final class Recovery implements AutoCloseable {
       listener.warning("continuing without the backup: " + e.getMessage());
     }
     return Rejoin.open(
-        machine, new Rejoin.Request(setup, clientUrls, known, quorumTimeout), listener);
+        machine,
+        new Rejoin.Request(setup, clientUrls, known, quorumTimeout),
+        listener,
+        environment());
   }
 
   /** Returns what {@link #run} will do. Fails if the cluster still has a quorum. */
   public RecoveryOverview plan() throws IOException, InterruptedException {
-    if (overview.isEmpty()) {
-      overview =
+    return planned().overview();
+  }
+
+  private RecoveryPlanner.Planned planned() throws IOException, InterruptedException {
+    if (planned.isEmpty()) {
+      planned =
           Optional.of(
               planner()
-                  .overview(
+                  .plan(
                       new RecoveryPlanner.Request(
                           target, askedAs, members, replacesRunning, dropsLeasedKeys)));
     }
-    return overview.get();
+    return planned.get();
   }
 
   /**
@@ -309,7 +333,7 @@ public final class Recovery implements AutoCloseable {
    * has begun.
    */
   public RecoveryPlan preview() throws IOException, InterruptedException {
-    return RecoveryPlanner.preview(source, target, askedAs, clock.instant());
+    return RecoveryPlanner.preview(source, target, askedAs, environment().scheduler().now());
   }
 
   /**
@@ -324,44 +348,62 @@ public final class Recovery implements AutoCloseable {
     }
     return plan.dropsLeasedKeys() || plan.point().lostRevisions() == 0
         ? Optional.of(HolderChanges.NONE)
-        : source.restore(plan.point()).reportingTo(listener).holderChanges();
+        : source.data(plan.point()).reportingTo(listener).restore().holderChanges();
   }
 
-  /** Carries out the {@link #plan}. When this returns, the members have a quorum and are proved. */
+  /**
+   * Carries out the {@link #plan}. When this returns, the members have a quorum and are proved. If
+   * the old cluster has come back since it was planned, fails and leaves that cluster as it was.
+   */
   @CanIgnoreReturnValue
   public List<RecoveredMember> run() throws IOException, InterruptedException {
-    RecoveryOverview confirmed = plan();
-    planner().publish(confirmed);
-    return new RecoveryRun(hosts(), listener).recover(confirmed, source, quorumTimeout);
+    return new RecoveryRun(hosts(), listener).recover(planned(), !restoresAgent, quorumTimeout);
   }
 
   /** Returns the recovery that {@link #undo} will take back: the last one of these machines. */
   public RecoveryPlan planToUndo() throws IOException, InterruptedException {
-    if (hosts().local().isPresent() && hosts().local().get().hasRejoined()) {
-      throw new LodestoneException(
-              "the last change here was a rejoin, which cannot be undone: the cluster refuses a removed member's data",
-              "finish or repeat the rejoin")
-          .remediedBy(RecoveryRemedy.REJOIN);
+    return planUndo().undone();
+  }
+
+  /** Returns what {@link #undo} will do. Stops and moves nothing. */
+  public UndoOverview planUndo() throws IOException, InterruptedException {
+    return plannedUndo().overview();
+  }
+
+  private UndoPlanner.Undo plannedUndo() throws IOException, InterruptedException {
+    if (plannedUndo.isEmpty()) {
+      plannedUndo = Optional.of(new UndoPlanner(surveyor()).plan());
     }
-    return hosts().all().stream()
-        .flatMap(host -> host.journal().stream())
-        .map(Journal::plan)
-        .max(Comparator.comparing(RecoveryPlan::madeAt))
-        .orElseThrow(
-            () ->
-                new LodestoneException(
-                    "there is no recovery to undo here", "run this where the recovery ran"));
+    return plannedUndo.get();
   }
 
   /**
-   * Puts the recovered data aside and the old data back, and starts what ran before. Files that
-   * were put back stay.
+   * Puts the recovered data aside and brings the old data back, with the files that were replaced.
+   * Files that were missing stay. If clients may have seen the recovered cluster, the old data
+   * continue at a higher revision, unless the {@link #planUndo plan} says why they cannot.
    */
   @CanIgnoreReturnValue
   public List<RecoveredMember> undo() throws IOException, InterruptedException {
-    RecoveryPlan plan = planToUndo();
+    UndoPlanner.Undo undo = plannedUndo();
+    withdraw(undo.undone());
+    RecoveryRun run = new RecoveryRun(hosts(), listener);
+    if (undo.replacement().isPresent()) {
+      return run.recover(undo.replacement().get(), !restoresAgent, quorumTimeout);
+    }
+    if (undo.whyRevisionFalls().isPresent()) {
+      Instant now = environment().scheduler().now();
+      source.history().ifPresent(history -> history.recordReturn(undo.undone(), now));
+    }
+    return run.moveBack(
+        hosts().all().stream()
+            .filter(
+                host -> host.journal().filter(it -> it.plan().equals(undo.undone())).isPresent())
+            .toList());
+  }
+
+  private void withdraw(RecoveryPlan plan) throws IOException, InterruptedException {
     try {
-      planner().withdraw(plan);
+      planner().earlier().withdraw(plan);
       if (hosts().local().isPresent()
           && plan.members().size() > 1
           && plan.point().lineage().isPresent()
@@ -372,41 +414,54 @@ public final class Recovery implements AutoCloseable {
     } catch (IOException | UncheckedIOException | LodestoneException e) {
       listener.warning("cannot withdraw the plan from the repository: " + e.getMessage());
     }
-    return new RecoveryRun(hosts(), listener)
-        .undo(
-            hosts().all().stream()
-                .filter(host -> host.journal().filter(it -> it.plan().equals(plan)).isPresent())
-                .toList());
+  }
+
+  /** Returns whether a rejoin has stopped this machine's member, and has left its data in place. */
+  public boolean hasInterruptedRejoin() throws IOException, InterruptedException {
+    return hosts().local().isPresent() && hosts().local().get().hasInterruptedRejoin();
+  }
+
+  /**
+   * Starts the member again that an {@linkplain #hasInterruptedRejoin interrupted rejoin} stopped.
+   */
+  public void cancelRejoin() throws IOException, InterruptedException {
+    Preconditions.checkState(hasInterruptedRejoin(), "no rejoin can be cancelled");
+    hosts().local().orElseThrow().cancelRejoin();
   }
 
   /** Does the steps that another machine's recovery asks for, until the input ends. */
   public static void serve(
       Machine machine, RestoreTarget.StoreFormat storeFormat, BufferedReader in, Writer out)
       throws IOException, InterruptedException {
-    try (LocalHost host = LocalHost.open(machine, Optional.of(storeFormat), Clock.systemUTC())) {
+    try (LocalHost host =
+        LocalHost.open(machine, new SystemEnvironment(Optional.of(storeFormat)))) {
       HostProtocol.serve(host, in, out);
     }
   }
 
   private RecoveryHosts hosts() throws IOException, InterruptedException {
     if (connected.isEmpty()) {
-      RecoveryHosts hosts = new RecoveryHosts(hostOptions(), temporary);
+      RecoveryHosts hosts = new RecoveryHosts(environment(), temporary);
       connected = Optional.of(hosts);
       if (remoteCommands.isEmpty()) {
-        hosts.add(LocalHost.open(machine, storeFormat, clock));
-      }
-      for (Map.Entry<String, List<String>> remote : remoteCommands.entrySet()) {
-        hosts.add(HostProtocol.connect(remote.getKey(), remote.getValue()));
+        hosts.addLocal(machine);
+      } else {
+        listener.planning("connecting to " + String.join(", ", remoteCommands.keySet()));
+        hosts.addRemote(remoteCommands);
       }
       source.reportTo(listener);
-      source.attach(hosts);
+      source.attach(surveyor());
     }
     return connected.get();
   }
 
+  private Surveyor surveyor() throws IOException, InterruptedException {
+    return new Surveyor(hosts(), hostOptions(), source, Optional.empty(), listener);
+  }
+
   private RecoveryPlanner planner() throws IOException, InterruptedException {
     if (planner.isEmpty()) {
-      planner = Optional.of(new RecoveryPlanner(source, hosts(), listener, clock));
+      planner = Optional.of(new RecoveryPlanner(surveyor()));
     }
     return planner.get();
   }

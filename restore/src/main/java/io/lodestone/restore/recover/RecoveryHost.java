@@ -1,9 +1,11 @@
 package io.lodestone.restore.recover;
 
 import io.lodestone.etcdfile.member.MemberSpec;
+import io.lodestone.kubernetes.codec.ValueSample;
 import io.lodestone.repository.MemberList;
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.restore.RecordedMembers;
+import io.lodestone.restore.machine.AgentUnit;
 import io.lodestone.restore.machine.FileRestore;
 import io.lodestone.restore.machine.HostMap;
 import io.lodestone.restore.machine.Installation;
@@ -18,37 +20,115 @@ import java.util.Optional;
  * Arguments and results travel as JSON to other machines. Confined to one thread.
  */
 interface RecoveryHost extends AutoCloseable {
-  /** A machine's name, and its last recovery. */
-  record Status(String hostName, Optional<Journal> journal) {}
+  /**
+   * A machine's name, and its last recovery.
+   *
+   * @param swap how far that recovery has exchanged the data
+   * @param hasRejoined whether the member has rejoined its cluster since, or begun to
+   */
+  record Status(
+      String hostName,
+      Optional<Journal> journal,
+      DataReplacement.Progress swap,
+      boolean hasRejoined) {
+    public Status(String hostName, Optional<Journal> journal) {
+      this(hostName, journal, DataReplacement.Progress.NONE, false);
+    }
+  }
 
-  /** What a recovery will work with; {@code installation} names one of several. */
+  /**
+   * What a recovery will work with.
+   *
+   * @param installation names one of several
+   * @param keys empty if the encryption keys need no check, as in a rejoin
+   * @param resumes the plan that is continued
+   * @param undoes the recovery that is taken back
+   */
   record Setup(
       Optional<String> installation,
       List<KeptFile> files,
       MemberLogin login,
       boolean replacesFiles,
-      HostMap map) {
+      HostMap map,
+      Optional<Keys> keys,
+      Optional<RecoveryPlan> resumes,
+      Optional<RecoveryPlan> undoes) {
+    public Setup(
+        Optional<String> installation,
+        List<KeptFile> files,
+        MemberLogin login,
+        boolean replacesFiles,
+        HostMap map) {
+      this(
+          installation,
+          files,
+          login,
+          replacesFiles,
+          map,
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty());
+    }
+
     public Setup(Optional<String> installation, List<KeptFile> files, MemberLogin login) {
       this(installation, files, login, false, HostMap.NONE);
     }
 
     Setup replacingFiles() {
-      return new Setup(installation, files, login, true, map);
+      return new Setup(installation, files, login, true, map, keys, resumes, undoes);
     }
 
     Setup with(List<KeptFile> kept) {
-      return new Setup(installation, kept, login, replacesFiles, map);
+      return new Setup(installation, kept, login, replacesFiles, map, keys, resumes, undoes);
     }
   }
 
-  /** What a machine runs, and the kept files that it lacks. */
-  record Survey(Installation installation, FileRestore.Changes files) {
+  /**
+   * What the check of the API server's encryption keys needs.
+   *
+   * @param hasKeptFiles whether the machine's files were kept at the point
+   * @param filesAtPoint the encryption configurations among those
+   * @param laterFiles other versions of them that were kept
+   * @param values how the point is encrypted; empty until a survey has asked for that
+   */
+  record Keys(
+      boolean hasKeptFiles,
+      List<KeptFile> filesAtPoint,
+      List<KeptFile> laterFiles,
+      Optional<List<ValueSample>> values) {}
+
+  /**
+   * What a machine runs, and what a recovery will do there.
+   *
+   * @param needsValues whether the survey has to be repeated with {@link Keys#values}
+   */
+  record Survey(
+      Installation installation,
+      FileRestore.Changes files,
+      RecoveryOverview.Remaining remaining,
+      boolean needsValues,
+      List<String> warnings) {
+    public Survey(Installation installation, FileRestore.Changes files) {
+      this(installation, files, RecoveryOverview.Remaining.EVERYTHING, false, List.of());
+    }
+
     public Survey(Installation installation, List<String> missingFiles) {
       this(installation, new FileRestore.Changes(missingFiles, List.of(), List.of()));
     }
 
     public List<String> missingFiles() {
       return files.missing();
+    }
+
+    /** Without a stop, no file changes but the agent's unit. */
+    Survey with(RecoveryOverview.Remaining work) {
+      List<String> agent = missingFiles().stream().filter(AgentUnit.PATH::equals).toList();
+      FileRestore.Changes changes =
+          work.stopsServices()
+              ? files
+              : new FileRestore.Changes(
+                  agent, List.of(), files.differing(), List.of(), files.renewed(), List.of());
+      return new Survey(installation, changes, work, needsValues, warnings);
     }
   }
 
@@ -61,6 +141,13 @@ interface RecoveryHost extends AutoCloseable {
 
   /** The last entry of a member's Raft log. */
   record LogEnd(long term, long index) {}
+
+  /**
+   * A copy of a member's data.
+   *
+   * @param revision that of its database, which its log may exceed; 0 if it is lost or damaged
+   */
+  record MemberData(long clusterId, LogEnd logEnd, long revision) {}
 
   /** A snapshot of the member's own data. */
   record Export(long revision, Instant stateAt, RecordedMembers recorded) {
@@ -94,15 +181,20 @@ interface RecoveryHost extends AutoCloseable {
   List<PeerStatus> findRunning(List<MemberList.Entry> others)
       throws IOException, InterruptedException;
 
-  /** Empty if the member has no data. */
-  Optional<LogEnd> logEnd() throws IOException;
+  /**
+   * Empty if the member has no data.
+   *
+   * @param before to take the data from before that recovery, instead of those in use
+   */
+  Optional<MemberData> inspect(Optional<RecoveryPlan> before) throws IOException;
 
   /**
    * The revision in the member's database, which its log may exceed; 0 if it is lost or damaged.
    */
   long storedRevision();
 
-  Export export() throws IOException, InterruptedException;
+  /** Writes a snapshot of the data that {@link #inspect} describes. */
+  Export export(Optional<RecoveryPlan> before) throws IOException, InterruptedException;
 
   /** Reads the next bytes of the exported snapshot; none at its end. */
   byte[] readExport(long offset) throws IOException;
@@ -110,7 +202,13 @@ interface RecoveryHost extends AutoCloseable {
   /** Appends to the snapshot that is restored; offset 0 begins it again. */
   void receive(long offset, byte[] bytes) throws IOException;
 
-  void begin(RecoveryPlan plan, String member) throws IOException;
+  /**
+   * Starts or resumes the journal of a plan. Returns whether the machine still needs the data.
+   *
+   * @param replacesRunning whether a person has agreed to stop a cluster that has a quorum
+   */
+  boolean begin(RecoveryPlan plan, String member, boolean replacesRunning)
+      throws IOException, InterruptedException;
 
   /** Restores beside the present data, which stay in use. */
   void stage() throws IOException, InterruptedException;
@@ -130,8 +228,11 @@ interface RecoveryHost extends AutoCloseable {
   /** Returns the end of the member's log. */
   String memberLog() throws IOException, InterruptedException;
 
-  /** Starts what depends on the member, and waits this long for the API server if there is one. */
-  void startDependents(Duration timeout) throws IOException, InterruptedException;
+  /**
+   * Starts what depends on the member, and waits this long for the API server if there is one.
+   * Returns warnings.
+   */
+  List<String> startDependents(Duration timeout) throws IOException, InterruptedException;
 
   /** Installs and starts the backup agent, whose settings are back. */
   void startAgent() throws IOException, InterruptedException;

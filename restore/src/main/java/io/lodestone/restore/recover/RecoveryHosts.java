@@ -2,12 +2,9 @@ package io.lodestone.restore.recover;
 
 import com.google.common.io.Closer;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.lodestone.api.LodestoneException;
-import io.lodestone.concurrent.BackgroundTask;
-import io.lodestone.restore.Restore;
-import io.lodestone.restore.RestoreTarget;
-import io.lodestone.restore.machine.HostMap;
-import io.lodestone.restore.remedy.RecoveryRemedy;
+import io.lodestone.concurrent.Scheduler;
+import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.UnreachableHostsException;
 import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.Closeable;
 import java.io.IOException;
@@ -15,9 +12,9 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,44 +23,95 @@ import java.util.Optional;
 /** The machines of a recovery: this one, or others by ssh. Confined to one thread. */
 final class RecoveryHosts implements AutoCloseable {
   /** A machine, with its last recovery as it was when this one connected. */
-  record Host(String name, Optional<Journal> journal, RecoveryHost steps) {
-    /** Whether it has come so far with this plan. */
+  record Host(RecoveryHost.Status status, RecoveryHost steps) {
+    String name() {
+      return status.hostName();
+    }
+
+    Optional<Journal> journal() {
+      return status.journal();
+    }
+
+    /** Whether it has come so far with this plan, and has not turned back. */
     boolean reached(RecoveryPlan plan, Journal.Stage stage) {
-      return journal
-          .filter(last -> last.plan().equals(plan) && last.stage() != Journal.Stage.UNDONE)
-          .filter(last -> !last.stage().isBefore(stage))
-          .isPresent();
+      return journal().filter(last -> last.hasReached(plan, stage)).isPresent();
+    }
+
+    /** Whether this plan has put its old data aside. */
+    boolean hasSwapped(RecoveryPlan plan) {
+      return reached(plan, Journal.Stage.STARTING)
+          || (reached(plan, Journal.Stage.STOPPING)
+              && !status.swap().isBefore(DataReplacement.Progress.SET_ASIDE));
     }
   }
 
-  private final HostOptions options;
+  private final Environment environment;
   private final Path temporary;
   private final Closer closer = Closer.create();
   private final List<Host> all = new ArrayList<>();
+  private Optional<LocalHost> local = Optional.empty();
   private Optional<Path> scratch = Optional.empty();
 
   /**
    * @param temporary where snapshots wait on their way to other machines
    */
-  RecoveryHosts(HostOptions options, Path temporary) {
-    this.options = options;
+  RecoveryHosts(Environment environment, Path temporary) {
+    this.environment = environment;
     this.temporary = temporary;
   }
 
-  /** Takes a machine, and closes it with the others. */
-  void add(RecoveryHost steps) throws IOException, InterruptedException {
-    closer.<Closeable>register(steps::close);
-    RecoveryHost.Status status = steps.status();
-    all.add(new Host(status.hostName(), status.journal(), steps));
+  /** Takes the machine that this program runs on, and closes it at the end. */
+  void addLocal(Machine machine) throws IOException, InterruptedException {
+    LocalHost host = LocalHost.open(machine, environment);
+    closer.<Closeable>register(host::close);
+    local = Optional.of(host);
+    all.add(new Host(host.status(), host));
+  }
+
+  /** Connects to other machines. If some cannot be reached, the failure names the rest. */
+  void addRemote(Map<String, List<String>> commands) throws IOException, InterruptedException {
+    List<Environment.Call<Optional<Host>>> calls = new ArrayList<>();
+    for (Map.Entry<String, List<String>> remote : commands.entrySet()) {
+      RecoveryHost steps = environment.connect(remote.getKey(), remote.getValue());
+      closer.<Closeable>register(steps::close);
+      calls.add(() -> greet(steps));
+    }
+    Iterator<Optional<Host>> answers = environment.runAll(calls).iterator();
+    List<String> reached = new ArrayList<>();
+    List<String> lost = new ArrayList<>();
+    for (String name : commands.keySet()) {
+      Optional<Host> host = answers.next();
+      host.ifPresent(all::add);
+      (host.isPresent() ? reached : lost).add(name);
+    }
+    if (!lost.isEmpty()) {
+      throw UnreachableHostsException.inRecovery(lost, reached);
+    }
+  }
+
+  private static Optional<Host> greet(RecoveryHost steps) throws IOException, InterruptedException {
+    try {
+      return Optional.of(new Host(steps.status(), steps));
+    } catch (UnreachableHostsException e) {
+      return Optional.empty();
+    }
   }
 
   List<Host> all() {
     return all;
   }
 
+  List<Journal> journals() {
+    return all.stream().flatMap(host -> host.journal().stream()).toList();
+  }
+
   /** This machine, if the recovery leaves the others to commands of their own. */
   Optional<LocalHost> local() {
-    return all.get(0).steps() instanceof LocalHost local ? Optional.of(local) : Optional.empty();
+    return local;
+  }
+
+  Scheduler time() {
+    return environment.scheduler();
   }
 
   /** Work on one machine. */
@@ -71,56 +119,23 @@ final class RecoveryHosts implements AutoCloseable {
     T on(Host host) throws IOException, InterruptedException;
   }
 
-  /** Gives each machine a thread for a call, and returns when all of them have ended. */
+  /** Makes a call on these machines side by side, and returns when all of them have ended. */
   @CanIgnoreReturnValue
-  static <T> Map<Host, T> inParallel(Collection<Host> hosts, Call<T> call)
+  <T> Map<Host, T> inParallel(Collection<Host> hosts, Call<T> call)
       throws IOException, InterruptedException {
-    Map<Host, BackgroundTask<T>> tasks = new LinkedHashMap<>();
-    try {
-      hosts.forEach(
-          host -> tasks.put(host, BackgroundTask.start("recover-host", () -> call.on(host))));
-      Map<Host, T> results = new LinkedHashMap<>();
-      for (Map.Entry<Host, BackgroundTask<T>> task : tasks.entrySet()) {
-        results.put(task.getKey(), task.getValue().result());
-      }
-      return results;
-    } finally {
-      tasks.values().forEach(BackgroundTask::close);
-    }
-  }
-
-  HostMap map() {
-    return options.setup().map();
-  }
-
-  /** Finds each machine's member, with the files that were kept at that time. */
-  Map<Host, RecoveryHost.Survey> survey(RecoverySource source, Instant at)
-      throws IOException, InterruptedException {
-    Map<Host, RecoveryHost.Survey> found = new LinkedHashMap<>();
-    for (Host host : all) {
-      RecoveryHost.Setup setup = options.setupOf(host.name(), source, at);
-      try {
-        found.put(host, host.steps().survey(setup));
-      } catch (LodestoneException e) {
-        if (e.remedies().contains(RecoveryRemedy.RESTORE_BY_HAND)
-            && setup.files().isEmpty()
-            && source.hasFiles()) {
-          throw new LodestoneException(
-                  String.valueOf(e.getMessage()),
-                  "if it replaces a machine with another name, map that name to " + host.name(),
-                  e)
-              .remediedBy(RecoveryRemedy.MAP_HOSTS);
-        }
-        throw e;
-      }
-    }
-    return found;
+    Iterator<T> answers =
+        environment
+            .runAll(hosts.stream().<Environment.Call<T>>map(host -> () -> call.on(host)).toList())
+            .iterator();
+    Map<Host, T> results = new LinkedHashMap<>();
+    hosts.forEach(host -> results.put(host, answers.next()));
+    return results;
   }
 
   /** Returns a local file with the snapshot that a machine has exported. */
   Path fetchExport(Host owner) throws IOException {
-    if (owner.steps() instanceof LocalHost local) {
-      return local.exported();
+    if (local.isPresent()) {
+      return local.get().exported();
     }
     Path file = scratchFile("survivor.db");
     try (OutputStream out = Files.newOutputStream(file)) {
@@ -135,13 +150,14 @@ final class RecoveryHosts implements AutoCloseable {
     return file;
   }
 
-  /** Restores the source once, and sends the snapshot to these machines. */
-  void send(Restore source, List<Host> receivers) throws IOException, InterruptedException {
+  /** Restores the data once, and sends the snapshot to these machines. */
+  void send(PointData data, List<Host> receivers) throws IOException, InterruptedException {
     Path file = scratchFile("point.db");
-    source.into(RestoreTarget.snapshotFile(file)).run();
+    environment.writeSnapshot(data, file);
+    long size = Files.size(file);
     for (Host receiver : receivers) {
       try (InputStream in = Files.newInputStream(file)) {
-        for (long offset = 0; offset < Files.size(file); offset += LocalHost.CHUNK_BYTES) {
+        for (long offset = 0; offset < size; offset += LocalHost.CHUNK_BYTES) {
           receiver.steps().receive(offset, in.readNBytes(LocalHost.CHUNK_BYTES));
         }
       }

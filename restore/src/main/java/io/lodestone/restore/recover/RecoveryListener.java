@@ -2,6 +2,7 @@ package io.lodestone.restore.recover;
 
 import io.lodestone.api.Quantities;
 import io.lodestone.restore.RestoreListener;
+import java.util.List;
 
 /** Receives the progress of a recovery, on its thread. */
 public interface RecoveryListener extends RestoreListener {
@@ -18,6 +19,9 @@ public interface RecoveryListener extends RestoreListener {
     BRING_BACK
   }
 
+  /** Reports what the planning waits for, since that can take minutes. */
+  default void planning(String activity) {}
+
   /** Reports that a step begins on a machine. */
   default void step(Step step, String host) {}
 
@@ -29,6 +33,13 @@ public interface RecoveryListener extends RestoreListener {
             + " is "
             + Quantities.count(revisionsAhead, "revision")
             + " ahead of the backup");
+  }
+
+  /** Reports members of the old cluster, by name or peer URL, that the new one does not have. */
+  default void membersLeftOut(List<String> names) {
+    warning(
+        "these members of the source are not in the new cluster, and must stay stopped: "
+            + String.join(", ", names));
   }
 
   /** Reports that a step of a {@link Rejoin} begins. */

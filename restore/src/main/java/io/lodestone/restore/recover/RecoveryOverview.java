@@ -34,13 +34,35 @@ public record RecoveryOverview(
     FINISHED
   }
 
+  /** What is left to do on a machine. */
+  public enum Remaining {
+    EVERYTHING,
+    /** The new data are in place. The services are stopped once more, to replace files. */
+    FILES,
+    /** The new data are in place. The member is started and proved, and then its dependents. */
+    START,
+    NOTHING;
+
+    public boolean stopsServices() {
+      return this == EVERYTHING || this == FILES;
+    }
+  }
+
   /**
    * One machine.
    *
    * @param files how its files differ from the kept ones
    */
   public record Host(
-      String name, String member, Installation installation, FileRestore.Changes files) {
+      String name,
+      String member,
+      Installation installation,
+      FileRestore.Changes files,
+      Remaining remaining) {
+    public Host(String name, String member, Installation installation, FileRestore.Changes files) {
+      this(name, member, installation, files, Remaining.EVERYTHING);
+    }
+
     public Host(String name, String member, Installation installation, List<String> missingFiles) {
       this(name, member, installation, new FileRestore.Changes(missingFiles, List.of(), List.of()));
     }

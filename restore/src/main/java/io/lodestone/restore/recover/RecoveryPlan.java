@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.lodestone.etcdfile.member.ClusterSpec;
 import io.lodestone.etcdfile.member.MemberSpec;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,6 +16,7 @@ import java.util.Optional;
  * @param dropLeasedKeys true if leased keys are left out, and otherwise absent
  * @param raiseRaftIndex true if the members start at a high Raft index; absent in the plans of
  *     earlier releases, which may have written some members already
+ * @param undoes the recovery that this one takes back, by restoring the data from before it
  */
 public record RecoveryPlan(
     Instant madeAt,
@@ -23,9 +25,34 @@ public record RecoveryPlan(
     long newRevision,
     List<MemberSpec> members,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> dropLeasedKeys,
-    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> raiseRaftIndex) {
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> raiseRaftIndex,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<RecoveryPlan> undoes) {
+  /** Each plan starts above those before it, whatever the clocks say. */
+  static final Comparator<RecoveryPlan> IN_ORDER =
+      Comparator.comparing(RecoveryPlan::newRevision).thenComparing(RecoveryPlan::madeAt);
+
   public RecoveryPlan {
     members = List.copyOf(members);
+  }
+
+  /** A plan that is no undo. */
+  public RecoveryPlan(
+      Instant madeAt,
+      String askedAs,
+      Point point,
+      long newRevision,
+      List<MemberSpec> members,
+      Optional<Boolean> dropLeasedKeys,
+      Optional<Boolean> raiseRaftIndex) {
+    this(
+        madeAt,
+        askedAs,
+        point,
+        newRevision,
+        members,
+        dropLeasedKeys,
+        raiseRaftIndex,
+        Optional.empty());
   }
 
   /** A plan whose members start at the Raft index of etcd's own restore. */
@@ -67,7 +94,14 @@ public record RecoveryPlan(
       long revision,
       Instant stateAt,
       long lostRevisions,
-      Instant knownUntil) {}
+      Instant knownUntil) {
+    /** Machines may reach one repository by different addresses. */
+    boolean isSameAs(Point other) {
+      return revision == other.revision
+          && lineage.equals(other.lineage)
+          && (lineage.isPresent() || source.equals(other.source));
+    }
+  }
 
   /**
    * The token depends on the point, and so does the cluster's id. Members that were recovered to

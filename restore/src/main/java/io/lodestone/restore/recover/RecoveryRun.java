@@ -1,20 +1,25 @@
 package io.lodestone.restore.recover;
 
-import com.google.common.base.Stopwatch;
 import com.google.common.collect.Comparators;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.api.Remedy;
+import io.lodestone.concurrent.Deadline;
+import io.lodestone.concurrent.Scheduler;
+import io.lodestone.repository.OptionalWrites;
 import io.lodestone.restore.machine.AgentUnit;
 import io.lodestone.restore.machine.Installation;
-import io.lodestone.restore.recover.Journal.Stage;
 import io.lodestone.restore.recover.RecoveryListener.Step;
+import io.lodestone.restore.recover.RecoveryOverview.Remaining;
+import io.lodestone.restore.remedy.RecoveryRemedy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Leads all machines through each step before the next one. Confined to one thread. */
 final class RecoveryRun {
@@ -22,7 +27,7 @@ final class RecoveryRun {
   static final Duration START_TIMEOUT = Duration.ofMinutes(6);
 
   private static final Duration BACKUP_TIMEOUT = Duration.ofMinutes(2);
-  private static final long PROBE_MILLIS = 100;
+  private static final Duration PROBE_EVERY = Duration.ofMillis(100);
 
   /** systemd gives up on a member that waits long for its quorum. */
   private static final Duration START_AGAIN = Duration.ofSeconds(20);
@@ -31,6 +36,7 @@ final class RecoveryRun {
   private static final int RESTARTS_BEFORE_LOG = 3;
 
   private final RecoveryHosts hosts;
+  private final Scheduler time;
   private final RecoveryListener listener;
 
   private interface Action {
@@ -39,28 +45,33 @@ final class RecoveryRun {
 
   RecoveryRun(RecoveryHosts hosts, RecoveryListener listener) {
     this.hosts = hosts;
+    this.time = hosts.time();
     this.listener = listener;
   }
 
+  /**
+   * @param isCopy whether the cluster that is backed up stays in use beside the new one
+   */
   List<RecoveredMember> recover(
-      RecoveryOverview overview, RecoverySource source, Duration quorumTimeout)
+      RecoveryPlanner.Planned planned, boolean isCopy, Duration quorumTimeout)
       throws IOException, InterruptedException {
-    for (int i = 0; i < hosts.all().size(); i++) {
-      hosts.all().get(i).steps().begin(overview.plan(), overview.hosts().get(i).member());
-    }
+    RecoveryOverview overview = planned.overview();
+    RecoverySource source = planned.source();
     if (overview.origin() != RecoveryOverview.Origin.FINISHED) {
-      provide(overview.plan(), source);
-      each(Step.RESTORE, RecoveryHost::stage);
-      inParallel(Step.STOP, RecoveryHost::stop);
-      each(Step.REPLACE, RecoveryHost::replace);
-      inParallel(Step.START, RecoveryHost::startMember);
-      long deadline = System.nanoTime() + quorumTimeout.toNanos();
-      each(Step.AWAIT_QUORUM, host -> awaitQuorum(host, deadline, overview.elsewhere()));
-      source.recordStart(overview.plan());
-      each(Step.PROVE, RecoveryHost::prove);
+      planned.plans().publish(overview);
+      provide(planned, begin(planned));
+      List<RecoveryHosts.Host> fresh = having(overview, work -> work == Remaining.EVERYTHING);
+      List<RecoveryHosts.Host> stopping = having(overview, Remaining::stopsServices);
+      each(fresh, Step.RESTORE, RecoveryHost::stage);
+      stop(planned, stopping);
+      boolean recorded = !fresh.isEmpty() && record(planned, isCopy);
+      each(stopping, Step.REPLACE, RecoveryHost::replace);
+      start(overview, quorumTimeout);
+      if (!recorded) {
+        source.history().ifPresent(history -> history.recordStart(planned.plan(), time.now()));
+      }
+      finish(overview, quorumTimeout);
     }
-    inParallel(
-        Step.FINISH, host -> host.startDependents(Comparators.min(quorumTimeout, START_TIMEOUT)));
     List<RecoveredMember> members = new ArrayList<>();
     for (RecoveryHosts.Host host : hosts.all()) {
 
@@ -74,6 +85,105 @@ final class RecoveryRun {
       awaitBackup(overview, source);
     }
     return members;
+  }
+
+  /** Returns the machines that need the data. */
+  private List<RecoveryHosts.Host> begin(RecoveryPlanner.Planned planned)
+      throws IOException, InterruptedException {
+    List<RecoveryHosts.Host> lacking = new ArrayList<>();
+    for (int i = 0; i < hosts.all().size(); i++) {
+      RecoveryHosts.Host host = hosts.all().get(i);
+      String member = planned.overview().hosts().get(i).member();
+      if (host.steps().begin(planned.plan(), member, planned.replacesRunning())) {
+        lacking.add(host);
+      }
+    }
+    return lacking;
+  }
+
+  private List<RecoveryHosts.Host> having(RecoveryOverview overview, Predicate<Remaining> work) {
+    return IntStream.range(0, hosts.all().size())
+        .filter(i -> work.test(overview.hosts().get(i).remaining()))
+        .mapToObj(hosts.all()::get)
+        .toList();
+  }
+
+  /**
+   * The prompt and the restore may have taken minutes, and so may the stop. So the old cluster is
+   * checked before its members are stopped, and again before their data are moved.
+   */
+  private void stop(RecoveryPlanner.Planned planned, List<RecoveryHosts.Host> stopping)
+      throws IOException, InterruptedException {
+    stopping.forEach(host -> listener.step(Step.STOP, host.name()));
+    requireStillLost(planned);
+    inParallel(stopping, RecoveryHost::stop);
+    requireStillLost(planned);
+  }
+
+  private void requireStillLost(RecoveryPlanner.Planned planned)
+      throws IOException, InterruptedException {
+    try {
+      planned.guard().requireStillLost();
+    } catch (OldCluster.AliveException e) {
+      if (hosts.all().stream().anyMatch(host -> host.hasSwapped(planned.plan()))) {
+        throw OldCluster.cameBack(e);
+      }
+      listener.warning("the cluster has come back since the plan was made, so it stays as it is");
+      List<RecoveredMember> unused = moveBack(hosts.all());
+      OptionalWrites.tryWrite(
+          "the end of the plan", listener::warning, () -> planned.plans().leave(planned.plan()));
+      throw e;
+    }
+  }
+
+  /**
+   * Records the new cluster before any member can start, so that a kill loses no fact. Returns
+   * false if its start revision has to wait, since machines that cannot read the plan would then
+   * choose a higher one.
+   */
+  private boolean record(RecoveryPlanner.Planned planned, boolean isCopy) {
+    Optional<RecoveryHistory> history = planned.source().history();
+    if (history.isEmpty()) {
+      return true;
+    }
+    RecoveryPlan plan = planned.plan();
+    boolean early = planned.plans().reachesAllMachines(planned.overview());
+    if (early) {
+      history.get().recordStart(plan, time.now());
+    }
+    // A store takes its cluster id from its own flags, so its agent records the succession.
+    if (!isCopy
+        && planned.overview().hosts().get(0).installation().kind() != Installation.Kind.STORE) {
+      long replaced =
+          hosts.all().stream()
+              .filter(host -> !host.hasSwapped(plan))
+              .mapToLong(host -> host.steps().storedRevision())
+              .max()
+              .orElse(0);
+      history.get().recordSuccession(plan, replaced, time.now());
+    }
+    return early;
+  }
+
+  private void start(RecoveryOverview overview, Duration quorumTimeout)
+      throws IOException, InterruptedException {
+    List<RecoveryHosts.Host> starting = having(overview, work -> work != Remaining.NOTHING);
+    starting.forEach(host -> listener.step(Step.START, host.name()));
+    inParallel(starting, RecoveryHost::startMember);
+    Deadline deadline = time.deadlineAfter(quorumTimeout);
+    each(starting, Step.AWAIT_QUORUM, host -> awaitQuorum(host, deadline, overview.elsewhere()));
+  }
+
+  private void finish(RecoveryOverview overview, Duration quorumTimeout)
+      throws IOException, InterruptedException {
+    List<RecoveryHosts.Host> started = having(overview, work -> work != Remaining.NOTHING);
+    each(started, Step.PROVE, RecoveryHost::prove);
+    started.forEach(host -> listener.step(Step.FINISH, host.name()));
+    Duration timeout = Comparators.min(quorumTimeout, START_TIMEOUT);
+    hosts
+        .inParallel(started, host -> host.steps().startDependents(timeout))
+        .values()
+        .forEach(warnings -> warnings.forEach(listener::warning));
   }
 
   /** The probes cannot see a cluster in another network, but its backup shows that it runs. */
@@ -117,9 +227,9 @@ final class RecoveryRun {
     RecoveryPlan plan = overview.plan();
     // A store takes its cluster id from its own flags.
     boolean store = overview.hosts().get(0).installation().kind() == Installation.Kind.STORE;
-    Stopwatch waited = Stopwatch.createStarted();
+    Deadline deadline = time.deadlineAfter(BACKUP_TIMEOUT);
     String reason = "";
-    while (waited.elapsed().compareTo(BACKUP_TIMEOUT) < 0) {
+    while (!deadline.hasPassed()) {
       try {
         long revision =
             source.backedUpSince(plan.madeAt(), id -> store || id == plan.cluster().clusterId());
@@ -130,7 +240,7 @@ final class RecoveryRun {
       } catch (IOException | UncheckedIOException | LodestoneException e) {
         reason = " (" + e.getMessage() + ")";
       }
-      TimeUnit.SECONDS.sleep(1);
+      time.sleep(Duration.ofSeconds(1));
     }
     listener.warning(
         "the recovered cluster is not backed up yet"
@@ -140,50 +250,59 @@ final class RecoveryRun {
             + "'");
   }
 
-  private void provide(RecoveryPlan plan, RecoverySource source)
+  private void provide(RecoveryPlanner.Planned planned, List<RecoveryHosts.Host> lacking)
       throws IOException, InterruptedException {
-    List<RecoveryHosts.Host> lacking =
-        hosts.all().stream().filter(host -> !host.reached(plan, Stage.STAGED)).toList();
+    if (hosts.local().isEmpty() && lacking.isEmpty()) {
+      return;
+    }
+    PointData data = planned.source().data(planned.plan().point()).reportingTo(listener);
     if (hosts.local().isPresent()) {
-      hosts.local().get().use(source.restore(plan.point()).reportingTo(listener));
-    } else if (!lacking.isEmpty()) {
+      hosts.local().get().use(data);
+    } else {
       listener.step(
           Step.SEND,
           lacking.stream().map(RecoveryHosts.Host::name).collect(Collectors.joining(", ")));
-      hosts.send(source.restore(plan.point()).reportingTo(listener), lacking);
+      hosts.send(data, lacking);
     }
   }
 
-  private void awaitQuorum(RecoveryHost host, long deadline, List<String> elsewhere)
+  private void awaitQuorum(RecoveryHost host, Deadline deadline, List<String> elsewhere)
       throws IOException, InterruptedException {
-    long started = System.nanoTime();
+    Deadline restart = time.deadlineAfter(START_AGAIN);
     int restarts = 0;
     for (Optional<String> reason = host.probe(); reason.isPresent(); reason = host.probe()) {
-      if (System.nanoTime() - deadline > 0) {
+      if (deadline.hasPassed()) {
         throw new LodestoneException(
-            "the recovered member has no quorum yet: "
-                + reason.get()
-                + ". Its log ends with:\n"
-                + host.memberLog(),
-            (elsewhere.isEmpty()
-                    ? "check the members' logs"
-                    : "recover " + String.join(", ", elsewhere) + " too")
-                + "; then run the command again to resume");
+                "the recovered member has no quorum yet: "
+                    + reason.get()
+                    + ". Its log ends with:\n"
+                    + host.memberLog(),
+                (elsewhere.isEmpty()
+                        ? "check the members' logs"
+                        : "recover " + String.join(", ", elsewhere) + " too")
+                    + "; then run the command again to resume"
+                    + (elsewhere.isEmpty()
+                        ? ""
+                        : ". If they are lost for good, undo this recovery, and recover only the remaining machines as the whole cluster"))
+            .remediedBy(
+                elsewhere.isEmpty()
+                    ? new Remedy[0]
+                    : new Remedy[] {RecoveryRemedy.UNDO, RecoveryRemedy.NAME_HOSTS});
       }
-      if (System.nanoTime() - started > START_AGAIN.toNanos()) {
+      if (restart.hasPassed()) {
         if (++restarts == RESTARTS_BEFORE_LOG && elsewhere.isEmpty()) {
           listener.warning("the member has no quorum yet. Its log ends with:");
           host.memberLog().lines().forEach(listener::warning);
         }
         host.startMember();
-        started = System.nanoTime();
+        restart = time.deadlineAfter(START_AGAIN);
       }
-      TimeUnit.MILLISECONDS.sleep(PROBE_MILLIS);
+      time.sleep(PROBE_EVERY);
     }
   }
 
   /** All old data are back before any member starts. */
-  List<RecoveredMember> undo(List<RecoveryHosts.Host> chosen)
+  List<RecoveredMember> moveBack(List<RecoveryHosts.Host> chosen)
       throws IOException, InterruptedException {
     for (RecoveryHosts.Host host : chosen) {
       listener.step(Step.BRING_BACK, host.name());
@@ -196,17 +315,18 @@ final class RecoveryRun {
     return members;
   }
 
-  private void each(Step step, Action action) throws IOException, InterruptedException {
-    for (RecoveryHosts.Host host : hosts.all()) {
+  private void each(List<RecoveryHosts.Host> chosen, Step step, Action action)
+      throws IOException, InterruptedException {
+    for (RecoveryHosts.Host host : chosen) {
       listener.step(step, host.name());
       action.on(host.steps());
     }
   }
 
-  private void inParallel(Step step, Action action) throws IOException, InterruptedException {
-    hosts.all().forEach(host -> listener.step(step, host.name()));
-    RecoveryHosts.inParallel(
-        hosts.all(),
+  private void inParallel(List<RecoveryHosts.Host> chosen, Action action)
+      throws IOException, InterruptedException {
+    hosts.inParallel(
+        chosen,
         host -> {
           action.on(host.steps());
           return true;

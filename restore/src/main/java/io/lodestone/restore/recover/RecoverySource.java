@@ -7,12 +7,13 @@ import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
+import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.repository.recovery.RecoveryRecords;
 import io.lodestone.restore.RecordedMembers;
-import io.lodestone.restore.Restore;
 import io.lodestone.restore.archive.SnapshotArchive;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
+import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -58,7 +59,11 @@ public abstract class RecoverySource implements AutoCloseable {
       ContentCipher keyset,
       Optional<String> lineage,
       Optional<ConfiguredCluster> cluster) {
-    return new RepositoryRecoverySource(address, credentials, keyset, lineage, cluster);
+    return new RepositoryRecoverySource(
+        new RepositoryRecoverySource.Location(address, credentials, keyset, cluster),
+        () -> ObjectStores.open(address, credentials),
+        lineage,
+        Clock.systemUTC());
   }
 
   /** A snapshot, bare or in an archive. */
@@ -83,14 +88,19 @@ public abstract class RecoverySource implements AutoCloseable {
   void reportTo(RecoveryListener listener) {}
 
   /** Called first. */
-  void attach(RecoveryHosts hosts) {}
+  void attach(Surveyor surveyor) {}
 
   abstract Offer offer(RecoveryTarget target) throws IOException, InterruptedException;
+
+  /** Offers a point that was planned earlier, with what the source knows now. */
+  Offer offerAgain(RecoveryPlan.Point point) throws IOException, InterruptedException {
+    return offer(RecoveryTarget.of(point.revision()));
+  }
 
   /** Whether a point that was planned earlier is read from this source. */
   abstract boolean isSourceOf(RecoveryPlan.Point point);
 
-  /** The members of the clusters that have replaced the one of the point. */
+  /** The members of the cluster that is in use now, if that is not the one of the point. */
   List<MemberList.Entry> laterMembers(RecoveryPlan.Point point) throws IOException {
     return List.of();
   }
@@ -99,7 +109,7 @@ public abstract class RecoverySource implements AutoCloseable {
   abstract RecordedMembers members(RecoveryPlan.Point point)
       throws IOException, InterruptedException;
 
-  abstract Restore restore(RecoveryPlan.Point point) throws IOException, InterruptedException;
+  abstract PointData data(RecoveryPlan.Point point) throws IOException, InterruptedException;
 
   /** The moments that a person may choose from; none if there is no choice. */
   List<RecoveryMoment> moments() throws IOException, InterruptedException {
@@ -136,8 +146,10 @@ public abstract class RecoverySource implements AutoCloseable {
     return point;
   }
 
-  /** Records that the new cluster serves clients, so that a later bump starts above it. */
-  void recordStart(RecoveryPlan plan) {}
+  /** The history of the cluster, if a repository is at hand. */
+  Optional<RecoveryHistory> history() {
+    return Optional.empty();
+  }
 
   /** Where machines that are recovered one by one find each other's plan. */
   Optional<RecoveryRecords> records() throws IOException {

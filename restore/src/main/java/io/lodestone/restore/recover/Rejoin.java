@@ -2,27 +2,20 @@ package io.lodestone.restore.recover;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.client.Endpoint;
-import io.lodestone.client.EtcdConnection;
+import io.lodestone.concurrent.Scheduler;
 import io.lodestone.repository.MemberList;
-import io.lodestone.restore.machine.AgentFiles;
-import io.lodestone.restore.machine.AgentUnit;
+import io.lodestone.restore.machine.HostMap;
 import io.lodestone.restore.machine.Installation;
-import io.lodestone.restore.machine.InstallationFinder;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.recover.RejoinJournal.Stage;
 import io.lodestone.restore.remedy.RecoveryRemedy;
-import io.lodestone.revisions.files.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * Replaces one lost, corrupt or diverged member of a cluster that still has a quorum. The member
@@ -39,15 +32,12 @@ import java.util.stream.Stream;
  * <p>After a failure or a kill, the same calls continue. Confined to one thread.
  */
 public final class Rejoin implements AutoCloseable {
-  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(30);
-
   private final Machine machine;
   private final Request request;
   private final RecoveryListener listener;
   private final StateDirectory state;
-  private final ScratchDirectory scratch;
-  private final Clock clock = Clock.systemUTC();
+  private final LocalMember member;
+  private final Scheduler time;
   private Optional<Prepared> prepared = Optional.empty();
 
   /** The steps of a rejoin. */
@@ -89,22 +79,29 @@ public final class Rejoin implements AutoCloseable {
       List<MemberList.Entry> known,
       Duration timeout) {}
 
-  private record Prepared(Plan plan, MemberSetup setup, RejoinJournal journal) {}
+  private record Prepared(Plan plan, RejoinJournal journal) {}
 
-  private Rejoin(Machine machine, Request request, RecoveryListener listener, StateDirectory state)
+  private Rejoin(
+      Machine machine,
+      Request request,
+      RecoveryListener listener,
+      Environment environment,
+      StateDirectory state)
       throws IOException {
     this.machine = machine;
     this.request = request;
     this.listener = listener;
     this.state = state;
-    this.scratch = ScratchDirectory.create(state.path(), "scratch");
+    this.time = environment.scheduler();
+    this.member = environment.memberOn(machine, state.path());
   }
 
-  static Rejoin open(Machine machine, Request request, RecoveryListener listener)
+  static Rejoin open(
+      Machine machine, Request request, RecoveryListener listener, Environment environment)
       throws IOException, InterruptedException {
-    StateDirectory state = StateDirectory.open(machine);
+    StateDirectory state = StateDirectory.open(machine, environment.scheduler());
     try {
-      return new Rejoin(machine, request, listener, state);
+      return new Rejoin(machine, request, listener, environment, state);
     } catch (IOException | RuntimeException e) {
       state.close();
       throw e;
@@ -130,29 +127,24 @@ public final class Rejoin implements AutoCloseable {
     }
     Optional<RejoinJournal> last = state.rejoinJournal();
     Optional<RejoinJournal> unfinished = last.filter(RejoinJournal::underWay);
-    MemberSetup setup =
-        MemberSetup.find(
-            machine,
+    RecoveryHost.Survey survey =
+        member.find(
             unfinished.filter(it -> state.isReplacingFiles(it.aside())).isPresent()
                 ? request.setup().replacingFiles()
                 : request.setup(),
             unfinished.map(RejoinJournal::installation),
-            scratch.path());
-    Installation installation = setup.installation();
+            Optional.empty());
+    Installation installation = survey.installation();
     requireSupported(installation);
-    PeerProbe peers =
-        new PeerProbe(setup.probe(request.setup().login()), installation.access().endpoint());
-
-    RemainingCluster cluster = findCluster(setup, peers, last);
+    RemainingCluster cluster = findCluster(installation, last);
     // Not asked earlier, since the first connection of a process can time out on a busy machine.
-    Optional<PeerStatus> own = peers.askClientPort(installation.access().endpoint());
+    Optional<PeerStatus> own = member.peers().askClientPort(installation.access().endpoint());
     boolean serves =
         own.filter(status -> status.clusterId().equals(cluster.id()) && status.members().size() > 1)
             .isPresent();
     Optional<RejoinJournal> resumed =
-        last.filter(
-            it -> matches(it, cluster) && (it.underWay() || (serves && hasJustFinished(it))));
-    RejoinJournal journal = resumed.isPresent() ? resumed.get() : newJournal(setup, cluster);
+        last.isPresent() && canResume(last.get(), cluster, serves) ? last : Optional.empty();
+    RejoinJournal journal = resumed.isPresent() ? resumed.get() : newJournal(installation, cluster);
     RecoveryOverview.Origin origin =
         resumed
             .map(
@@ -161,11 +153,37 @@ public final class Rejoin implements AutoCloseable {
                         ? RecoveryOverview.Origin.CONTINUED
                         : RecoveryOverview.Origin.FINISHED)
             .orElse(RecoveryOverview.Origin.NEW);
+    RecoveryOverview.Remaining remaining =
+        switch (journal.stage()) {
+          case BEGUN, ADDED -> RecoveryOverview.Remaining.EVERYTHING;
+          case STARTING -> RecoveryOverview.Remaining.START;
+          case DONE -> RecoveryOverview.Remaining.NOTHING;
+        };
+    if (!remaining.stopsServices() && !survey.files().replaced().isEmpty()) {
+      listener.warning("the data are in place already, so no file is replaced by this run");
+    }
     RecoveryOverview.Host host =
         new RecoveryOverview.Host(
-            machine.hostName(), installation.name().orElseThrow(), installation, setup.changes());
+            machine.hostName(),
+            installation.name().orElseThrow(),
+            installation,
+            survey.with(remaining).files(),
+            remaining);
     return new Prepared(
-        new Plan(origin, host, cluster.id(), cluster.voters(), journal.oldId()), setup, journal);
+        new Plan(origin, host, cluster.id(), cluster.voters(), journal.oldId()), journal);
+  }
+
+  private boolean canResume(RejoinJournal journal, RemainingCluster cluster, boolean serves)
+      throws IOException {
+    if (!matches(journal, cluster)) {
+      return false;
+    }
+    if (!journal.underWay()) {
+      return serves && hasJustFinished(journal);
+    }
+    // A member that has lost its data again must not come back under the same id.
+    return !journal.reached(Stage.STARTING)
+        || journal.swapOn(machine).progress() == DataReplacement.Progress.INSTALLED;
   }
 
   private static void requireSupported(Installation installation) {
@@ -183,47 +201,51 @@ public final class Rejoin implements AutoCloseable {
     }
   }
 
-  private RemainingCluster findCluster(
-      MemberSetup setup, PeerProbe peers, Optional<RejoinJournal> last)
+  private RemainingCluster findCluster(Installation installation, Optional<RejoinJournal> last)
       throws IOException, InterruptedException {
     List<MemberList.Entry> known = new ArrayList<>(request.known());
     if (last.filter(RejoinJournal::underWay).isEmpty()) {
-      known.addAll(configuredMembers(setup));
-      Optional<PeerStatus> own = peers.askClientPort(setup.installation().access().endpoint());
-      known.addAll(
-          own.isPresent()
-              ? own.get().members()
-              : new SurvivingMember(machine, setup.installation()).storedMembers());
+      known.addAll(member.configuredMembers());
+      Optional<PeerStatus> own = member.peers().askClientPort(installation.access().endpoint());
+      known.addAll(own.isPresent() ? own.get().members() : member.storedMembers());
     }
     List<String> urls =
         request.clientUrls().isEmpty()
             ? last.map(RejoinJournal::voters).orElse(List.of())
             : request.clientUrls();
     try {
-      return RemainingCluster.find(setup.installation(), peers, urls, known, request.setup().map());
+      return findCluster(installation, urls, known);
     } catch (LodestoneException e) {
-      // If the lost member was the leader, the others may be electing. Any other cause fails again.
-      TimeUnit.MILLISECONDS.sleep(RecoveryPlanner.ELECTION.toMillis());
-      return RemainingCluster.find(setup.installation(), peers, urls, known, request.setup().map());
+      if (last.filter(RejoinJournal::canBeCancelled).isEmpty()) {
+        throw e;
+      }
+      throw new LodestoneException(
+              e.getMessage() + "; an interrupted rejoin has stopped this machine's member",
+              "if the cluster needs it for its quorum, start it again. Otherwise: " + e.hint(),
+              e)
+          .remediedBy(RecoveryRemedy.CANCEL_REJOIN);
     }
   }
 
-  private List<MemberList.Entry> configuredMembers(MemberSetup setup)
+  private RemainingCluster findCluster(
+      Installation installation, List<String> urls, List<MemberList.Entry> known)
       throws IOException, InterruptedException {
-    InstallationFinder finder = new InstallationFinder(setup.preview());
-    Installation found = finder.find(request.setup().installation());
-    if (finder.setting(found, "force-new-cluster").stream()
-        .anyMatch(value -> value.matches("(?i)t|true|1|yes|on"))) {
-      throw new LodestoneException(
-          "the member's settings have force-new-cluster, so it would start a cluster of its own",
-          "remove that setting");
+    HostMap map = request.setup().map();
+    try {
+      return RemainingCluster.find(installation, member.peers(), urls, known, map);
+    } catch (LodestoneException e) {
+      // If the lost member was the leader, the others may be electing. Any other cause fails again.
+      time.sleep(OldClusterCheck.ELECTION);
+      return RemainingCluster.find(installation, member.peers(), urls, known, map);
     }
-    return finder.setting(found, "initial-cluster").stream()
-        .map(
-            member ->
-                new MemberList.Entry(
-                    "", "", List.of(member.substring(member.indexOf('=') + 1)), List.of(), false))
-        .toList();
+  }
+
+  private void requireOthersVoting(RejoinJournal journal, List<String> voters)
+      throws IOException, InterruptedException {
+    if (!matches(journal, findCluster(journal.installation(), voters, List.of()))) {
+      throw new LodestoneException(
+          "the cluster's members have changed since the plan was made", "run the command again");
+    }
   }
 
   /** A journal is outdated if somebody else has replaced the cluster or this member since. */
@@ -238,42 +260,28 @@ public final class Rejoin implements AutoCloseable {
   }
 
   private boolean hasJustFinished(RejoinJournal journal) {
-    return journal.changedAt().plus(RecoveryPlanner.JUST_FINISHED).isAfter(clock.instant());
+    return journal.changedAt().plus(EarlierPlans.JUST_FINISHED).isAfter(time.now());
   }
 
   /** If the others differ, this member may be a good one, and the leader could send it bad data. */
-  private RejoinJournal newJournal(MemberSetup setup, RemainingCluster cluster)
+  private RejoinJournal newJournal(Installation installation, RemainingCluster cluster)
       throws IOException, InterruptedException {
-    try (EtcdConnection voters = connect(setup, cluster.voters())) {
-      new MemberChanges(voters, CHECK_TIMEOUT)
-          .retry(
-              "comparing the other members",
-              () ->
-                  new MemberComparison(voters)
-                      .ofVoters(
-                          voters.endpoints(),
-                          "nothing was changed; inspect the cluster to find the member that has diverged, and rejoin that one"));
+    try (Membership others = member.membership(cluster.id(), cluster.voters(), request.timeout())) {
+      others.requireEqualVoters();
     }
-    Instant now = clock.instant();
+    Instant now = time.now();
     return new RejoinJournal(
         RejoinJournal.VERSION,
-        setup.installation(),
+        installation,
         cluster.id(),
         cluster.voters(),
         cluster.own().map(MemberList.Entry::id),
         Optional.empty(),
-        DataSwap.asideAt(now),
+        DataSwap.unusedAside(machine, installation, now),
+        Optional.empty(),
         Stage.BEGUN,
         Optional.empty(),
         now);
-  }
-
-  private EtcdConnection connect(MemberSetup setup, List<String> urls) {
-    return EtcdConnection.open(
-        setup
-            .probe(request.setup().login())
-            .options(urls.get(0), CALL_TIMEOUT)
-            .withEndpoints(urls.stream().distinct().map(Endpoint::parse).toList()));
   }
 
   /**
@@ -283,33 +291,19 @@ public final class Rejoin implements AutoCloseable {
   public Result run() throws IOException, InterruptedException {
     List<String> others = plan().voters();
     boolean restoresAgent = plan().host().restoresAgent();
-    MemberSetup setup = prepared.orElseThrow().setup();
-    RejoinJournal journal = prepared.get().journal();
+    RejoinJournal planned = prepared.orElseThrow().journal();
+    RejoinJournal journal = planned;
     prepared = Optional.empty();
-    if (journal.underWay()) {
-      try (EtcdConnection voters = connect(setup, others);
-          EtcdConnection all =
-              connect(
-                  setup,
-                  Stream.concat(
-                          others.stream(), Stream.of(setup.installation().access().endpoint()))
-                      .toList())) {
-        voters.expectCluster(RejoinRun.parseId(journal.clusterId()));
-        all.expectCluster(RejoinRun.parseId(journal.clusterId()));
+    if (planned.underWay()) {
+      try (Membership cluster = member.membership(planned.clusterId(), others, request.timeout())) {
         journal =
-            new RejoinRun(
-                    machine,
-                    state,
-                    journal,
-                    new MemberChanges(voters, request.timeout()),
-                    listener,
-                    clock)
-                .run(setup, all, scratch.path(), request.timeout());
+            new RejoinRun(machine, state, member, planned, listener, time)
+                .run(cluster, () -> requireOthersVoting(planned, others), request.timeout());
       }
     }
     if (restoresAgent) {
       try {
-        AgentUnit.of(machine, Path.of(AgentFiles.SETTINGS)).install();
+        member.startAgent();
         listener.agentStarted(machine.hostName());
       } catch (IOException | LodestoneException e) {
         listener.warning("cannot start the backup agent: " + e.getMessage());
@@ -324,7 +318,7 @@ public final class Rejoin implements AutoCloseable {
   @Override
   public void close() throws IOException {
     try (state) {
-      scratch.close();
+      member.close();
     }
   }
 }

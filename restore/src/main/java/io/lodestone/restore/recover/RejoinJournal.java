@@ -1,6 +1,7 @@
 package io.lodestone.restore.recover;
 
 import io.lodestone.restore.machine.Installation;
+import io.lodestone.restore.machine.Machine;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
  * @param oldId the member that is removed; empty if the cluster no longer listed it
  * @param newId present from {@link Stage#ADDED} on
  * @param aside the name of the directory, inside the data directory, that has the old data
+ * @param swapInVersion1 how far the swap had come, if the journal began in version 1
  * @param hashKv present at {@link Stage#DONE}
  */
 record RejoinJournal(
@@ -24,20 +26,20 @@ record RejoinJournal(
     Optional<String> oldId,
     Optional<String> newId,
     String aside,
+    Optional<DataReplacement.Progress> swapInVersion1,
     Stage stage,
     Optional<Long> hashKv,
     Instant changedAt) {
-  static final int VERSION = 1;
+  static final int VERSION = 2;
 
   /** What is done for certain, in order. */
   enum Stage {
     /** Services may have been stopped, the old member removed, and the learner added. */
     BEGUN,
-    /** The learner is added, and its empty log is beside the old data. */
+    /** The learner is added. Data may have been moved. */
     ADDED,
-    OLD_SET_ASIDE,
-    /** The log is in place. The member may have been started and promoted. */
-    REPLACED,
+    /** The empty log is in place. The member may have been started and promoted. */
+    STARTING,
     DONE
   }
 
@@ -54,36 +56,39 @@ record RejoinJournal(
     return stage.compareTo(other) >= 0;
   }
 
+  /** Whether the member still has its old data. */
+  boolean canBeCancelled() {
+    return stage == Stage.BEGUN;
+  }
+
+  DataReplacement swapOn(Machine machine) {
+    return DataReplacement.of(machine, installation, aside, swapInVersion1);
+  }
+
   RejoinJournal at(Stage next, Instant now) {
-    return new RejoinJournal(
-        version, installation, clusterId, voters, oldId, newId, aside, next, hashKv, now);
+    return with(newId, next, hashKv, now);
   }
 
   RejoinJournal withNewId(String id) {
-    return new RejoinJournal(
-        version,
-        installation,
-        clusterId,
-        voters,
-        oldId,
-        Optional.of(id),
-        aside,
-        stage,
-        hashKv,
-        changedAt);
+    return with(Optional.of(id), stage, hashKv, changedAt);
   }
 
   RejoinJournal withHashKv(long hash) {
+    return with(newId, stage, Optional.of(hash), changedAt);
+  }
+
+  private RejoinJournal with(Optional<String> id, Stage next, Optional<Long> hash, Instant now) {
     return new RejoinJournal(
         version,
         installation,
         clusterId,
         voters,
         oldId,
-        newId,
+        id,
         aside,
-        stage,
-        Optional.of(hash),
-        changedAt);
+        swapInVersion1,
+        next,
+        hash,
+        now);
   }
 }

@@ -29,7 +29,7 @@ record RemainingCluster(String id, Optional<MemberList.Entry> own, List<String> 
    */
   static RemainingCluster find(
       Installation installation,
-      PeerProbe probe,
+      Peers probe,
       List<String> clientUrls,
       List<MemberList.Entry> known,
       HostMap map)
@@ -52,10 +52,7 @@ record RemainingCluster(String id, Optional<MemberList.Entry> own, List<String> 
   }
 
   private static PeerStatus contact(
-      Installation installation,
-      PeerProbe probe,
-      List<String> clientUrls,
-      List<MemberList.Entry> known)
+      Installation installation, Peers probe, List<String> clientUrls, List<MemberList.Entry> known)
       throws IOException, InterruptedException {
     // A founding member that has lost its data leads an empty cluster of its own.
     Predicate<PeerStatus> usable =
@@ -109,7 +106,7 @@ record RemainingCluster(String id, Optional<MemberList.Entry> own, List<String> 
 
   /** Matches by peer URL. A machine with a new address replaces the stopped member of its name. */
   private static Optional<MemberList.Entry> ownEntry(
-      Installation installation, PeerProbe probe, List<MemberList.Entry> members, HostMap map)
+      Installation installation, Peers probe, List<MemberList.Entry> members, HostMap map)
       throws IOException, InterruptedException {
     Optional<MemberList.Entry> byUrl =
         members.stream().filter(member -> isAt(installation, member)).findFirst();
@@ -129,7 +126,7 @@ record RemainingCluster(String id, Optional<MemberList.Entry> own, List<String> 
   }
 
   /** Finds out before anything is removed whether etcd would refuse the new learner. */
-  private static String requireVoting(MemberList.Entry member, PeerProbe probe, String clusterId)
+  private static String requireVoting(MemberList.Entry member, Peers probe, String clusterId)
       throws IOException, InterruptedException {
     if (member.learner()) {
       throw new LodestoneException(

@@ -5,19 +5,16 @@ import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.RedactedAddresses;
 import io.lodestone.api.TruncatedDataException;
-import io.lodestone.repository.ClusterStart;
 import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageChoiceException;
 import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.LogTail;
 import io.lodestone.repository.MemberList;
-import io.lodestone.repository.OptionalWrites;
 import io.lodestone.repository.RecoveryMoment;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
-import io.lodestone.repository.Successor;
 import io.lodestone.repository.files.FileSet;
 import io.lodestone.repository.files.FileSets;
 import io.lodestone.repository.files.KeptFile;
@@ -25,7 +22,6 @@ import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.objects.MissingObjectException;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
-import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.repository.recovery.RecoveryRecords;
 import io.lodestone.restore.BackupRepository;
 import io.lodestone.restore.RecordedMembers;
@@ -42,33 +38,58 @@ import java.io.UncheckedIOException;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 
 /** A repository, as the source of a recovery. Confined to one thread. */
 final class RepositoryRecoverySource extends RecoverySource {
-  private final String address;
-  private final Optional<ObjectStoreCredentials> credentials;
-  private final ContentCipher keyset;
-  private final Optional<ConfiguredCluster> cluster;
+  /** Where a repository is, and whose lineages count. */
+  record Location(
+      String address,
+      Optional<ObjectStoreCredentials> credentials,
+      ContentCipher keyset,
+      Optional<ConfiguredCluster> cluster) {}
+
+  private record FileRequest(String host, Instant at) {}
+
+  private final Location location;
+  private final Supplier<ObjectStore> stores;
+  private final Clock clock;
+  private final RecoveryHistory history;
+  private final Map<FileRequest, List<KeptFile>> keptFiles = new HashMap<>();
+  private final Set<String> withoutFiles = new HashSet<>();
   private Optional<String> lineage;
   private Optional<Repository> opened = Optional.empty();
   private RecoveryListener listener = new RecoveryListener() {};
 
+  /**
+   * @param stores opens the store at that location
+   */
   RepositoryRecoverySource(
-      String address,
-      Optional<ObjectStoreCredentials> credentials,
-      ContentCipher keyset,
-      Optional<String> lineage,
-      Optional<ConfiguredCluster> cluster) {
-    this.cluster = cluster;
-    this.address = address;
-    this.credentials = credentials;
-    this.keyset = keyset;
+      Location location, Supplier<ObjectStore> stores, Optional<String> lineage, Clock clock) {
+    this.location = location;
+    this.stores = stores;
     this.lineage = lineage;
+    this.clock = clock;
+    this.history = new RecoveryHistory(new HistoryAccess(), text -> listener.warning(text));
+  }
+
+  private final class HistoryAccess implements RecoveryHistory.Access {
+    @Override
+    public Repository repository() throws IOException {
+      return RepositoryRecoverySource.this.repository();
+    }
+
+    @Override
+    public Lineage current() throws IOException {
+      return resolver().current();
+    }
   }
 
   /** Takes the lineage of a moment that a person has chosen. */
@@ -83,11 +104,13 @@ final class RepositoryRecoverySource extends RecoverySource {
 
   private Repository repository() throws IOException {
     if (opened.isEmpty()) {
-      ObjectStore store = ObjectStores.open(address, credentials);
+      ObjectStore store = stores.get();
       try {
         opened =
             Optional.of(
-                Repository.open(store, keyset).forCluster(cluster).warningTo(listener::warning));
+                Repository.open(store, location.keyset())
+                    .forCluster(location.cluster())
+                    .warningTo(text -> listener.warning(text)));
       } finally {
         if (opened.isEmpty()) {
           store.close();
@@ -98,15 +121,33 @@ final class RepositoryRecoverySource extends RecoverySource {
   }
 
   private LineageResolver resolver() throws IOException {
-    return repository().resolver(Clock.systemUTC()).naming(lineage);
+    return repository().resolver(clock).naming(lineage);
   }
 
   @Override
   Offer offer(RecoveryTarget target) throws IOException, InterruptedException {
-    RepositorySource chosen = resolver().toRestore(target);
+    return offer(resolver().toRestore(target), target);
+  }
+
+  @Override
+  Offer offerAgain(RecoveryPlan.Point point) throws IOException {
+    long highest = repository().source(lineageOf(point)).usedRevisions().highest();
+    return new Offer(recount(point), Math.max(point.revision(), highest));
+  }
+
+  Offer offerEndOf(Lineage ended) throws IOException, InterruptedException {
+    return offer(repository().source(ended), RecoveryTarget.NEWEST);
+  }
+
+  private static Lineage lineageOf(RecoveryPlan.Point point) {
+    return point.lineage().flatMap(Lineage::parse).orElseThrow();
+  }
+
+  private Offer offer(RepositorySource chosen, RecoveryTarget target)
+      throws IOException, InterruptedException {
     long revision = chosen.revision();
     Optional<LogTail> tail = repository().tail(chosen.lineage());
-    Instant end = tail.map(LogTail::at).orElseGet(Instant::now);
+    Instant end = tail.map(LogTail::at).orElseGet(clock::instant);
     long lost = Math.max(0, tail.map(LogTail::revision).orElse(0L) - revision);
     Instant stateAt =
         target.time().isPresent() || lost == 0
@@ -115,7 +156,7 @@ final class RepositoryRecoverySource extends RecoverySource {
     long highest = Math.max(revision, chosen.usedRevisions().highest());
     return new Offer(
         new RecoveryPlan.Point(
-            RedactedAddresses.address(address),
+            RedactedAddresses.address(location.address()),
             Optional.of(chosen.lineage().toString()),
             revision,
             stateAt,
@@ -132,7 +173,7 @@ final class RepositoryRecoverySource extends RecoverySource {
   @Override
   RecoveryPlan.Point recount(RecoveryPlan.Point point) throws IOException {
     return repository()
-        .tail(point.lineage().flatMap(Lineage::parse).orElseThrow())
+        .tail(lineageOf(point))
         .filter(tail -> tail.revision() > point.revision() + point.lostRevisions())
         .map(
             tail ->
@@ -179,7 +220,7 @@ final class RepositoryRecoverySource extends RecoverySource {
     }
     if (lineage
         .map(name -> name.startsWith(LineageResolver.CLUSTER_PREFIX))
-        .orElse(cluster.isPresent())) {
+        .orElse(location.cluster().isPresent())) {
       return belongsToCluster(point.lineage().get());
     }
     return lineage.isEmpty() || lineage.equals(point.lineage());
@@ -195,39 +236,38 @@ final class RepositoryRecoverySource extends RecoverySource {
     }
   }
 
-  private BackupRepository backup(RecoveryPlan.Point point) {
-    BackupRepository backup =
-        RestoreSource.repository(address)
-            .withKeyset(keyset)
-            .withLineage(point.lineage().orElseThrow());
-    return credentials.map(backup::withCredentials).orElse(backup);
-  }
-
   @Override
   RecordedMembers members(RecoveryPlan.Point point) throws IOException, InterruptedException {
-    return restore(point).recordedMembers();
+    RepositorySource newest = repository().source(lineageOf(point));
+    try (RevisionStream base = newest.openAtBase(StreamItem.BaseStart.Reason.INITIAL)) {
+      return RecordedMembers.read(base, RecordedMembers.lastReported(newest));
+    }
   }
 
   @Override
   List<MemberList.Entry> laterMembers(RecoveryPlan.Point point) throws IOException {
     List<MemberList.Entry> members = new ArrayList<>();
-    Set<Lineage> seen = new HashSet<>();
-    Optional<Successor> next =
-        repository().successor(point.lineage().flatMap(Lineage::parse).orElseThrow());
-    while (next.isPresent() && seen.add(next.get().lineage())) {
-      repository()
-          .source(next.get().lineage())
-          .notes()
-          .newest(MemberList.SERIES, MemberList.class, 1)
-          .forEach(list -> members.addAll(list.members()));
-      next = repository().successor(next.get().lineage());
+    if (repository().lineages().size() > 1) {
+      for (Lineage inUse : repository().successions().inUse(lineageOf(point))) {
+        if (!inUse.equals(lineageOf(point))) {
+          RecordedMembers.lastReported(repository().source(inUse))
+              .ifPresent(list -> members.addAll(list.members()));
+        }
+      }
     }
     return members;
   }
 
   @Override
-  Restore restore(RecoveryPlan.Point point) {
-    return Restore.from(backup(point)).at(point.revision());
+  PointData data(RecoveryPlan.Point point) {
+    // A dry run reads the data too, so only a recovery that goes ahead records itself.
+    BackupRepository backup =
+        RestoreSource.repository(location.address())
+            .withKeyset(location.keyset())
+            .withLineage(point.lineage().orElseThrow())
+            .withoutRecording();
+    return PointData.in(
+        Restore.from(location.credentials().map(backup::withCredentials).orElse(backup)), point);
   }
 
   @Override
@@ -237,10 +277,20 @@ final class RepositoryRecoverySource extends RecoverySource {
 
   @Override
   List<KeptFile> files(String host, Instant at) throws IOException {
+    List<KeptFile> files = keptFiles.get(new FileRequest(host, at));
+    if (files == null) {
+      files = withoutFiles.contains(host) ? List.of() : readFiles(host, at);
+      keptFiles.put(new FileRequest(host, at), files);
+    }
+    return files;
+  }
+
+  private List<KeptFile> readFiles(String host, Instant at) throws IOException {
     FileSets sets = repository().fileSets();
     try {
       Optional<FileSet> kept = sets.at(host, at);
       if (kept.isEmpty() && !sets.hosts().isEmpty()) {
+        withoutFiles.add(host);
         listener.warning(
             "the backup has no files from "
                 + host
@@ -295,13 +345,8 @@ final class RepositoryRecoverySource extends RecoverySource {
   }
 
   @Override
-  void recordStart(RecoveryPlan plan) {
-    Lineage restored = plan.point().lineage().flatMap(Lineage::parse).orElseThrow();
-    ClusterStart start = new ClusterStart(restored, plan.point().revision(), plan.newRevision());
-    OptionalWrites.tryWrite(
-        "the revision bump",
-        listener::warning,
-        () -> repository().source(restored).recordStart(start, listener::warning));
+  Optional<RecoveryHistory> history() {
+    return Optional.of(history);
   }
 
   @Override

@@ -55,12 +55,12 @@ final class SnapshotRecoverySource extends RecoverySource {
 
   @Override
   RecordedMembers members(RecoveryPlan.Point point) throws IOException, InterruptedException {
-    return restore(point).recordedMembers();
+    return data(point).restore().recordedMembers();
   }
 
   @Override
-  Restore restore(RecoveryPlan.Point point) throws IOException {
-    return Restore.from(RestoreSource.unpacked(unpacked())).at(point.revision());
+  PointData data(RecoveryPlan.Point point) throws IOException {
+    return PointData.in(Restore.from(RestoreSource.unpacked(unpacked())), point);
   }
 
   @Override

@@ -5,9 +5,12 @@ import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.UnsupportedFormatException;
+import io.lodestone.concurrent.Deadline;
+import io.lodestone.concurrent.Scheduler;
 import io.lodestone.json.JsonMappers;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.revisions.files.DurableFiles;
@@ -21,7 +24,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Holds a machine's journal and snapshots, and keeps a second recovery out. Confined to one thread.
@@ -36,7 +39,7 @@ final class StateDirectory implements AutoCloseable {
   /** A recovery whose connection broke finishes its step first. */
   private static final Duration LOCK_TIMEOUT = Duration.ofMinutes(3);
 
-  private static final long POLL_MILLIS = 200;
+  private static final Duration POLL = Duration.ofMillis(200);
   private static final JsonMapper JSON =
       JsonMappers.withOptionalsAndTimes().enable(SerializationFeature.INDENT_OUTPUT).build();
 
@@ -48,7 +51,8 @@ final class StateDirectory implements AutoCloseable {
     this.lock = lock;
   }
 
-  static StateDirectory open(Machine machine) throws IOException, InterruptedException {
+  static StateDirectory open(Machine machine, Scheduler time)
+      throws IOException, InterruptedException {
     Path path = machine.resolve(PATH);
     FileChannel lock;
     try {
@@ -62,7 +66,7 @@ final class StateDirectory implements AutoCloseable {
           "cannot write to " + PATH + " on " + machine.hostName(), "run the recovery as root", e);
     }
     try {
-      awaitLock(lock, machine);
+      awaitLock(lock, machine, time);
       return new StateDirectory(path, lock);
     } catch (IOException | InterruptedException | RuntimeException e) {
       lock.close();
@@ -70,16 +74,16 @@ final class StateDirectory implements AutoCloseable {
     }
   }
 
-  private static void awaitLock(FileChannel lock, Machine machine)
+  private static void awaitLock(FileChannel lock, Machine machine, Scheduler time)
       throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + LOCK_TIMEOUT.toNanos();
+    Deadline deadline = time.deadlineAfter(LOCK_TIMEOUT);
     while (lock.tryLock() == null) {
-      if (System.nanoTime() - deadline > 0) {
+      if (deadline.hasPassed()) {
         throw new LodestoneException(
             "another recovery is running on " + machine.hostName(),
             "wait for it to finish, or interrupt it");
       }
-      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+      time.sleep(POLL);
     }
   }
 
@@ -119,40 +123,53 @@ final class StateDirectory implements AutoCloseable {
   static boolean isChanging(Machine machine) throws IOException {
     Path path = machine.resolve(PATH);
     return Files.isReadable(path)
-        && (read(path.resolve(JOURNAL), Journal.class, Journal.VERSION)
-                .filter(Journal::hasStoppedServices)
-                .isPresent()
-            || read(path.resolve(REJOIN), RejoinJournal.class, RejoinJournal.VERSION)
-                .filter(RejoinJournal::underWay)
-                .isPresent());
+        && (journalIn(path).filter(Journal::hasStoppedServices).isPresent()
+            || rejoinJournalIn(path).filter(RejoinJournal::underWay).isPresent());
   }
 
   Optional<Journal> journal() throws IOException {
-    return read(path.resolve(JOURNAL), Journal.class, Journal.VERSION);
+    return journalIn(path);
+  }
+
+  private static Optional<Journal> journalIn(Path path) throws IOException {
+    return read(
+        path.resolve(JOURNAL), Journal.class, Journal.VERSION, JournalsOfVersion1::convertRecovery);
   }
 
   /** The last rejoin, unless a recovery came after it. */
   Optional<RejoinJournal> rejoinJournal() throws IOException {
-    return read(path.resolve(REJOIN), RejoinJournal.class, RejoinJournal.VERSION);
+    return rejoinJournalIn(path);
+  }
+
+  private static Optional<RejoinJournal> rejoinJournalIn(Path path) throws IOException {
+    return read(
+        path.resolve(REJOIN),
+        RejoinJournal.class,
+        RejoinJournal.VERSION,
+        JournalsOfVersion1::convertRejoin);
   }
 
   void deleteRejoinJournal() throws IOException {
     Files.deleteIfExists(path.resolve(REJOIN));
   }
 
-  private static <T> Optional<T> read(Path file, Class<T> type, int version) throws IOException {
+  private static <T> Optional<T> read(
+      Path file, Class<T> type, int version, Consumer<ObjectNode> fromVersion1) throws IOException {
     if (Files.notExists(file)) {
       return Optional.empty();
     }
     try {
-      JsonNode tree = JSON.readTree(file.toFile());
+      JsonNode tree = JSON.readTree(Files.readAllBytes(file));
       if (tree.path("version").asInt() > version) {
         throw new UnsupportedFormatException(
             file + " has format version " + tree.path("version"),
             "use the release that wrote it, or a newer one");
       }
-      if (!tree.isObject()) {
+      if (!(tree instanceof ObjectNode journal)) {
         throw new JsonParseException("expected an object");
+      }
+      if (journal.path("version").asInt() == 1) {
+        fromVersion1.accept(journal);
       }
       return Optional.of(JSON.treeToValue(tree, type));
     } catch (JacksonException | CharConversionException e) {

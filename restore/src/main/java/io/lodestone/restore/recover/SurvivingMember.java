@@ -12,8 +12,6 @@ import io.lodestone.restore.RestoreResult;
 import io.lodestone.restore.RestoreSource;
 import io.lodestone.restore.RestoreTarget;
 import io.lodestone.restore.StoppedMember;
-import io.lodestone.restore.machine.Installation;
-import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.revisions.StreamItem;
 import java.io.IOException;
@@ -28,37 +26,27 @@ import java.util.Optional;
  * Reads the data of a member that has outlived its cluster. It need not be stopped for that:
  * without a quorum, it applies nothing. Immutable.
  */
-record SurvivingMember(Machine machine, Installation installation) {
-  private Path data() {
-    return machine.resolve(installation.dataDirectory());
-  }
-
-  private Path wal() {
-    return installation
-        .walDirectory()
-        .map(machine::resolve)
-        .orElseGet(() -> data().resolve("member/wal"));
-  }
-
-  Optional<RecoveryHost.LogEnd> logEnd() throws IOException {
-    if (installation.kind() == Installation.Kind.STORE) {
-      throw new LodestoneException(
-          "a store cannot be recovered from its own data",
-          "specify a backup, or start the surviving store with --force-new-cluster and add"
-              + " members");
-    }
-    List<MemberLog> runs = Files.isDirectory(wal()) ? MemberLog.readIntactRuns(wal()) : List.of();
+record SurvivingMember(DataPlace place) {
+  /** Empty if the member has no log. */
+  Optional<RecoveryHost.MemberData> inspect() throws IOException {
+    List<MemberLog> runs =
+        Files.isDirectory(place.wal()) ? MemberLog.readIntactRuns(place.wal()) : List.of();
     return runs.stream()
         .reduce((earlier, later) -> later)
-        .map(log -> new RecoveryHost.LogEnd(log.lastTerm(), log.lastIndex()));
+        .map(
+            log ->
+                new RecoveryHost.MemberData(
+                    log.clusterId(),
+                    new RecoveryHost.LogEnd(log.lastTerm(), log.lastIndex()),
+                    storedRevision()));
   }
 
   /** Takes the log to its last entry, since acknowledged writes may be among those. */
   RecoveryHost.Export export(Path file, Path scratch) throws IOException, InterruptedException {
     Files.deleteIfExists(file);
     StoppedMember member =
-        RestoreSource.memberDirectory(data())
-            .withWalDirectory(wal())
+        RestoreSource.memberDirectory(place.data())
+            .withWalDirectory(place.wal())
             .includingUncommitted()
             .spillingTo(scratch);
     try {
@@ -76,7 +64,7 @@ record SurvivingMember(Machine machine, Installation installation) {
 
   /** Returns the revision in its database; 0 if that cannot be read. */
   long storedRevision() {
-    try (EtcdDatabase database = EtcdDatabase.open(data().resolve("member/snap/db"))) {
+    try (EtcdDatabase database = EtcdDatabase.open(place.database())) {
       return database.revision();
     } catch (IOException | UncheckedIOException | LodestoneException e) {
       return 0; // Lost or damaged data are the usual reason for a recovery.
@@ -85,7 +73,7 @@ record SurvivingMember(Machine machine, Installation installation) {
 
   /** Returns the members that its database lists; none if that cannot be read. */
   List<MemberList.Entry> storedMembers() {
-    try (EtcdDatabase database = EtcdDatabase.open(data().resolve("member/snap/db"))) {
+    try (EtcdDatabase database = EtcdDatabase.open(place.database())) {
       List<MemberList.Entry> members = new ArrayList<>();
       ItemReader<StreamItem.SideState> items = database.nonKeyStateExceptLeases();
       for (var item = items.next(); item.isPresent(); item = items.next()) {

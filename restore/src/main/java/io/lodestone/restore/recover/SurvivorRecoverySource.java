@@ -4,32 +4,57 @@ import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.restore.RecordedMembers;
-import io.lodestone.restore.Restore;
-import io.lodestone.restore.RestoreSource;
+import io.lodestone.restore.recover.RecoveryHost.MemberData;
+import io.lodestone.restore.recover.RecoveryHosts.Host;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.LongPredicate;
 
-/** The member with the newest Raft log, as the source of a recovery. Confined to one thread. */
+/**
+ * The member with the newest Raft log, as the source of a recovery; or for an undo, the newest of
+ * the data that a recovery has put aside. Confined to one thread.
+ */
 final class SurvivorRecoverySource extends RecoverySource {
-  private static final String NAME = "the surviving member on ";
-
-  private Optional<RecoveryHosts> attached = Optional.empty();
-  private RecordedMembers members = new RecordedMembers(List.of(), true);
+  private static final String SURVIVOR = "the surviving member on ";
+  private static final String OLD_DATA = "the old data on ";
 
   private final Optional<RecoverySource> backup;
+  private final Optional<RecoveryPlan> before;
+  private Optional<Surveyor> attached = Optional.empty();
+  private RecordedMembers members = new RecordedMembers(List.of(), true);
   private boolean backupFailed;
   private RecoveryListener listener = new RecoveryListener() {};
 
+  /** Reports that none of the machines has data. */
+  static final class NoDataException extends LodestoneException {
+    private static final long serialVersionUID = 1L;
+
+    NoDataException() {
+      super("no member's data has survived here", "specify a backup, or a machine that has data");
+      remediedBy(RecoveryRemedy.NAME_HOSTS);
+    }
+  }
+
+  private record Candidate(Host host, MemberData data) {}
+
   SurvivorRecoverySource(Optional<RecoverySource> backup) {
+    this(backup, Optional.empty());
+  }
+
+  private SurvivorRecoverySource(Optional<RecoverySource> backup, Optional<RecoveryPlan> before) {
     this.backup = backup;
+    this.before = before;
+  }
+
+  /** Returns the source of the data from before a recovery. */
+  static SurvivorRecoverySource before(RecoveryPlan undone, RecoverySource backup) {
+    return new SurvivorRecoverySource(Optional.of(backup), Optional.of(undone));
   }
 
   @Override
@@ -41,12 +66,19 @@ final class SurvivorRecoverySource extends RecoverySource {
   @Override
   List<KeptFile> files(String host, Instant at) {
     try {
-      return backup.isEmpty() || backupFailed ? List.of() : backup.get().files(host, Instant.MAX);
+      return backup.isEmpty() || backupFailed
+          ? List.of()
+          : backup.get().files(host, before.isPresent() ? at : Instant.MAX);
     } catch (IOException | UncheckedIOException | LodestoneException e) {
       backupFailed = true;
       listener.warning("continuing without the backup's files: " + e.getMessage());
       return List.of();
     }
+  }
+
+  @Override
+  Optional<RecoveryHistory> history() {
+    return backup.filter(any -> !backupFailed).flatMap(RecoverySource::history);
   }
 
   @Override
@@ -62,20 +94,25 @@ final class SurvivorRecoverySource extends RecoverySource {
   }
 
   @Override
-  void attach(RecoveryHosts hosts) {
-    attached = Optional.of(hosts);
+  void attach(Surveyor surveyor) {
+    attached = Optional.of(surveyor);
+  }
+
+  private String name() {
+    return before.isPresent() ? OLD_DATA : SURVIVOR;
   }
 
   @Override
   Offer offer(RecoveryTarget target) throws IOException, InterruptedException {
     requireNoTime(target, "a member");
-    RecoveryHosts.Host newest = newest(attached.orElseThrow());
-    RecoveryHost.Export export = newest.steps().export();
+    Host newest = newest(candidates());
+    listener.planning("reading " + name() + newest.name());
+    RecoveryHost.Export export = newest.steps().export(before);
     members = export.recorded();
     long revision = Math.min(export.revision(), target.revision().orElse(Long.MAX_VALUE));
     return new Offer(
         new RecoveryPlan.Point(
-            NAME + newest.name(),
+            name() + newest.name(),
             Optional.empty(),
             revision,
             export.stateAt(),
@@ -84,34 +121,54 @@ final class SurvivorRecoverySource extends RecoverySource {
         export.revision());
   }
 
-  /** As in an election, the last term counts before the length of the log. */
-  private RecoveryHosts.Host newest(RecoveryHosts hosts) throws IOException, InterruptedException {
-    NavigableMap<RecoveryHost.LogEnd, RecoveryHosts.Host> byLog =
-        new TreeMap<>(
-            Comparator.comparing(RecoveryHost.LogEnd::term)
-                .thenComparing(RecoveryHost.LogEnd::index));
-    for (RecoveryHosts.Host host : hosts.survey(this, Instant.MAX).keySet()) {
-      if (host.steps().findRunning(List.of()).stream()
-          .anyMatch(own -> own.state() == PeerStatus.State.HAS_LEADER)) {
+  private List<Candidate> candidates() throws IOException, InterruptedException {
+    List<Candidate> candidates = new ArrayList<>();
+    for (Host host : attached.orElseThrow().find(Instant.MAX).keySet()) {
+      if (before.isEmpty()
+          && host.steps().findRunning(List.of()).stream()
+              .anyMatch(own -> own.state() == PeerStatus.State.HAS_LEADER)) {
         throw new LodestoneException(
             "the member on "
                 + host.name()
                 + " has a quorum, so there is nothing to recover from its data",
             "specify a backup to restore");
       }
-      host.steps().logEnd().ifPresent(end -> byLog.putIfAbsent(end, host));
+      host.steps()
+          .inspect(before)
+          .filter(
+              data ->
+                  before.stream().allMatch(plan -> plan.cluster().clusterId() != data.clusterId()))
+          .ifPresent(data -> candidates.add(new Candidate(host, data)));
     }
-    if (byLog.isEmpty()) {
-      throw new LodestoneException(
-              "no member's data has survived here", "specify a backup, or a machine that has data")
-          .remediedBy(RecoveryRemedy.NAME_HOSTS);
-    }
-    return byLog.lastEntry().getValue();
+    return candidates;
+  }
+
+  /**
+   * As in an election, the last term counts before the length of the log. But terms begin again
+   * with each recovery, and a machine that has missed one has the log of an earlier cluster. So the
+   * cluster with the highest revision is chosen first.
+   */
+  private static Host newest(List<Candidate> candidates) {
+    Comparator<Candidate> byLog =
+        Comparator.comparing((Candidate one) -> one.data().logEnd().term())
+            .thenComparing(one -> one.data().logEnd().index());
+    long clusterId =
+        candidates.stream()
+            .max(
+                Comparator.comparing((Candidate one) -> one.data().revision()).thenComparing(byLog))
+            .orElseThrow(NoDataException::new)
+            .data()
+            .clusterId();
+    return candidates.stream()
+        .filter(one -> one.data().clusterId() == clusterId)
+        .max(byLog)
+        .orElseThrow()
+        .host();
   }
 
   @Override
   boolean isSourceOf(RecoveryPlan.Point point) {
-    return point.source().startsWith(NAME);
+    return point.source().startsWith(name());
   }
 
   @Override
@@ -121,11 +178,11 @@ final class SurvivorRecoverySource extends RecoverySource {
 
   /** The export stays on its machine, also for a run that continues this one. */
   @Override
-  Restore restore(RecoveryPlan.Point point) throws IOException {
-    RecoveryHosts hosts = attached.orElseThrow();
-    RecoveryHosts.Host owner =
+  PointData data(RecoveryPlan.Point point) throws IOException {
+    RecoveryHosts hosts = attached.orElseThrow().hosts();
+    Host owner =
         hosts.all().stream()
-            .filter(host -> point.source().equals(NAME + host.name()))
+            .filter(host -> point.source().equals(name() + host.name()))
             .findFirst()
             .orElseThrow(
                 () ->
@@ -133,11 +190,13 @@ final class SurvivorRecoverySource extends RecoverySource {
                             "the recovery in progress reads " + point.source(),
                             "include that machine")
                         .remediedBy(RecoveryRemedy.NAME_HOSTS));
-    return Restore.from(RestoreSource.snapshotFile(hosts.fetchExport(owner))).at(point.revision());
+    return PointData.inFile(hosts.fetchExport(owner), point);
   }
 
   @Override
   Optional<String> fileForOthers() {
-    return Optional.of(StateDirectory.PATH + "/" + StateDirectory.EXPORTED);
+    return before.isPresent()
+        ? Optional.empty()
+        : Optional.of(StateDirectory.PATH + "/" + StateDirectory.EXPORTED);
   }
 }

@@ -28,5 +28,9 @@ public enum RecoveryRemedy implements Remedy {
   /** Map old names and addresses to new ones. */
   MAP_HOSTS,
   /** Copy this build to the other machines. */
-  COPY_PROGRAM
+  COPY_PROGRAM,
+  /** Also replace the files that differ from the kept ones. */
+  REPLACE_FILES,
+  /** Start the member that an interrupted rejoin has stopped. */
+  CANCEL_REJOIN
 }

@@ -38,12 +38,16 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * One member of stock etcd on a machine in a folder. So that this needs no root, a script takes the
@@ -324,7 +328,123 @@ final class RecoveryTest {
 
     run(fromBackup().replacingRunningCluster().withoutLeasedKeys());
 
-    assertThat(etcdctl("get", "early", "-w", "json")).contains("\"revision\":4000000000");
+    assertThat(etcdctl("get", "early", "-w", "json")).contains("\"revision\":6000000000");
+  }
+
+  private long revision() throws Exception {
+    Matcher header =
+        Pattern.compile("\"revision\":(\\d+)").matcher(etcdctl("get", "x", "-w", "json"));
+    assertThat(header.find()).isTrue();
+    return Long.parseLong(header.group(1));
+  }
+
+  @Test
+  @Tag("ci")
+  void undoesAboveEveryRevisionThatClientsHaveSeen() throws Exception {
+    String aside = run(fromBackup().replacingRunningCluster()).get(0).aside();
+    etcdctl("put", "new", "3");
+    long seen = revision();
+
+    try (Recovery recovery = Recovery.from(RecoverySource.survivor()).on(machine)) {
+      assertThat(recovery.planUndo().whyRevisionFalls()).isEmpty();
+      assertThat(recovery.undo().get(0).proof().flatMap(HashProof::hash)).isPresent();
+    }
+
+    awaitKeys("early", "late");
+    long undone = revision();
+    assertThat(undone).isGreaterThan(seen);
+    assertThat(machine.resolve(aside + "/old/member/snap/db")).exists();
+    undo();
+    assertThat(revision()).as("after a repeated undo").isEqualTo(undone);
+  }
+
+  @Test
+  void saysThatRevisionFallsIfOldDataAreDamaged() throws Exception {
+    systemctl("stop");
+    Files.write(machine.resolve("/var/lib/etcd/member/snap/db"), new byte[8192]);
+    DurableFiles.deleteTree(machine.resolve("/wal"));
+    run(fromBackup());
+
+    try (Recovery recovery = fromBackup()) {
+      assertThat(recovery.planUndo().whyRevisionFalls()).isPresent();
+      recovery.undo();
+    }
+
+    assertThat(machine.resolve("/var/lib/etcd/member/snap/db")).hasSize(8192);
+  }
+
+  @ParameterizedTest
+  @Tag("ci")
+  @ValueSource(booleans = {true, false})
+  void leavesClusterThatHealsAfterThePlan(boolean staysUp) throws Exception {
+    stopWithDatabaseCommitted();
+    Event heals =
+        () -> {
+          systemctl("start");
+          awaitKeys("early", "late");
+          etcdctl("put", "new", "3");
+          if (!staysUp) {
+            stopWithDatabaseCommitted();
+          }
+        };
+
+    assertThatThrownBy(() -> run(fromBackup().reportingTo(before(Step.STOP, heals))))
+        .hasMessageContaining(staysUp ? "still has a quorum" : "since the plan was made");
+
+    assertThat(Recovery.isUnderWayOn(machine)).isFalse();
+    assertThat(machine.resolve("/var/lib/etcd")).isDirectoryNotContaining("glob:**recover*");
+    systemctl("start");
+    awaitKeys("early", "late", "new");
+  }
+
+  @Test
+  void movesNoDataUnderMemberThatIsStartedAgain() throws Exception {
+    Event restart =
+        () -> {
+          systemctl("start");
+          awaitKeys("early", "late");
+        };
+
+    assertThatThrownBy(
+            () ->
+                run(
+                    fromBackup()
+                        .replacingRunningCluster()
+                        .reportingTo(before(Step.REPLACE, restart))))
+        .hasMessageContaining("a running member has locked");
+
+    awaitKeys("early", "late");
+    run(fromBackup());
+    awaitKeys("early");
+  }
+
+  @Test
+  void replacesFilesWhenResumedWithThatOption() throws Exception {
+    try (Repository repository = openBackup()) {
+      repository
+          .fileSets()
+          .add(
+              "host",
+              new FileSet(Instant.now().minusSeconds(3600), List.of(kept("/etc/token", "then"))));
+    }
+    write("/etc/token", "now");
+    breakOffBefore(Step.FINISH);
+    String process = Files.readString(machine.resolve("/pid"));
+    try (Recovery plain = fromBackup()) {
+      assertThat(plain.plan().hosts().get(0).remaining())
+          .isEqualTo(RecoveryOverview.Remaining.START);
+    }
+
+    try (Recovery resumed = fromBackup().replacingFiles()) {
+      assertThat(resumed.plan().hosts().get(0).files().replaced()).containsExactly("/etc/token");
+      resumed.run();
+    }
+
+    assertThat(machine.resolve("/etc/token")).hasContent("then");
+    assertThat(Files.readString(machine.resolve("/pid"))).isNotEqualTo(process);
+    undo();
+    assertThat(machine.resolve("/etc/token")).hasContent("now");
+    awaitKeys("early", "late");
   }
 
   @Test
@@ -351,6 +471,7 @@ final class RecoveryTest {
         .contains("login");
 
     undo();
+    systemctl("stop");
     MemberLogin root =
         new MemberLogin(Optional.of("root"), "secret", Optional.empty(), Optional.empty());
     assertThat(
@@ -482,7 +603,7 @@ final class RecoveryTest {
     };
   }
 
-  private void stopWithDatabaseCommitted() throws Exception {
+  private void stopWithDatabaseCommitted() throws IOException, InterruptedException {
     etcdctl("snapshot", "save", folder.resolve("later.db").toString());
     systemctl("stop");
   }

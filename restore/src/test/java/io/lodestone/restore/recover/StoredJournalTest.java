@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.UnsupportedFormatException;
+import io.lodestone.concurrent.Scheduler;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.SystemdService;
 import java.nio.file.Files;
@@ -20,7 +21,8 @@ final class StoredJournalTest {
 
   @Test
   void aJournalOfVersion1StillHasAllThatContinuesOrUndoesTheRecovery() throws Exception {
-    try (StateDirectory state = StateDirectory.open(new Machine(root, "host0", Optional.empty()))) {
+    try (StateDirectory state =
+        StateDirectory.open(new Machine(root, "host0", Optional.empty()), Scheduler.system())) {
       Files.copy(
           Path.of("src/test/resources/stored/recovery-journal-1.json"),
           state.path().resolve("journal.json"));
@@ -39,7 +41,8 @@ final class StoredJournalTest {
 
   @Test
   void readsRejoinJournalOfVersion1() throws Exception {
-    try (StateDirectory state = StateDirectory.open(new Machine(root, "node", Optional.empty()))) {
+    try (StateDirectory state =
+        StateDirectory.open(new Machine(root, "node", Optional.empty()), Scheduler.system())) {
       Path file =
           Files.copy(
               Path.of("src/test/resources/stored/rejoin-journal-1.json"),
@@ -56,7 +59,7 @@ final class StoredJournalTest {
         Files.writeString(file, damaged);
         assertThatThrownBy(state::rejoinJournal).isInstanceOf(CorruptDataException.class);
       }
-      Files.writeString(file, "{\"version\": 2}");
+      Files.writeString(file, "{\"version\": 3}");
       assertThatThrownBy(state::rejoinJournal).isInstanceOf(UnsupportedFormatException.class);
     }
   }

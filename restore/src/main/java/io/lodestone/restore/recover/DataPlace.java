@@ -1,0 +1,33 @@
+package io.lodestone.restore.recover;
+
+import io.lodestone.restore.machine.Installation;
+import io.lodestone.restore.machine.Machine;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Where one copy of a member's data is. Immutable.
+ *
+ * @param separateWal present if the member keeps its log outside of its data directory
+ */
+record DataPlace(Path data, Optional<Path> separateWal) {
+  /** Returns the place of the data that the member runs on. */
+  static DataPlace inUse(Machine machine, Installation installation) {
+    return new DataPlace(
+        machine.resolve(installation.dataDirectory()),
+        installation.walDirectory().map(machine::resolve));
+  }
+
+  static DataPlace of(List<Path> dataThenWal) {
+    return new DataPlace(dataThenWal.get(0), dataThenWal.stream().skip(1).findFirst());
+  }
+
+  Path wal() {
+    return separateWal.orElseGet(() -> data.resolve("member/wal"));
+  }
+
+  Path database() {
+    return data.resolve("member/snap/db");
+  }
+}

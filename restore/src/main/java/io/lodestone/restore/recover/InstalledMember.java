@@ -1,0 +1,228 @@
+package io.lodestone.restore.recover;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.MemberList;
+import io.lodestone.restore.DataDirectories;
+import io.lodestone.restore.Restore;
+import io.lodestone.restore.RestoreTarget;
+import io.lodestone.restore.RevisionBump;
+import io.lodestone.restore.machine.AgentFiles;
+import io.lodestone.restore.machine.AgentUnit;
+import io.lodestone.restore.machine.Installation;
+import io.lodestone.restore.machine.InstallationFinder;
+import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.OpenFiles;
+import io.lodestone.restore.machine.Service;
+import io.lodestone.revisions.RevisionStream;
+import io.lodestone.revisions.StreamItem;
+import io.lodestone.revisions.files.ScratchDirectory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** The member that is really installed on a machine. Confined to one thread. */
+final class InstalledMember implements LocalMember {
+  private final Machine machine;
+  private final Optional<RestoreTarget.StoreFormat> storeFormat;
+  private final ScratchDirectory scratch;
+  private Optional<MemberSetup> found = Optional.empty();
+
+  /**
+   * @param stateDirectory takes temporary files
+   */
+  InstalledMember(
+      Machine machine, Optional<RestoreTarget.StoreFormat> storeFormat, Path stateDirectory)
+      throws IOException {
+    this.machine = machine;
+    this.storeFormat = storeFormat;
+    this.scratch = ScratchDirectory.create(stateDirectory, "scratch");
+  }
+
+  @Override
+  public RecoveryHost.Survey find(
+      RecoveryHost.Setup setup, Optional<Installation> recorded, Optional<Path> undoneFiles)
+      throws IOException, InterruptedException {
+    found = Optional.of(MemberSetup.find(machine, setup, recorded, undoneFiles, scratch.path()));
+    return setup().survey();
+  }
+
+  private MemberSetup setup() {
+    return found.orElseThrow();
+  }
+
+  private Installation installation() {
+    return setup().installation();
+  }
+
+  @Override
+  public boolean replacesAllFiles() {
+    return setup().replacesAll();
+  }
+
+  @Override
+  public Peers peers() {
+    return new PeerProbe(setup().probe(), installation().access().endpoint());
+  }
+
+  @Override
+  public Optional<RecoveryHost.MemberData> inspect(DataPlace place) throws IOException {
+    if (installation().kind() == Installation.Kind.STORE) {
+      throw new LodestoneException(
+          "a store cannot be recovered from its own data",
+          "specify a backup, or start the surviving store with --force-new-cluster and add"
+              + " members");
+    }
+    return new SurvivingMember(place).inspect();
+  }
+
+  @Override
+  public long storedRevision(DataPlace place) {
+    return new SurvivingMember(place).storedRevision();
+  }
+
+  @Override
+  public RecoveryHost.Export export(DataPlace place, Path file)
+      throws IOException, InterruptedException {
+    return new SurvivingMember(place).export(file, scratch.path());
+  }
+
+  @Override
+  public void write(DataPlace staged, RecoveryPlan plan, String member, PointData data)
+      throws IOException, InterruptedException {
+    Restore source = source(plan, data);
+    source
+        .into(target(staged, plan, member))
+        .withBump(RevisionBump.of(plan.newRevision() - lastRevision(plan, source)))
+        .run();
+  }
+
+  private static Restore source(RecoveryPlan plan, PointData data) {
+    return plan.dropsLeasedKeys() ? data.restore().withoutLeasedKeys() : data.restore();
+  }
+
+  /** Dropping leased keys adds a revision to the point, but only if there are any. */
+  private static long lastRevision(RecoveryPlan plan, Restore source)
+      throws IOException, InterruptedException {
+    long revision = plan.point().revision();
+    if (plan.dropsLeasedKeys()) {
+      try (RevisionStream stream = source.openForNewCluster()) {
+        for (StreamItem item = stream.next();
+            !(item instanceof StreamItem.End);
+            item = stream.next()) {
+          if (item instanceof StreamItem.Complete end) {
+            revision = end.revision();
+          }
+        }
+      }
+    }
+    return revision;
+  }
+
+  private RestoreTarget target(DataPlace staged, RecoveryPlan plan, String name) {
+    if (installation().kind() == Installation.Kind.STORE) {
+      return RestoreTarget.storeDirectory(
+          staged.data(),
+          storeFormat.orElseThrow(
+              () -> new IllegalStateException("a store needs Recovery.withStoreFormat")));
+    }
+    DataDirectories member = RestoreTarget.dataDirectory(staged.data(), name, plan.cluster());
+    if (!plan.raisesRaftIndex()) {
+      member = member.withLowestRaftIndex();
+    }
+    return staged.separateWal().isEmpty() ? member : member.withWalDirectory(staged.wal());
+  }
+
+  @Override
+  public void stop(Installation installation) throws IOException, InterruptedException {
+    installation.stop(machine);
+    for (DataSwap swap : DataSwap.of(machine, installation, DataSwap.PREFIX)) {
+      OpenFiles.requireClosed(swap.dataIn(swap.directory()));
+    }
+  }
+
+  @Override
+  public void putFilesBack(Path saved) throws IOException {
+    setup().files().putBack(installation(), saved);
+  }
+
+  @Override
+  public void start() throws IOException, InterruptedException {
+    installation().member().start(machine);
+  }
+
+  @Override
+  public void startAsBefore(Installation installation) throws IOException, InterruptedException {
+    for (Service service : installation.services()) {
+      if (service.wanted()) {
+        service.start(machine);
+      }
+    }
+  }
+
+  @Override
+  public Optional<String> probe() {
+    return setup().probe().probe();
+  }
+
+  @Override
+  public HashProof prove(RecoveryPlan plan, PointData data)
+      throws IOException, InterruptedException {
+    return setup().probe().prove(plan, source(plan, data), scratch.path());
+  }
+
+  @Override
+  public String recentLog() throws IOException, InterruptedException {
+    return installation().member().recentLog(machine);
+  }
+
+  @Override
+  public List<String> startDependents(List<Path> changedFiles, Duration timeout)
+      throws IOException, InterruptedException {
+    return setup().startDependents(machine, changedFiles, timeout);
+  }
+
+  @Override
+  public void startAgent() throws IOException, InterruptedException {
+    AgentUnit.of(machine, Path.of(AgentFiles.SETTINGS)).install();
+  }
+
+  @Override
+  public boolean runsAgent() throws IOException {
+    return machine.runsBackupAgent();
+  }
+
+  @Override
+  public List<MemberList.Entry> configuredMembers() throws IOException, InterruptedException {
+    InstallationFinder finder = new InstallationFinder(setup().preview());
+    Installation configured = finder.find(setup().request().installation());
+    if (finder.setting(configured, "force-new-cluster").stream()
+        .anyMatch(value -> value.matches("(?i)t|true|1|yes|on"))) {
+      throw new LodestoneException(
+          "the member's settings have force-new-cluster, so it would start a cluster of its own",
+          "remove that setting");
+    }
+    return finder.setting(configured, "initial-cluster").stream()
+        .map(
+            member ->
+                new MemberList.Entry(
+                    "", "", List.of(member.substring(member.indexOf('=') + 1)), List.of(), false))
+        .toList();
+  }
+
+  @Override
+  public List<MemberList.Entry> storedMembers() {
+    return new SurvivingMember(DataPlace.inUse(machine, installation())).storedMembers();
+  }
+
+  @Override
+  public Membership membership(String clusterId, List<String> voters, Duration timeout) {
+    return new EtcdMembership(machine, setup(), clusterId, voters, timeout, scratch.path());
+  }
+
+  @Override
+  public void close() throws IOException {
+    scratch.close();
+  }
+}

@@ -1,0 +1,99 @@
+package io.lodestone.restore.recover;
+
+import io.lodestone.repository.MemberList;
+import io.lodestone.restore.machine.Installation;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The member of this machine with its services and files. {@link LocalHost} and {@link RejoinRun}
+ * decide what is done to it, and keep the journals. Every call may be repeated. Confined to one
+ * thread.
+ */
+interface LocalMember extends AutoCloseable {
+  /**
+   * Finds the member, as it will be once its files are back. Changes nothing. The calls without an
+   * {@link Installation} need this first.
+   *
+   * @param recorded the installation in the journal of an unfinished run
+   * @param undoneFiles in an undo, the tree with the files that come back
+   */
+  RecoveryHost.Survey find(
+      RecoveryHost.Setup setup, Optional<Installation> recorded, Optional<Path> undoneFiles)
+      throws IOException, InterruptedException;
+
+  /** Whether every file that differs from the kept one is replaced. */
+  boolean replacesAllFiles();
+
+  Peers peers();
+
+  /** Empty if the place has no log. */
+  Optional<RecoveryHost.MemberData> inspect(DataPlace place) throws IOException;
+
+  /** The revision in a database, which its log may exceed; 0 if it is lost or damaged. */
+  long storedRevision(DataPlace place);
+
+  /** Writes a snapshot of the data, with their log taken to its last entry. */
+  RecoveryHost.Export export(DataPlace place, Path file) throws IOException, InterruptedException;
+
+  /** Writes the data of a plan's member. */
+  void write(DataPlace staged, RecoveryPlan plan, String member, PointData data)
+      throws IOException, InterruptedException;
+
+  /** When this returns, the member and its dependents have ended. */
+  void stop(Installation installation) throws IOException, InterruptedException;
+
+  /**
+   * Puts the kept files back.
+   *
+   * @param saved the tree that receives the files that are replaced
+   */
+  void putFilesBack(Path saved) throws IOException;
+
+  /** Returns before the member is ready. */
+  void start() throws IOException, InterruptedException;
+
+  /** Starts the services that ran when the member was found. */
+  void startAsBefore(Installation installation) throws IOException, InterruptedException;
+
+  /** Tries one linearizable read; empty once it succeeds, else the reason. */
+  Optional<String> probe();
+
+  /** Fails unless the member serves what {@link #write} has written. */
+  HashProof prove(RecoveryPlan plan, PointData data) throws IOException, InterruptedException;
+
+  String recentLog() throws IOException, InterruptedException;
+
+  /**
+   * Starts what depends on the member, and waits this long for the API server if there is one.
+   *
+   * @param changedFiles the trees with the files that this run has replaced or brought back
+   * @return warnings
+   */
+  List<String> startDependents(List<Path> changedFiles, Duration timeout)
+      throws IOException, InterruptedException;
+
+  void startAgent() throws IOException, InterruptedException;
+
+  boolean runsAgent() throws IOException;
+
+  /** Returns the members that its settings name. Fails if those settings rule out a rejoin. */
+  List<MemberList.Entry> configuredMembers() throws IOException, InterruptedException;
+
+  /** Returns the members that its database lists; none if that cannot be read. */
+  List<MemberList.Entry> storedMembers();
+
+  /**
+   * Connects to the cluster that the member rejoins. The caller closes the result.
+   *
+   * @param clusterId in hex
+   * @param voters the client URLs of the other voters
+   */
+  Membership membership(String clusterId, List<String> voters, Duration timeout);
+
+  @Override
+  void close() throws IOException;
+}

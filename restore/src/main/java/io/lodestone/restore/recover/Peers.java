@@ -1,0 +1,21 @@
+package io.lodestone.restore.recover;
+
+import io.lodestone.repository.MemberList;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/** Asks members about themselves, from one machine. A member that does not respond is left out. */
+interface Peers {
+  /** Asks all members at once. */
+  List<PeerStatus> probe(List<MemberList.Entry> members) throws IOException, InterruptedException;
+
+  /**
+   * Asks this machine's member. It counts as running if its port is open, even if it does not
+   * answer.
+   */
+  Optional<PeerStatus> askOwnMember();
+
+  /** Asks the member at a client URL. */
+  Optional<PeerStatus> askClientPort(String url);
+}

@@ -1,0 +1,147 @@
+package io.lodestone.restore.recover;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.ClusterStart;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.OptionalWrites;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.Succession.Cause;
+import io.lodestone.repository.Successions;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+
+/**
+ * Reads and extends the history of a recovery's cluster in its repository. A recovery must also
+ * work without that, so every failure is a warning. Confined to one thread.
+ */
+final class RecoveryHistory {
+  /** Opens the repository, or returns the one that is open. */
+  interface Access {
+    Repository repository() throws IOException;
+
+    /** The lineage to which the cluster's backups go now. */
+    Lineage current() throws IOException;
+  }
+
+  private interface Query<T> {
+    T on(Repository repository) throws IOException;
+  }
+
+  private final Access access;
+  private final Consumer<String> warnings;
+  private boolean readingFailed;
+
+  RecoveryHistory(Access access, Consumer<String> warnings) {
+    this.access = access;
+    this.warnings = warnings;
+  }
+
+  /** Data that come from a member belong to the history of the cluster that is backed up. */
+  private Lineage lineageOf(RecoveryPlan plan) throws IOException {
+    Optional<Lineage> named = plan.point().lineage().flatMap(Lineage::parse);
+    if (named.isPresent()) {
+      return named.get();
+    }
+    return plan.undoes().isPresent() ? lineageOf(plan.undoes().get()) : access.current();
+  }
+
+  /** Returns the highest revision that clients are known to have seen; 0 if that is unknown. */
+  long highestRevision(Optional<RecoveryPlan> undone) {
+    return read(repository ->
+            repository
+                .source(undone.isPresent() ? lineageOf(undone.get()) : access.current())
+                .usedRevisions()
+                .highest())
+        .orElse(0L);
+  }
+
+  /** Whether another cluster has been recorded to start after that of a plan. */
+  boolean hasLaterThan(RecoveryPlan plan) {
+    long own = plan.cluster().clusterId();
+    return read(repository ->
+            repository.successions().list(lineageOf(plan)).stream()
+                .anyMatch(
+                    one ->
+                        one.startRevision() >= plan.newRevision()
+                            && one.successor().parsedLineage().clusterId() != own
+                            && !one.cause().isMove()))
+        .orElse(false);
+  }
+
+  /** Returns the lineage whose cluster a plan has replaced. */
+  Optional<Lineage> replacedBy(RecoveryPlan plan) {
+    return read(repository -> repository.successions().replacedBy(plan.cluster().clusterId()))
+        .flatMap(found -> found);
+  }
+
+  /** Records the revision at which a plan's cluster starts, so that a later one starts above it. */
+  void recordStart(RecoveryPlan plan, Instant now) {
+    OptionalWrites.tryWrite(
+        "the revision bump",
+        warnings,
+        () -> {
+          Lineage lineage = lineageOf(plan);
+          if (plan.point().lineage().isPresent()) {
+            // A store, or a copy, has no succession. Its agent recognizes it by this note.
+            access
+                .repository()
+                .recordRestore(lineage, plan.point().revision(), Clock.fixed(now, ZoneOffset.UTC));
+          }
+          access
+              .repository()
+              .source(lineage)
+              .recordStart(
+                  new ClusterStart(lineage, plan.point().revision(), plan.newRevision()), warnings);
+        });
+  }
+
+  /**
+   * Records that a plan's cluster takes the place of the one in use.
+   *
+   * @param replacedRevision the highest revision in the old data
+   */
+  void recordSuccession(RecoveryPlan plan, long replacedRevision, Instant now) {
+    OptionalWrites.tryWrite(
+        "the recovery",
+        warnings,
+        () ->
+            access
+                .repository()
+                .successions()
+                .record(
+                    new Successions.NewCluster(
+                        plan.undoes().isPresent() ? Cause.UNDO : Cause.RECOVERY,
+                        lineageOf(plan),
+                        plan.cluster().clusterId(),
+                        plan.newRevision(),
+                        plan.point().lineage().isPresent()
+                            ? OptionalLong.of(plan.point().revision())
+                            : OptionalLong.empty(),
+                        replacedRevision),
+                    now));
+  }
+
+  /** Records that the cluster which a plan has replaced is put back as it was. */
+  void recordReturn(RecoveryPlan undone, Instant now) {
+    OptionalWrites.tryWrite(
+        "the undo",
+        warnings,
+        () -> access.repository().successions().recordReturn(undone.cluster().clusterId(), now));
+  }
+
+  private <T> Optional<T> read(Query<T> query) {
+    try {
+      return readingFailed ? Optional.empty() : Optional.of(query.on(access.repository()));
+    } catch (IOException | UncheckedIOException | LodestoneException e) {
+      readingFailed = true;
+      warnings.accept("continuing without the cluster's history in the backup: " + e.getMessage());
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,134 @@
+package io.lodestone.restore.recover;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.kubernetes.codec.ValueSample;
+import io.lodestone.repository.files.KeptFile;
+import io.lodestone.restore.machine.EncryptionCheck;
+import io.lodestone.restore.machine.HostMap;
+import io.lodestone.restore.recover.RecoveryHost.Setup;
+import io.lodestone.restore.recover.RecoveryHost.Survey;
+import io.lodestone.restore.recover.RecoveryHosts.Host;
+import io.lodestone.restore.remedy.RecoveryRemedy;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Has each machine find its member, with the files that were kept of it. A machine carries out what
+ * its last survey has reported. Confined to one thread.
+ *
+ * @param undoes the recovery that is taken back. Its machines get no kept files
+ */
+record Surveyor(
+    RecoveryHosts hosts,
+    HostOptions options,
+    RecoverySource source,
+    Optional<RecoveryPlan> undoes,
+    RecoveryListener listener) {
+  /** Returns one for the undo of a recovery, whose data come from {@code old}. */
+  Surveyor forUndo(RecoveryPlan undone, RecoverySource old) {
+    return new Surveyor(hosts, options, old, Optional.of(undone), listener);
+  }
+
+  HostMap map() {
+    return undoes.isPresent() ? HostMap.NONE : options.setup().map();
+  }
+
+  /** Finds the members only to ask them, with the files of that time. */
+  Map<Host, Survey> find(Instant at) throws IOException, InterruptedException {
+    return survey(host -> setup(host, at, Optional.empty(), Optional.empty()));
+  }
+
+  /**
+   * Finds out what a recovery to a point will do on each machine. Fails if an API server could not
+   * decrypt that point.
+   */
+  Map<Host, Survey> plan(RecoveryPlan.Point point, Optional<RecoveryPlan> resumes)
+      throws IOException, InterruptedException {
+    Map<Host, Survey> surveys = plan(point, resumes, Optional.empty());
+    if (surveys.values().stream()
+        .anyMatch(
+            one -> one.needsValues() && one.remaining() != RecoveryOverview.Remaining.NOTHING)) {
+      listener.planning("checking that the API servers can decrypt the point");
+      surveys = plan(point, resumes, Optional.of(source.data(point).sampleValues()));
+    }
+    surveys.values().forEach(one -> one.warnings().forEach(listener::warning));
+    return surveys;
+  }
+
+  private Map<Host, Survey> plan(
+      RecoveryPlan.Point point, Optional<RecoveryPlan> resumes, Optional<List<ValueSample>> values)
+      throws IOException, InterruptedException {
+    Instant at = undoes.map(RecoveryPlan::madeAt).orElse(point.stateAt());
+    return survey(host -> setup(host, at, Optional.of(keys(host, at, values)), resumes));
+  }
+
+  private RecoveryHost.Keys keys(Host host, Instant at, Optional<List<ValueSample>> values)
+      throws IOException {
+    String name = map().oldOf(host.name());
+    List<KeptFile> then = source.files(name, at);
+    List<KeptFile> later = new ArrayList<>(source.files(name, Instant.MAX));
+    if (undoes.isPresent()) {
+      // The old data may be of any age.
+      later.addAll(then);
+      then = List.of();
+    }
+    return new RecoveryHost.Keys(
+        !then.isEmpty(),
+        EncryptionCheck.configurationsIn(then),
+        EncryptionCheck.configurationsIn(later),
+        values);
+  }
+
+  private Setup setup(
+      Host host, Instant at, Optional<RecoveryHost.Keys> keys, Optional<RecoveryPlan> resumes)
+      throws IOException {
+    Setup chosen = options.setup();
+    return new Setup(
+        chosen.installation(),
+        undoes.isPresent() ? List.of() : options.setupOf(host.name(), source, at).files(),
+        chosen.login(),
+        chosen.replacesFiles() && undoes.isEmpty(),
+        map(),
+        keys,
+        resumes,
+        undoes);
+  }
+
+  private Map<Host, Survey> survey(RecoveryHosts.Call<Setup> setupOf)
+      throws IOException, InterruptedException {
+    Map<Host, Setup> setups = new LinkedHashMap<>();
+    for (Host host : hosts.all()) {
+      setups.put(host, setupOf.on(host));
+    }
+    boolean hasFiles =
+        undoes.isEmpty()
+            && setups.values().stream().anyMatch(setup -> setup.files().isEmpty())
+            && source.hasFiles();
+    return hosts.inParallel(
+        hosts.all(), host -> survey(host, Objects.requireNonNull(setups.get(host)), hasFiles));
+  }
+
+  private static Survey survey(Host host, Setup setup, boolean othersHaveFiles)
+      throws IOException, InterruptedException {
+    try {
+      return host.steps().survey(setup);
+    } catch (LodestoneException e) {
+      if (e.remedies().contains(RecoveryRemedy.RESTORE_BY_HAND)
+          && setup.files().isEmpty()
+          && othersHaveFiles) {
+        throw new LodestoneException(
+                String.valueOf(e.getMessage()),
+                "if it replaces a machine with another name, map that name to " + host.name(),
+                e)
+            .remediedBy(RecoveryRemedy.MAP_HOSTS);
+      }
+      throw e;
+    }
+  }
+}

@@ -1,0 +1,17 @@
+package io.lodestone.restore.recover;
+
+import java.util.Optional;
+
+/**
+ * What an undo will do, for a person to confirm. Immutable.
+ *
+ * @param undone the recovery that is taken back
+ * @param replacement present if the old data are restored at a higher revision; empty if they are
+ *     moved back as they are
+ * @param whyRevisionFalls present if they are moved back although clients may have seen the higher
+ *     revisions of the recovered cluster. Such clients get no events until they are restarted
+ */
+public record UndoOverview(
+    RecoveryPlan undone,
+    Optional<RecoveryOverview> replacement,
+    Optional<String> whyRevisionFalls) {}
