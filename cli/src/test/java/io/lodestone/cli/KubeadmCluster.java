@@ -15,6 +15,8 @@ final class KubeadmCluster {
   private final KubeadmLab lab;
   private final String keyset;
   private final List<String> written = new ArrayList<>();
+  private final List<String> workers = new ArrayList<>();
+  private int probes;
   private List<String> nodes = KubeadmLab.FOUNDERS;
 
   KubeadmCluster(KubeadmLab lab) throws IOException, InterruptedException {
@@ -40,6 +42,14 @@ final class KubeadmCluster {
 
   void expectNodes(String... names) {
     nodes = List.of(names);
+  }
+
+  /** Joins a fresh machine that runs only pods. */
+  void addWorker(String name) throws IOException, InterruptedException {
+    lab.replaceNodes(List.of(name));
+    String join = first().query("kubeadm token create --print-join-command");
+    lab.machine(name).run(join + " --skip-phases preflight");
+    workers.add(name);
   }
 
   /** Gives a machine all that an operator keeps outside the cluster: the package and the keyset. */
@@ -106,7 +116,15 @@ final class KubeadmCluster {
                   .lines())
           .containsExactly("enabled", "active");
     }
-    String probe = "probe-" + written.size();
+    assertPodsRun();
+    assertWriteReachesBackup();
+    first().followGuide("lodestone status");
+  }
+
+  /** Checks that all nodes are Ready, and that each runs a new pod. */
+  void assertPodsRun() throws IOException, InterruptedException {
+    String probe = "probe-" + probes++;
+    int count = nodes.size() + workers.size();
     first()
         .run(
             "sed s/NAME/"
@@ -116,11 +134,11 @@ final class KubeadmCluster {
         .run(
             "kubectl wait daemonset/"
                 + probe
-                + " --for 'jsonpath={.status.numberReady}=3' --timeout 5m || { kubectl get nodes,pods -A -o wide; false; }");
+                + " --for 'jsonpath={.status.numberReady}="
+                + count
+                + "' --timeout 5m || { kubectl get nodes,pods -A -o wide; false; }");
     assertThat(first().run("kubectl wait nodes --all --for condition=Ready --timeout 2m").lines())
-        .hasSameSizeAs(nodes);
+        .hasSize(count);
     first().run("kubectl delete daemonset/" + probe);
-    assertWriteReachesBackup();
-    first().followGuide("lodestone status");
   }
 }

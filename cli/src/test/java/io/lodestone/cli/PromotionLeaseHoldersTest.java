@@ -1,10 +1,13 @@
 package io.lodestone.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lodestone.api.etcdserverpb.LeaseGrpc;
 import io.lodestone.api.etcdserverpb.LeaseLeasesRequest;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.objects.ObjectStores;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,6 +88,20 @@ final class PromotionLeaseHoldersTest {
                 .leaseLeases(LeaseLeasesRequest.getDefaultInstance())
                 .getLeasesList())
         .isEmpty();
+  }
+
+  @Test
+  void recordsPromotionInRepository() throws Exception {
+    standby.run("promote", "--force").succeeded();
+    long clusterId = standby.count("lock").getHeader().getClusterId();
+
+    try (Repository repository = Repository.open(ObjectStores.open(source.repository.toString()))) {
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(repository.successions().replacedBy(clusterId))
+                      .contains(repository.lineages().get(0)));
+    }
   }
 
   @Test

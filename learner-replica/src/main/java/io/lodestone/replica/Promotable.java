@@ -16,8 +16,11 @@ interface Promotable {
    */
   Handover handOver(boolean force) throws IOException, InterruptedException;
 
-  /** Reports that the copy of {@code revision} now takes writes after {@code startRevision}. */
-  default void bumped(long revision, long startRevision) {}
+  /**
+   * Reports that the copy of {@code revision} now takes writes after {@code startRevision}, as a
+   * cluster with this id.
+   */
+  default void promoted(long revision, long startRevision, long clusterId) {}
 
   /**
    * What a promotion needs of the follower.

@@ -200,9 +200,7 @@ final class ServedEngine implements SourceFollower.Listener, AutoCloseable {
         .addKeyValue("last-of-source", last)
         .addKeyValue("revision", first)
         .log("promoted; this server takes writes");
-    if (bump > 0) {
-      follower.bumped(last, first);
-    }
+    follower.promoted(last, first, served.server().promotedClusterId().orElseThrow());
     listener.promoted();
     return last;
   }

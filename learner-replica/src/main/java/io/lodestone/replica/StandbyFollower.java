@@ -20,6 +20,8 @@ import io.lodestone.repository.OptionalWrites;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.Succession;
+import io.lodestone.repository.Successions;
 import io.lodestone.repository.Successor;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.objects.RefusedStoreException;
@@ -511,15 +513,27 @@ final class StandbyFollower implements SourceFollower, Promotable {
 
   /** Writes on a thread of its own, since the repository may be lost together with the cluster. */
   @Override
-  public void bumped(long revision, long startRevision) {
-    ClusterStart start = new ClusterStart(copy.lineage(), revision, startRevision);
+  public void promoted(long revision, long startRevision, long clusterId) {
+    Lineage lineage = copy.lineage();
+    OptionalWrites.Write record =
+        () -> {
+          if (startRevision > revision) {
+            ClusterStart start = new ClusterStart(lineage, revision, startRevision);
+            repository.get().source(lineage).recordStart(start, LOG::warn);
+          }
+          Successions.NewCluster store =
+              new Successions.NewCluster(
+                  Succession.Cause.PROMOTION,
+                  lineage,
+                  clusterId,
+                  startRevision,
+                  OptionalLong.of(revision),
+                  0);
+          repository.get().successions().record(store, clock.instant());
+        };
     Threads.daemon(
-            "standby-record-start",
-            () ->
-                OptionalWrites.tryWrite(
-                    "the revision bump",
-                    LOG::warn,
-                    () -> repository.get().source(copy.lineage()).recordStart(start, LOG::warn)))
+            "standby-record-promotion",
+            () -> OptionalWrites.tryWrite("the promotion", LOG::warn, record))
         .start();
   }
 }

@@ -38,6 +38,7 @@ final class RepositoryRemedies {
     return switch (remedy.action()) {
       case RESTORE -> "lodestone restore" + lineage;
       case UNMARK -> "lodestone backup unmark" + lineage;
+      case ACCEPT -> "lodestone backup accept" + lineage;
       case DROP -> "lodestone backup drop" + lineage;
     };
   }

@@ -8,6 +8,8 @@ public record LineageRemedy(Action action, String lineage) implements Remedy {
   public enum Action {
     RESTORE,
     UNMARK,
-    DROP
+    DROP,
+    /** Record that it is the one in use. */
+    ACCEPT
   }
 }

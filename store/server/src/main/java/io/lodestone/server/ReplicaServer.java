@@ -1,5 +1,6 @@
 package io.lodestone.server;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.BindableService;
 import io.lodestone.auth.TokenProvider;
 import io.lodestone.mvcc.Engine;
@@ -26,6 +27,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -44,6 +46,10 @@ public final class ReplicaServer implements AutoCloseable {
   private final SwitchableMembership membership;
   private final ServedReplica parts;
   private volatile Optional<StoreServer> store = Optional.empty();
+
+  @GuardedBy("this")
+  private OptionalLong promotedClusterId = OptionalLong.empty();
+
   private volatile boolean promoted;
 
   /** Which copy of which cluster this is. Immutable. */
@@ -170,8 +176,14 @@ public final class ReplicaServer implements AutoCloseable {
     useClusterId(self.clusterId());
     StoreServer started = StoreServer.takeOver(config, self, parts);
     store = Optional.of(started);
+    promotedClusterId = OptionalLong.of(self.clusterId());
     promoted = true;
     return started;
+  }
+
+  /** Returns the id of the cluster that a promotion has founded; empty before that. */
+  public synchronized OptionalLong promotedClusterId() {
+    return promotedClusterId;
   }
 
   /** Ends all calls. */
