@@ -60,6 +60,7 @@ final class MovedBackupTest {
           assertThat(agent.output())
               .containsPattern("clients have moved.*" + plan.endpoints().get(0));
           assertRestoreKnowsDestination(settings, source);
+          assertThat(folder.resolve("backup/successions/0000000001")).content().contains("CUTOVER");
 
           agent.close();
           source.member(0).kill();

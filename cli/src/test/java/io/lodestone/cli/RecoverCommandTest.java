@@ -173,6 +173,7 @@ final class RecoverCommandTest {
     Random random = new Random(seed);
     String[] command =
         onAllHosts(repository(), "--at", BEFORE_DELETION, "--replace-running", "--output=json");
+    long revision = KEYS + 2;
     for (int round = 0; round < KILLS; round++) {
       String step = killAtRandom(command, folder.resolve(round + ".log"), random);
       LOG.warn("seed {}, round {}: killed after '{}'", seed, round, step);
@@ -183,12 +184,47 @@ final class RecoverCommandTest {
             .containsExactly("true", "true", "true");
         awaitKeys(KEYS);
       }
-      Cli.run(onAllHosts("--undo")).succeeded();
+      JsonNode undone = Cli.run(onAllHosts("--undo", "--output=json")).succeeded().json();
+      assertThat(undone.path("revisionFalls").asBoolean()).isFalse();
+      assertThat(undone.has("continuesAt") || round % 3 == 2).isTrue();
       awaitKeys(0);
+      revision = undone.path("continuesAt").asLong(revision);
       try (EtcdConnection etcd = connect(0)) {
-        assertThat(etcd.revision()).as("the old cluster's revision").isEqualTo(KEYS + 2);
+        assertThat(etcd.revision()).isEqualTo(revision);
       }
     }
+  }
+
+  @Test
+  void undoesOneMachineAtATimeFromTheBackupOfTheOldData() throws Exception {
+    Cli.run(onAllHosts(repository(), "--at", BEFORE_DELETION, "--replace-running")).succeeded();
+    backUp();
+    String undo = "lodestone recover --undo --yes " + repository();
+
+    try (ChildProcess first =
+        ChildProcess.start(machines.get(0).within(undo), Map.of(), folder.resolve("first.log"))) {
+      await()
+          .atMost(SystemdMachine.TIMEOUT)
+          .until(() -> first.output().contains("waiting for a quorum") || !first.isAlive());
+      for (SystemdMachine other : machines.subList(1, 3)) {
+        assertThat(other.run(undo))
+            .contains("started by another machine", "continues at 4000000000");
+      }
+      assertThat(first.waitFor(SystemdMachine.TIMEOUT.toSeconds())).isZero();
+    }
+
+    awaitKeys(0);
+    backUp();
+    assertThat(Cli.run("restore", "plan", repository(), "--output=json").succeeded().out())
+        .contains("4000000000");
+  }
+
+  @Test
+  void namesMachinesThatAreLeft() throws Exception {
+    machines.get(2).run("systemctl stop ssh");
+
+    assertThat(Cli.run(onAllHosts(repository())).err())
+        .contains("cannot connect to host2", "--hosts host0,host1");
   }
 
   /** Kills the command and its helpers on the hosts shortly after one of its steps began. */

@@ -116,18 +116,14 @@ public final class LineageResolver {
     return single(heads(histories), histories).lineage();
   }
 
-  /**
-   * Says why the cluster's newest state cannot be restored without naming a lineage, if {@code
-   * lineage} is one of several of its history that may be in use.
-   */
-  public Optional<String> conflict(Lineage lineage) throws IOException {
+  /** Says why a person would have to name a lineage, if several may be the one in use. */
+  public Optional<String> conflict() throws IOException {
     List<Lineage> all = candidates();
-    return all.size() < 2
-        ? Optional.empty()
-        : histories(all).stream()
-            .filter(history -> history.has(lineage) && history.heads().size() > 1)
-            .map(ClusterHistory::describeConflict)
-            .findFirst();
+    if (all.size() < 2) {
+      return Optional.empty();
+    }
+    List<ClusterHistory> used = withoutUnused(histories(all));
+    return heads(used).size() > 1 ? Optional.of(describeConflict(used)) : Optional.empty();
   }
 
   /** The lineages of this resolver's cluster, or else all; those that began first come first. */
@@ -376,7 +372,7 @@ public final class LineageResolver {
     List<ClusterHistory> whole = histories(all);
     List<LineageOutline> ours = members(whole);
     List<LineageOutline> unused = ours.stream().filter(one -> cameBackUnused(one, whole)).toList();
-    List<ClusterHistory> families = only(whole, one -> !unused.contains(one));
+    List<ClusterHistory> families = withoutUnused(whole);
     LineageOutline chosen = select(families, target, restoring);
     boolean newest = target.equals(RecoveryTarget.NEWEST);
     if (!chosen.losses().isEmpty()) {
@@ -403,6 +399,11 @@ public final class LineageResolver {
           "only one cluster in the repository has that point; using lineage " + chosen.describe());
     }
     return chosen.lineage();
+  }
+
+  private static List<ClusterHistory> withoutUnused(List<ClusterHistory> histories)
+      throws IOException {
+    return only(histories, one -> !cameBackUnused(one, histories));
   }
 
   /** Whether a cluster that nobody has written to has followed one that had data. */
@@ -438,7 +439,9 @@ public final class LineageResolver {
     }
     List<LineageOutline> fitting = Iterables.getOnlyElement(having.values());
     if (fitting.size() > 1 && target.time().isPresent()) {
-      throw severalClusters(history.asOf(target.time().get()).stream().toList(), histories);
+      throw choice(
+          describeConflict(history.asOf(target.time().get()).stream().toList()),
+          members(histories));
     }
     return single(
         restoring || target.revision().isEmpty() ? fitting : history.headsOf(fitting), histories);
@@ -464,21 +467,20 @@ public final class LineageResolver {
     }
     boolean oneCluster =
         fitting.stream().map(one -> one.lineage().clusterId()).distinct().count() == 1;
-    throw oneCluster
-        ? choice("several lineages of the cluster have that point", members(histories))
-        : severalClusters(histories, histories);
+    throw choice(
+        oneCluster
+            ? "several lineages of the cluster have that point"
+            : describeConflict(histories),
+        members(histories));
   }
 
-  private static LineageChoiceException severalClusters(
-      List<ClusterHistory> inDoubt, List<ClusterHistory> all) throws IOException {
-    return choice(
-        Stream.concat(
-                Stream.of("the repository has backups of several clusters"),
-                inDoubt.stream()
-                    .filter(history -> history.heads().size() > 1)
-                    .map(ClusterHistory::describeConflict))
-            .collect(Collectors.joining("; ")),
-        members(all));
+  private static String describeConflict(List<ClusterHistory> histories) {
+    return Stream.concat(
+            Stream.of("the repository has backups of several clusters"),
+            histories.stream()
+                .filter(history -> history.heads().size() > 1)
+                .map(ClusterHistory::describeConflict))
+        .collect(Collectors.joining("; "));
   }
 
   private static LineageChoiceException choice(String why, List<LineageOutline> choices)

@@ -41,7 +41,7 @@ public record Succession(
     PROMOTION,
     CUTOVER,
     ROLLBACK,
-    /** An agent has found a cluster in service that a restore had written. */
+    /** A restore has written the data of a cluster, which may be meant as a copy. */
     RESTORE,
     /** An agent has inferred a change that was made without Lodestone. */
     OBSERVATION,

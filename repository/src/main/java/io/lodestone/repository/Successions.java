@@ -8,12 +8,13 @@ import io.lodestone.repository.lineage.SuccessionLog;
 import io.lodestone.repository.notes.Origins;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
@@ -23,6 +24,8 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class Successions {
+  private static final int UNUSED_RESTORES = 8;
+
   private final Repository repository;
   private final Origins origins;
 
@@ -58,15 +61,31 @@ public final class Successions {
         cluster.sourceRevision().stream()
             .mapToObj(revision -> new Position(cluster.of().toString(), revision, now))
             .findFirst();
+    ClusterHistory history = history(cluster.of());
     append(
-        history(cluster.of()),
+        history,
         new Succession(
             cluster.cause(),
             now,
             successor,
             cluster.startRevision(),
-            inUse(cluster.of(), cluster.clusterId(), cluster.replacedRevision()),
+            replaced(history, cluster.of(), cluster.clusterId(), cluster.replacedRevision()),
             source));
+    if (cluster.cause() == Cause.RESTORE) {
+      forgetUnusedRestores();
+    }
+  }
+
+  /** Test restores must not make the history ever longer to read. */
+  private void forgetUnusedRestores() throws IOException {
+    Set<Long> backedUp =
+        repository.lineages().stream().map(Lineage::clusterId).collect(Collectors.toSet());
+    new SuccessionLog(origins)
+        .deleteAllButNewest(
+            UNUSED_RESTORES,
+            one ->
+                one.cause() == Cause.RESTORE
+                    && !backedUp.contains(one.successor().parsedLineage().clusterId()));
   }
 
   /**
@@ -95,7 +114,7 @@ public final class Successions {
             now,
             endOf(toClusterId),
             revision,
-            inUse(from.get(), toClusterId, revision),
+            replaced(history, from.get(), toClusterId, revision),
             Optional.empty()));
   }
 
@@ -109,19 +128,19 @@ public final class Successions {
             .map(Position::parsedLineage);
   }
 
-  /** Records that the cluster which another had replaced is put back as it was. */
-  public void recordReturn(long undoneClusterId, Instant now) throws IOException {
+  /** Records that a cluster is put back as it was, in the place of a recovered one. */
+  public void recordReturn(long undoneClusterId, long clusterId, Instant now) throws IOException {
     Optional<Lineage> old = replacedBy(undoneClusterId);
     if (old.isPresent()) {
-      long clusterId = old.get().clusterId();
+      ClusterHistory history = history(old.get());
       append(
-          history(old.get()),
+          history,
           new Succession(
               Cause.UNDO,
               now,
               endOf(clusterId),
               0,
-              inUse(new Lineage(undoneClusterId, 1), clusterId, 0),
+              replaced(history, old.get(), clusterId, 0),
               Optional.empty()));
     }
   }
@@ -174,17 +193,32 @@ public final class Successions {
    */
   public List<Lineage> recordChoice(Lineage lineage, Instant now) throws IOException {
     ClusterHistory history = history(lineage);
-    Map<Boolean, List<Position>> heads =
-        history.heads().stream()
-            .map(LineageOutline::end)
-            .collect(Collectors.partitioningBy(end -> end.parsedLineage().equals(lineage)));
-    List<Position> chosen = heads.getOrDefault(true, List.of());
-    List<Position> others = heads.getOrDefault(false, List.of());
-    if (chosen.isEmpty() || others.isEmpty()) {
+    List<Position> others = new ArrayList<>();
+    history.heads().forEach(head -> others.add(head.end()));
+    Position chosen = LineageOutline.read(origins, lineage).end();
+    if (!others.remove(chosen)) {
       return List.of();
     }
-    append(history, new Succession(Cause.CHOICE, now, chosen.get(0), 0, others, Optional.empty()));
+    others.addAll(unrelatedHeads(lineage));
+    append(history, new Succession(Cause.CHOICE, now, chosen, 0, others, Optional.empty()));
     return others.stream().map(Position::parsedLineage).toList();
+  }
+
+  /** The heads of other histories whose cluster has the name or an endpoint of this one. */
+  private List<Position> unrelatedHeads(Lineage lineage) throws IOException {
+    List<ConfiguredCluster> names = repository.owner(lineage).aliases();
+    List<Position> heads = new ArrayList<>();
+    for (ClusterHistory other : ClusterHistory.read(origins, repository.lineages())) {
+      for (LineageOutline head : other.has(lineage) ? List.<LineageOutline>of() : other.heads()) {
+        LineageOwner owner = repository.owner(head.lineage());
+        if (head.hasBegun()
+            && names.stream()
+                .anyMatch(name -> owner.fit(name).compareTo(LineageOwner.Fit.ENDPOINT) >= 0)) {
+          heads.add(head.end());
+        }
+      }
+    }
+    return heads;
   }
 
   /**
@@ -197,9 +231,19 @@ public final class Successions {
         : history(current).before(current).stream().map(LineageOutline::lineage).toList();
   }
 
-  /** Returns the successions of a lineage's cluster and of its copies, the oldest first. */
-  public List<Succession> list(Lineage lineage) throws IOException {
-    return ClusterHistory.of(origins, lineage, repository.lineages()).successions();
+  /**
+   * Returns whether a cluster other than this one has entered the history of a lineage at or above
+   * a revision. A restore counts only once its cluster is backed up, since it may have been a test.
+   */
+  public boolean hasStartAbove(Lineage lineage, long clusterId, long revision) throws IOException {
+    Predicate<Succession> above =
+        one -> one.startRevision() >= revision && !leadsTo(one, clusterId);
+    if (new SuccessionLog(origins).read().stream().noneMatch(above)) {
+      return false;
+    }
+    ClusterHistory history = ClusterHistory.of(origins, lineage, repository.lineages());
+    return history.successions().stream()
+        .anyMatch(above.and(one -> one.cause().isCertain() || history.isInEffect(one)));
   }
 
   /** Returns the lineages that may be in use now in the place of {@code lineage}, or itself. */
@@ -215,7 +259,7 @@ public final class Successions {
     Optional<Succession> last =
         new SuccessionLog(origins)
             .read().stream()
-                .filter(one -> !one.at().isAfter(time))
+                .filter(one -> one.cause().isCertain() && !one.at().isAfter(time))
                 .filter(
                     one ->
                         leadsTo(one, lineage.clusterId()) || hasReplaced(one, lineage.clusterId()))
@@ -248,20 +292,19 @@ public final class Successions {
 
   /** Leaves out copies, which were never in the place of {@code lineage}. */
   private static List<LineageOutline> headsAfter(ClusterHistory history, Lineage lineage) {
-    List<Succession> chain = history.chainOf(lineage);
     return history.heads().stream()
         .filter(LineageOutline::hasBegun)
         .filter(
             head ->
                 head.lineage().equals(lineage)
                     || history.supersedes(head.lineage(), lineage)
-                    || (!chain.isEmpty() && history.chainOf(head.lineage()).equals(chain)))
+                    || history.isRecordedPair(head.lineage(), lineage))
         .toList();
   }
 
-  private List<Position> inUse(Lineage of, long successorId, long knownRevision)
-      throws IOException {
-    return headsAfter(history(of), of).stream()
+  private static List<Position> replaced(
+      ClusterHistory history, Lineage of, long successorId, long knownRevision) {
+    return headsAfter(history, of).stream()
         .filter(head -> head.lineage().clusterId() != successorId)
         .map(LineageOutline::end)
         .map(end -> new Position(end.lineage(), Math.max(end.revision(), knownRevision), end.at()))

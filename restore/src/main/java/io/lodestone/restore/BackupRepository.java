@@ -7,13 +7,15 @@ import io.lodestone.repository.ClusterStart;
 import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.DownloadCache;
 import io.lodestone.repository.DrillProof;
-import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageResolver;
 import io.lodestone.repository.LogTail;
+import io.lodestone.repository.OptionalWrites;
 import io.lodestone.repository.RecoveryTarget;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.RestorePlan;
+import io.lodestone.repository.Succession;
+import io.lodestone.repository.Successions;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.keys.Keysets;
 import io.lodestone.repository.objects.ObjectStore;
@@ -30,8 +32,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
@@ -292,18 +296,17 @@ public final class BackupRepository extends RestoreSource {
   }
 
   private void recordRestore(Repository repository, BackupPoint point) {
-    if (recording && (point.leftOutRevisions() > 0 || isReplaced(repository, point.lineage()))) {
+    if (recording && isEarlier(repository, point)) {
       repository.recordRestore(point.lineage(), point.revision(), Clock.systemUTC());
     }
   }
 
-  /**
-   * The end of an earlier lineage is an earlier point too. If in doubt, the restore is recorded.
-   */
-  private static boolean isReplaced(Repository repository, Lineage lineage) {
+  /** The end of a replaced lineage is an earlier point too, and so is any that is in doubt. */
+  private static boolean isEarlier(Repository repository, BackupPoint point) {
     try {
-      return repository.lineages().size() > 1
-          && !repository.successions().inUse(lineage).equals(List.of(lineage));
+      return point.leftOutRevisions() > 0
+          || (repository.lineages().size() > 1
+              && !repository.successions().inUse(point.lineage()).equals(List.of(point.lineage())));
     } catch (IOException | UncheckedIOException | LodestoneException e) {
       return true;
     }
@@ -369,6 +372,25 @@ public final class BackupRepository extends RestoreSource {
     public void recordStart(ClusterStart start, Consumer<String> warnings) {
       if (recording) {
         repository.source(point.lineage()).recordStart(start, warnings);
+      }
+    }
+
+    /** A plain restore of the newest point writes nothing: its cluster shows what it continues. */
+    @Override
+    public void recordSuccession(long clusterId, long bump, Consumer<String> warnings) {
+      if (recording && (bump > 0 || isEarlier(repository, point))) {
+        Successions.NewCluster cluster =
+            new Successions.NewCluster(
+                Succession.Cause.RESTORE,
+                point.lineage(),
+                clusterId,
+                point.revision() + bump,
+                OptionalLong.of(point.revision()),
+                0);
+        OptionalWrites.tryWrite(
+            "the new cluster",
+            warnings,
+            () -> repository.successions().record(cluster, Instant.now()));
       }
     }
 

@@ -100,6 +100,9 @@ public final class FullRestore {
       warnOfImportedSnapshots(transfer);
       source.recordRestore();
       start.ifPresent(source::recordStart);
+      if (target instanceof DataDirectories directories) {
+        source.recordSuccession(directories.cluster().clusterId(), skipped);
+      }
       reportHolderChanges(source, state);
       source.dropDownloads();
       return new RestoreResult(transfer, rules.bumpRevisions(), leftOut);

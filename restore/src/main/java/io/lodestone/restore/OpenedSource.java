@@ -55,6 +55,8 @@ final class OpenedSource implements RevisionStream {
 
     default void recordRestore() {}
 
+    default void recordSuccession(long clusterId, long bump, Consumer<String> warnings) {}
+
     default void recordStart(ClusterStart start, Consumer<String> warnings) {}
 
     default void dropDownloads() throws IOException {}
@@ -101,6 +103,11 @@ final class OpenedSource implements RevisionStream {
   /** Records in a repository that a new cluster continues from this point. */
   void recordRestore() {
     owner.recordRestore();
+  }
+
+  /** Records in a repository that this cluster takes over, if it is ever backed up. */
+  void recordSuccession(long clusterId, long bump) {
+    owner.recordSuccession(clusterId, bump, listener::warning);
   }
 
   /** Deletes what was kept for another attempt. */

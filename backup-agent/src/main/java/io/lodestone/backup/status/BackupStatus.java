@@ -197,7 +197,7 @@ public record BackupStatus(
     }
     repository
         .resolver(clock)
-        .conflict(lineage)
+        .conflict()
         .ifPresent(conflict -> problems.add(ambiguity(conflict, lineage)));
     List<Earlier> earlier = earlier(repository, lineage, clock);
     if (isDrillOverdue(verdict, earlier, now)) {

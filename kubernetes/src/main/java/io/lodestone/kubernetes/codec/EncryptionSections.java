@@ -56,7 +56,7 @@ public final class EncryptionSections {
     }
     // Some resources have another name in their keys, so that any section may be theirs.
     Stream<JsonNode> candidates =
-        section.isPresent() || sample.isEssential() ? section.stream() : sections();
+        section.isPresent() || sample.blocksReadiness() ? section.stream() : sections();
     return candidates.flatMap(EncryptionSections::providers).anyMatch(it -> reads(it, sample));
   }
 
@@ -129,10 +129,10 @@ public final class EncryptionSections {
   /** Keys do not show the group of a built-in resource, and some belong to no resource at all. */
   private static boolean covers(String name, ValueSample sample) {
     if (name.startsWith("*")) {
-      return sample.isEssential() && (name.equals("*.") || name.equals("*.*"));
+      return sample.blocksReadiness() && (name.equals("*.") || name.equals("*.*"));
     }
     return name.equals(sample.resource())
-        || (!sample.isEssential() && name.startsWith(sample.resource() + "."));
+        || (!sample.blocksReadiness() && name.startsWith(sample.resource() + "."));
   }
 
   private static Stream<JsonNode> eachKeyAlone(JsonNode provider) {

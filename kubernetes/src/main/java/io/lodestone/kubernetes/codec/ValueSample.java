@@ -23,7 +23,7 @@ public record ValueSample(String resource, String key, String ciphertext) {
   }
 
   /** Whether no API server becomes ready while it cannot read these values. */
-  public boolean isEssential() {
+  public boolean blocksReadiness() {
     return resource.equals("secrets") || resource.equals("configmaps");
   }
 }

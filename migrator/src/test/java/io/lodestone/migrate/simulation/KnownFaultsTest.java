@@ -1,13 +1,7 @@
 package io.lodestone.migrate.simulation;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import io.lodestone.testkit.simulation.Seeds;
-import io.lodestone.testkit.simulation.Simulation;
+import io.lodestone.testkit.simulation.EditedCode;
 import java.nio.file.Path;
-import java.util.OptionalLong;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -20,8 +14,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("ci")
 final class KnownFaultsTest {
-  private static final int SEEDS = 1_000;
-
   @RegisterExtension static final QuietLog QUIET = new QuietLog();
 
   @TempDir Path folder;
@@ -30,9 +22,9 @@ final class KnownFaultsTest {
   void findsRestartThatCountsAsRetirement() throws Exception {
     assertFinds(
         "two holders",
-        new EditedCode(folder)
+        code()
             .replace(
-                "leases/ClientCensus",
+                source("leases/ClientCensus"),
                 "Math.max(SHORTEST_STOP_MILLIS, ttlMillis)",
                 "SHORTEST_STOP_MILLIS"));
   }
@@ -41,13 +33,13 @@ final class KnownFaultsTest {
   void findsLeasesThatDependOnLivingProcess() throws Exception {
     assertFinds(
         "two holders",
-        new EditedCode(folder)
+        code()
             .replace(
-                "leases/ActiveLease",
+                source("leases/ActiveLease"),
                 "return !protect && !checkpointDeleted &&",
                 "return !checkpointDeleted &&")
             .replace(
-                "leases/ActiveLease",
+                source("leases/ActiveLease"),
                 "return protect && isVerifiedAs(State.RUNNING) &&",
                 "return false &&"));
   }
@@ -56,9 +48,9 @@ final class KnownFaultsTest {
   void findsRollbackThatNeedsRunningProcess() throws Exception {
     assertFinds(
         "a needless merge is advised",
-        new EditedCode(folder)
+        code()
             .replace(
-                "cutover/ClusterTransition",
+                source("cutover/ClusterTransition"),
                 "Rollback rollback = new Rollback(run, data, guard(), parts().recording());",
                 "Rollback rollback = new Rollback(run, data, guard(), parts().recording()"
                     + ".filter(any -> tracker.isAsked(request)));"));
@@ -68,13 +60,13 @@ final class KnownFaultsTest {
   void findsFullDiskThatEndsRun() throws Exception {
     assertFinds(
         "the run has ended after the cutover",
-        new EditedCode(folder)
+        code()
             .replace(
-                "run/MigrationStateTracker",
+                source("run/MigrationStateTracker"),
                 "log.atDebug().setCause(e).log(\"cannot store the migration's numbers\");",
                 "throw new java.io.UncheckedIOException(e);")
             .replace(
-                "control/AfterCutover",
+                source("control/AfterCutover"),
                 "} catch (IOException | UncheckedIOException e) {",
                 "} catch (UncheckedIOException e) { throw e.getCause(); } catch (IOException e) {"));
   }
@@ -83,20 +75,23 @@ final class KnownFaultsTest {
   void findsUndoThatNeedsJournal() throws Exception {
     assertFinds(
         "both sides fenced",
-        new EditedCode(folder)
+        code()
             .replace(
-                "rollback/Rollback",
+                source("rollback/Rollback"),
                 "      fenceSourceAgain(forced);",
                 "      tracker.journal().record(Event.FENCING, Map.of()); fenceSourceAgain(forced);"));
   }
 
-  private static void assertFinds(String violation, EditedCode code) throws Exception {
-    Consumer<Simulation> scenario = code.instantiate(MigrationScenario.class);
-    OptionalLong seed = Seeds.firstFailing(0, SEEDS, scenario);
+  private EditedCode code() {
+    return new EditedCode(folder, "io.lodestone.migrate");
+  }
 
-    assertThat(seed).as("a seed that fails").isPresent();
-    assertThatThrownBy(() -> Seeds.run(seed.orElseThrow(), 1, scenario))
-        .hasMessageContaining(violation);
-    System.out.println("seed " + seed.orElseThrow() + ": " + violation);
+  private static Path source(String name) {
+    return Path.of("src/main/java/io/lodestone/migrate", name + ".java");
+  }
+
+  private static void assertFinds(String violation, EditedCode code) throws Exception {
+    System.out.println(
+        "seed " + code.findViolation(MigrationScenario.class, violation) + ": " + violation);
   }
 }

@@ -81,10 +81,10 @@ public final class ClusterHistory {
     if (one.lineage().clusterId() == other.lineage().clusterId()) {
       return one.lineage().timeline() > other.lineage().timeline();
     }
-    if (recorded.isAfter(one.lineage(), other.lineage())) {
+    if (followsByRecord(one.lineage(), other.lineage())) {
       return !contradicted.containsKey(other.lineage()) || InferredOrder.isOpenSide(one, other);
     }
-    if (recorded.isAfter(other.lineage(), one.lineage())) {
+    if (followsByRecord(other.lineage(), one.lineage())) {
       return contradicted.containsKey(one.lineage()) && InferredOrder.isOpenSide(one, other);
     }
     // Against a record, it is not enough to have begun later: a retired cluster may have come back.
@@ -206,7 +206,10 @@ public final class ClusterHistory {
     return !one.equals(other) && has(one) && supersededBy(one).contains(other);
   }
 
-  /** Whether the two have a recorded order. If that was only inferred, it must still hold. */
+  /**
+   * Whether the two have a recorded order. A lineage that has gone on since counts as a cluster of
+   * its own, unless a command that knew what it replaced has named it.
+   */
   public boolean isRecordedPair(Lineage one, Lineage other) {
     return followsByRecord(one, other) || followsByRecord(other, one);
   }
@@ -214,7 +217,7 @@ public final class ClusterHistory {
   private boolean followsByRecord(Lineage one, Lineage other) {
     return recorded.isAfter(one, other)
         && Optional.ofNullable(contradicted.get(other))
-            .filter(by -> !by.cause().isCertain())
+            .filter(by -> !by.cause().isCertain() || RecordedOrder.endOf(other, by).isEmpty())
             .isEmpty();
   }
 

@@ -111,7 +111,7 @@ final class RecordedOrder {
     return rank < 0 ? Optional.empty() : Optional.of(new Place(chain, rank, replacedBy));
   }
 
-  private static Optional<Position> endOf(Lineage lineage, Succession succession) {
+  static Optional<Position> endOf(Lineage lineage, Succession succession) {
     return succession.replaced().stream()
         .filter(old -> old.parsedLineage().equals(lineage))
         .findFirst();

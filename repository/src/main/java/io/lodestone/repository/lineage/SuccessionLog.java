@@ -1,6 +1,7 @@
 package io.lodestone.repository.lineage;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import io.lodestone.repository.Succession;
 import io.lodestone.repository.chain.IdempotentCreate;
@@ -13,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
@@ -46,6 +48,17 @@ public final class SuccessionLog {
     long number = Iterables.getLast(numbers(), 0L) + 1;
     while (!IdempotentCreate.create(store, name(number), HeaderJson.write(succession))) {
       number++;
+    }
+  }
+
+  /** Deletes the successions that match, except for the newest {@code kept} of them. */
+  public void deleteAllButNewest(int kept, Predicate<Succession> matches) throws IOException {
+    int found = 0;
+    for (long number : Lists.reverse(numbers())) {
+      if (Notes.read(store, name(number), Succession.class).filter(matches).isPresent()
+          && ++found > kept) {
+        store.delete(name(number));
+      }
     }
   }
 

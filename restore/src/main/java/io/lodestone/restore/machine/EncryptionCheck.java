@@ -109,7 +109,7 @@ public final class EncryptionCheck {
       if (amended.isPresent() && path.isPresent()) {
         sections = amended.get();
         added.add(describeProvider(sample) + " for " + sample.resource() + ", to " + path.get());
-      } else if (sample.isEssential()) {
+      } else if (sample.blocksReadiness()) {
         throw refusal(sample, amended.isPresent());
       } else {
         warnings.add(describeProblem(sample));

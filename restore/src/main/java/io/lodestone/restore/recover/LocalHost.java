@@ -16,6 +16,7 @@ import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
@@ -167,11 +168,21 @@ final class LocalHost implements RecoveryHost {
 
   @Override
   public void receive(long offset, byte[] bytes) throws IOException {
+    Path partial = state.received().resolveSibling(state.received().getFileName() + ".partial");
     if (offset == 0) {
-      Files.deleteIfExists(state.received());
-      PrivateFiles.createFile(state.received());
+      Files.deleteIfExists(partial);
+      PrivateFiles.createFile(partial);
     }
-    Files.write(state.received(), bytes, StandardOpenOption.APPEND);
+    if (bytes.length > 0) {
+      Files.write(partial, bytes, StandardOpenOption.APPEND);
+      return;
+    }
+    // The proof reads it again, perhaps after a reboot.
+    try (FileChannel file = FileChannel.open(partial, StandardOpenOption.WRITE)) {
+      file.force(true);
+    }
+    Files.move(partial, state.received(), StandardCopyOption.ATOMIC_MOVE);
+    DurableFiles.syncDirectory(state.path());
   }
 
   @Override
@@ -187,6 +198,7 @@ final class LocalHost implements RecoveryHost {
       boolean stopped = journal.filter(Journal::hasStoppedServices).isPresent();
       Optional<String> undoneAside = plan.undoes().flatMap(this::asideOf);
       giveUpEarlierRun();
+      Files.deleteIfExists(state.received());
       write(
           new Journal(
               Journal.VERSION,
@@ -203,7 +215,7 @@ final class LocalHost implements RecoveryHost {
     } else if (replacesRunning && !journal().replacesRunning()) {
       write(journal().replacingRunning());
     }
-    return !reached(Stage.STARTING) && swap().progress().isBefore(Progress.STAGED);
+    return !reached(Stage.PROVED) && Files.notExists(state.received());
   }
 
   /** Leaves one whole copy of the data in place, so that the next run can be undone. */
@@ -228,19 +240,7 @@ final class LocalHost implements RecoveryHost {
     swap()
         .stage(
             installation().user(),
-            staged -> {
-              member.write(staged, journal().plan(), journal().member(), source());
-              syncReceived();
-            });
-  }
-
-  /** The proof reads it again, perhaps after a reboot. */
-  private void syncReceived() throws IOException {
-    if (Files.exists(state.received())) {
-      try (FileChannel file = FileChannel.open(state.received(), StandardOpenOption.WRITE)) {
-        file.force(true);
-      }
-    }
+            staged -> member.write(staged, journal().plan(), journal().member(), source()));
   }
 
   private boolean needsStop() {

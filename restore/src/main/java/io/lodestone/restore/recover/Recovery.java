@@ -391,8 +391,7 @@ public final class Recovery implements AutoCloseable {
       return run.recover(undo.replacement().get(), !restoresAgent, quorumTimeout);
     }
     if (undo.whyRevisionFalls().isPresent()) {
-      Instant now = environment().scheduler().now();
-      source.history().ifPresent(history -> history.recordReturn(undo.undone(), now));
+      new UndoPlanner(surveyor()).recordReturn(undo.undone());
     }
     return run.moveBack(
         hosts().all().stream()

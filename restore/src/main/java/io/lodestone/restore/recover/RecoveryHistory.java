@@ -65,12 +65,7 @@ final class RecoveryHistory {
   boolean hasLaterThan(RecoveryPlan plan) {
     long own = plan.cluster().clusterId();
     return read(repository ->
-            repository.successions().list(lineageOf(plan)).stream()
-                .anyMatch(
-                    one ->
-                        one.startRevision() >= plan.newRevision()
-                            && one.successor().parsedLineage().clusterId() != own
-                            && !one.cause().isMove()))
+            repository.successions().hasStartAbove(lineageOf(plan), own, plan.newRevision()))
         .orElse(false);
   }
 
@@ -127,12 +122,16 @@ final class RecoveryHistory {
                     now));
   }
 
-  /** Records that the cluster which a plan has replaced is put back as it was. */
-  void recordReturn(RecoveryPlan undone, Instant now) {
+  /** Records that a cluster is put back as it was, in the place of a plan's. */
+  void recordReturn(RecoveryPlan undone, long clusterId, Instant now) {
     OptionalWrites.tryWrite(
         "the undo",
         warnings,
-        () -> access.repository().successions().recordReturn(undone.cluster().clusterId(), now));
+        () ->
+            access
+                .repository()
+                .successions()
+                .recordReturn(undone.cluster().clusterId(), clusterId, now));
   }
 
   private <T> Optional<T> read(Query<T> query) {

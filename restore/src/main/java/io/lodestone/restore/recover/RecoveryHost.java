@@ -199,11 +199,12 @@ interface RecoveryHost extends AutoCloseable {
   /** Reads the next bytes of the exported snapshot; none at its end. */
   byte[] readExport(long offset) throws IOException;
 
-  /** Appends to the snapshot that is restored; offset 0 begins it again. */
+  /** Appends to the snapshot that is restored; offset 0 begins it again, and no bytes end it. */
   void receive(long offset, byte[] bytes) throws IOException;
 
   /**
-   * Starts or resumes the journal of a plan. Returns whether the machine still needs the data.
+   * Starts or resumes the journal of a plan. Returns whether the machine lacks a snapshot that it
+   * needs.
    *
    * @param replacesRunning whether a person has agreed to stop a cluster that has a quorum
    */

@@ -160,6 +160,7 @@ final class RecoveryHosts implements AutoCloseable {
         for (long offset = 0; offset < size; offset += LocalHost.CHUNK_BYTES) {
           receiver.steps().receive(offset, in.readNBytes(LocalHost.CHUNK_BYTES));
         }
+        receiver.steps().receive(size, new byte[0]);
       }
     }
   }

@@ -200,7 +200,9 @@ final class RecoveryPlanner {
     RecoveryOverview overview =
         overview(kept.orElse(fresh), kept.isPresent() ? Origin.CONTINUED : Origin.NEW, surveys);
     Guard guard = request.replacesRunning() ? Guard.NONE : guard(check, old, overview);
-    if (point.lostRevisions() == 0 && surveyor.undoes().isEmpty()) {
+    if (point.lostRevisions() == 0
+        && surveyor.undoes().isEmpty()
+        && request.target().before().isEmpty()) {
       reportNewerSurvivor(old.withoutRecovered(overview, false), point);
     }
     return new Planned(overview, source, earlier, request.replacesRunning(), guard);

@@ -137,6 +137,9 @@ public final class Rejoin implements AutoCloseable {
     Installation installation = survey.installation();
     requireSupported(installation);
     RemainingCluster cluster = findCluster(installation, last);
+    if (request.clientUrls().isEmpty()) {
+      requireNotAhead(installation, cluster);
+    }
     // Not asked earlier, since the first connection of a process can time out on a busy machine.
     Optional<PeerStatus> own = member.peers().askClientPort(installation.access().endpoint());
     boolean serves =
@@ -171,6 +174,32 @@ public final class Rejoin implements AutoCloseable {
             remaining);
     return new Prepared(
         new Plan(origin, host, cluster.id(), cluster.voters(), journal.oldId()), journal);
+  }
+
+  /**
+   * A backup that is behind, as just after a rollback, may lead to a cluster that is not in use.
+   */
+  private void requireNotAhead(Installation installation, RemainingCluster cluster)
+      throws IOException {
+    DataPlace own = DataPlace.inUse(machine, installation);
+    long revision = member.storedRevision(own);
+    if (revision >= Math.max(2, cluster.revision())
+        && member
+            .inspect(own)
+            .filter(data -> data.clusterId() != RejoinRun.parseId(cluster.id()))
+            .isPresent()) {
+      throw new LodestoneException(
+              "this machine has revision "
+                  + revision
+                  + " of another cluster than "
+                  + cluster.id()
+                  + " at "
+                  + cluster.voters().get(0)
+                  + ", which has only revision "
+                  + cluster.revision(),
+              "choose the cluster to join")
+          .remediedBy(RecoveryRemedy.NAME_HEALTHY_MEMBER);
+    }
   }
 
   private boolean canResume(RejoinJournal journal, RemainingCluster cluster, boolean serves)

@@ -20,7 +20,8 @@ import java.util.stream.Collectors;
  * @param own the cluster's entry for this machine; empty if it was removed
  * @param voters the client URLs of all other voters, each of which has a leader
  */
-record RemainingCluster(String id, Optional<MemberList.Entry> own, List<String> voters) {
+record RemainingCluster(
+    String id, long revision, Optional<MemberList.Entry> own, List<String> voters) {
   /**
    * Fails with a hint unless the member can be replaced without risk to the quorum.
    *
@@ -48,7 +49,7 @@ record RemainingCluster(String id, Optional<MemberList.Entry> own, List<String> 
               "remove it while it still runs, then rejoin")
           .remediedBy(RecoveryRemedy.REMOVE_MEMBER);
     }
-    return new RemainingCluster(contact.clusterId(), own, voters);
+    return new RemainingCluster(contact.clusterId(), contact.revision(), own, voters);
   }
 
   private static PeerStatus contact(

@@ -239,7 +239,7 @@ final class RepositoryRecoverySource extends RecoverySource {
   @Override
   RecordedMembers members(RecoveryPlan.Point point) throws IOException, InterruptedException {
     RepositorySource newest = repository().source(lineageOf(point));
-    try (RevisionStream base = newest.openAtBase(StreamItem.BaseStart.Reason.INITIAL)) {
+    try (RevisionStream base = newest.openAtBase(StreamItem.Reason.INITIAL)) {
       return RecordedMembers.read(base, RecordedMembers.lastReported(newest));
     }
   }

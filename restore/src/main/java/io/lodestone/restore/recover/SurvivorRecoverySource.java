@@ -105,7 +105,7 @@ final class SurvivorRecoverySource extends RecoverySource {
   @Override
   Offer offer(RecoveryTarget target) throws IOException, InterruptedException {
     requireNoTime(target, "a member");
-    Host newest = newest(candidates());
+    Host newest = newest(candidates()).host();
     listener.planning("reading " + name() + newest.name());
     RecoveryHost.Export export = newest.steps().export(before);
     members = export.recorded();
@@ -119,6 +119,11 @@ final class SurvivorRecoverySource extends RecoverySource {
             export.revision() - revision,
             export.stateAt()),
         export.revision());
+  }
+
+  /** Returns the id of the cluster whose data {@link #offer} takes. */
+  long clusterId() throws IOException, InterruptedException {
+    return newest(candidates()).data().clusterId();
   }
 
   private List<Candidate> candidates() throws IOException, InterruptedException {
@@ -148,7 +153,7 @@ final class SurvivorRecoverySource extends RecoverySource {
    * with each recovery, and a machine that has missed one has the log of an earlier cluster. So the
    * cluster with the highest revision is chosen first.
    */
-  private static Host newest(List<Candidate> candidates) {
+  private static Candidate newest(List<Candidate> candidates) {
     Comparator<Candidate> byLog =
         Comparator.comparing((Candidate one) -> one.data().logEnd().term())
             .thenComparing(one -> one.data().logEnd().index());
@@ -162,8 +167,7 @@ final class SurvivorRecoverySource extends RecoverySource {
     return candidates.stream()
         .filter(one -> one.data().clusterId() == clusterId)
         .max(byLog)
-        .orElseThrow()
-        .host();
+        .orElseThrow();
   }
 
   @Override

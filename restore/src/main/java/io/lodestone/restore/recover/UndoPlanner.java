@@ -20,6 +20,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides how the last recovery of some machines is taken back. Changes nothing.
@@ -79,8 +80,14 @@ final class UndoPlanner {
     return last.undoes().orElse(last);
   }
 
+  /** A later plan that was given up must not hide one that still blocks the machines. */
   private Optional<RecoveryPlan> last() {
-    return hosts.journals().stream().map(Journal::plan).max(RecoveryPlan.IN_ORDER);
+    boolean blocked = hosts.journals().stream().anyMatch(Journal::hasStoppedServices);
+    return hosts.journals().stream()
+        .filter(
+            journal -> !blocked || journal.hasStoppedServices() || journal.stage() == Stage.DONE)
+        .map(Journal::plan)
+        .max(RecoveryPlan.IN_ORDER);
   }
 
   Undo plan() throws IOException, InterruptedException {
@@ -109,6 +116,21 @@ final class UndoPlanner {
       return new Undo(undone, Optional.of(raise(undone)), Optional.empty());
     } catch (Obstacle e) {
       return new Undo(undone, Optional.empty(), Optional.of(String.valueOf(e.getMessage())));
+    }
+  }
+
+  /** Records which cluster the old data that are moved back belong to. */
+  void recordReturn(RecoveryPlan undone) throws IOException, InterruptedException {
+    Optional<RecoveryHistory> history = backup.history();
+    if (history.isEmpty()) {
+      return;
+    }
+    try {
+      long clusterId = oldData(undone).clusterId();
+      history.get().recordReturn(undone, clusterId, hosts.time().now());
+    } catch (LodestoneException e) {
+      // Without readable old data, no cluster comes back that a backup could continue.
+      LoggerFactory.getLogger(UndoPlanner.class).atDebug().setCause(e).log("no cluster comes back");
     }
   }
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.google.common.collect.Lists;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
@@ -21,8 +20,6 @@ import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.recover.RecoveryListener.Step;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.revisions.files.DurableFiles;
-import io.lodestone.sandbox.EtcdRelease;
-import io.lodestone.sandbox.FreePorts;
 import io.lodestone.sandbox.ProgramRunner;
 import io.lodestone.testkit.FlakyTcpProxy;
 import io.lodestone.testkit.OldToken;
@@ -49,49 +46,22 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * One member of stock etcd on a machine in a folder. So that this needs no root, a script takes the
- * place of systemctl; {@code RecoverCommandTest} has the real one.
- */
+/** Recovers one member of stock etcd on a {@link ScriptedMachine}. */
 @Tag("slow")
 final class RecoveryTest {
   private static final Keyset KEYSET = Keyset.generate();
-  private static final String SETTINGS = "/etc/etcd/etcd.env";
+  private static final String SETTINGS = ScriptedMachine.SETTINGS;
 
   @TempDir Path folder;
 
-  private final List<Integer> ports = FreePorts.take(2);
-  private final String client = "http://127.0.0.1:" + ports.get(0);
-  private final String peer = "http://127.0.0.1:" + ports.get(1);
+  private ScriptedMachine host;
   private Machine machine;
 
   @BeforeEach
   void backUpAndWriteMore() throws Exception {
-    machine = new Machine(folder.resolve("root"), "host", Optional.empty());
-    write(
-        "/etc/systemd/system/etcd.service",
-        "[Service]\nEnvironmentFile=" + SETTINGS + "\nExecStart=/usr/bin/etcd\n");
-    write(
-        SETTINGS,
-        "ETCD_NAME=m1\nETCD_DATA_DIR=/var/lib/etcd\nETCD_WAL_DIR=/wal\nETCD_INITIAL_ADVERTISE_PEER_URLS=%s\nETCD_ADVERTISE_CLIENT_URLS=%s\n"
-            .formatted(peer, client));
-    write(
-        "/usr/bin/systemctl",
-        """
-        #!/bin/sh
-        cd %s
-        # etcd holds the lock while it runs.
-        runs() { ! flock -n lock true; }
-        case $1 in
-          is-active) runs && echo active ;;
-          stop) ! runs || kill -9 "$(cat pid)"; flock lock true ;;
-          start) runs || { exec 9>lock; flock 9; %s --name m1 --data-dir var/lib/etcd --wal-dir wal --election-timeout 100 --heartbeat-interval 10 \\
-            --listen-client-urls %s --advertise-client-urls %3$s --listen-peer-urls %s --initial-advertise-peer-urls %4$s \\
-            --initial-cluster m1=%4$s >>log 2>&1 & echo $! >pid; } ;;
-        esac
-        """
-            .formatted(machine.root(), EtcdRelease.of("3.5").etcd(), client, peer));
-    assertThat(machine.resolve("/usr/bin/systemctl").toFile().setExecutable(true)).isTrue();
+    host = new ScriptedMachine(folder.resolve("root"), "host", "m1");
+    host.install(List.of(host));
+    machine = host.machine;
     systemctl("start");
     awaitKeys();
     etcdctl("put", "early", "1");
@@ -108,19 +78,16 @@ final class RecoveryTest {
   }
 
   private void write(String path, String text) throws IOException {
-    Files.createDirectories(machine.resolve(path).getParent());
-    Files.writeString(machine.resolve(path), text);
+    host.write(path, text);
   }
 
   private void systemctl(String verb) throws IOException, InterruptedException {
-    ProgramRunner.run(List.of(machine.resolve("/usr/bin/systemctl").toString(), verb));
+    host.systemctl(verb);
   }
 
   @CanIgnoreReturnValue
   private String etcdctl(String... arguments) throws IOException, InterruptedException {
-    return ProgramRunner.run(
-        Lists.asList(
-            EtcdRelease.of("3.5").etcdctl().toString(), "--endpoints=" + client, arguments));
+    return host.etcdctl(arguments);
   }
 
   private void awaitKeys(String... keys) {
@@ -419,6 +386,30 @@ final class RecoveryTest {
   }
 
   @Test
+  void refusesPointWhoseSecretsNoKeyDecrypts() throws Exception {
+    write(
+        "/etc/systemd/system/kube-apiserver.service",
+        "[Service]\nExecStart=/usr/bin/kube-apiserver --etcd-servers=%s --encryption-provider-config=/etc/enc.yaml\n"
+            .formatted(host.client));
+    write(
+        "/etc/enc.yaml",
+        "kind: EncryptionConfiguration\nresources: [{resources: [secrets], providers: [{identity: {}}]}]");
+    etcdctl("put", "/registry/secrets/shop/password", "k8s:enc:aescbc:v1:gone:" + "x".repeat(32));
+    Path snapshot = folder.resolve("encrypted.db");
+    etcdctl("snapshot", "save", snapshot.toString());
+
+    assertThatThrownBy(
+            () ->
+                run(
+                    Recovery.from(RecoverySource.snapshot(SnapshotArchive.at(snapshot)))
+                        .on(machine)
+                        .replacingRunningCluster()))
+        .hasMessageContaining("they need the aescbc key gone, which /etc/enc.yaml lacks");
+
+    awaitKeys("/registry/secrets/shop/password", "early", "late");
+  }
+
+  @Test
   void replacesFilesWhenResumedWithThatOption() throws Exception {
     try (Repository repository = openBackup()) {
       repository
@@ -485,7 +476,7 @@ final class RecoveryTest {
   @Test
   void refusesTokenOfOldClusterAtOnce() throws Exception {
     backUpWithAuthentication();
-    String endpoint = "127.0.0.1:" + ports.get(0);
+    String endpoint = "127.0.0.1:" + host.ports.get(0);
     for (int write = 0; write < 20; write++) {
       etcdctl("--user=root:secret", "put", "lost", "3");
     }
@@ -513,7 +504,7 @@ final class RecoveryTest {
 
     run(fromBackup());
 
-    assertThat(OldToken.from("127.0.0.1:" + ports.get(0), "root", "secret").text())
+    assertThat(OldToken.from("127.0.0.1:" + host.ports.get(0), "root", "secret").text())
         .matches(".*\\.\\d{1,3}");
   }
 
@@ -656,11 +647,12 @@ final class RecoveryTest {
 
   @Test
   void waitsForSlowMemberToReportItsQuorum() throws Exception {
-    try (FlakyTcpProxy slow = FlakyTcpProxy.to("127.0.0.1:" + ports.get(0))) {
+    try (FlakyTcpProxy slow = FlakyTcpProxy.to("127.0.0.1:" + host.ports.get(0))) {
       slow.setRoundTrip(Duration.ofMillis(2500));
       write(
           SETTINGS,
-          Files.readString(machine.resolve(SETTINGS)).replace(client, "http://" + slow.endpoint()));
+          Files.readString(machine.resolve(SETTINGS))
+              .replace(host.client, "http://" + slow.endpoint()));
       assertThatThrownBy(() -> run(fromBackup())).hasMessageContaining("still has a quorum");
     }
   }

@@ -11,11 +11,14 @@ import io.lodestone.restore.machine.SystemdService;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** The journal that the first build with {@code recover} wrote on a machine with systemd. */
+/** Journals that builds with each format version wrote on machines with systemd. */
 final class StoredJournalTest {
   @TempDir Path root;
 
@@ -36,6 +39,68 @@ final class StoredJournalTest {
       assertThat(journal.plan().members()).hasSize(3);
       assertThat(journal.installation().dataDirectory()).isEqualTo("/var/lib/etcd/default");
       assertThat(journal.installation().member()).isInstanceOf(SystemdService.class);
+    }
+  }
+
+  /**
+   * Version 1 left no files that record the swap. The columns say where each copy of the data is.
+   */
+  @ParameterizedTest
+  @CsvSource({
+    "STOPPING,      .,         ASIDE/new",
+    "STOPPING,      ASIDE/old, ASIDE/new",
+    "OLD_SET_ASIDE, ASIDE/old, ASIDE/new",
+    "OLD_SET_ASIDE, ASIDE/old, .",
+    "REPLACED,      ASIDE/old, .",
+    "DONE,          ASIDE/old, .",
+    "UNDOING,       ASIDE/old, ASIDE/undone",
+    "NEW_SET_ASIDE, .,         ASIDE/undone",
+    "OLD_BACK,      .,         ASIDE/undone"
+  })
+  void continuesAndRevertsSwapOfVersion1(String stage, String oldData, String newData)
+      throws Exception {
+    Machine machine = new Machine(root, "host0", Optional.empty());
+    Journal journal;
+    try (StateDirectory state = StateDirectory.open(machine, Scheduler.system())) {
+      Files.writeString(
+          state.path().resolve("journal.json"),
+          Files.readString(Path.of("src/test/resources/stored/recovery-journal-1.json"))
+              .replaceFirst("(\"stage\" *: *\")\\w+", "$1" + stage));
+      state.write(state.journal().orElseThrow());
+      journal = state.journal().orElseThrow();
+    }
+    Path data = machine.resolve(journal.installation().dataDirectory());
+    for (Map.Entry<String, String> copy : Map.of("old", oldData, "new", newData).entrySet()) {
+      Path member =
+          data.resolve(copy.getValue().replace("ASIDE", journal.aside())).resolve("member");
+      Files.writeString(Files.createDirectories(member.normalize()).resolve("db"), copy.getKey());
+    }
+
+    if (journal.stage() != Journal.Stage.UNDOING) {
+      journal.swapOn(machine).install();
+      assertThat(data.resolve("member/db")).hasContent("new");
+    }
+    journal.swapOn(machine).revert();
+
+    assertThat(data.resolve("member/db")).hasContent("old");
+    assertThat(data.resolve(journal.aside()).resolve("undone/member/db")).hasContent("new");
+  }
+
+  @Test
+  void readsJournalsOfVersion2() throws Exception {
+    try (StateDirectory state =
+        StateDirectory.open(new Machine(root, "cp1", Optional.empty()), Scheduler.system())) {
+      Path stored = Path.of("src/test/resources/stored");
+      Files.copy(stored.resolve("recovery-journal-2.json"), state.path().resolve("journal.json"));
+      Files.copy(stored.resolve("rejoin-journal-2.json"), state.path().resolve("rejoin.json"));
+
+      Journal undo = state.journal().orElseThrow();
+
+      assertThat(undo.plan().undoes().orElseThrow().newRevision())
+          .isLessThan(undo.plan().newRevision());
+      assertThat(undo.undoneAside()).isPresent().isNotEqualTo(Optional.of(undo.aside()));
+      assertThat(undo.proof().flatMap(HashProof::revision)).isPresent();
+      assertThat(state.rejoinJournal().orElseThrow().hashKv()).isPresent();
     }
   }
 

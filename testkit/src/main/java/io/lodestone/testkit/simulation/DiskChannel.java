@@ -139,10 +139,12 @@ final class DiskChannel extends FileChannel {
 
   @Override
   public @Nullable FileLock tryLock(long from, long size, boolean shared) throws IOException {
-    if (shared || from != 0 || size != Long.MAX_VALUE) {
-      throw unsupported("shared or partial locks");
+    if (from != 0 || size != Long.MAX_VALUE) {
+      throw unsupported("partial locks");
     }
-    requireWritable();
+    if (!shared) {
+      requireWritable();
+    }
     return DiskLock.tryAcquire(this, view, inode).orElse(null);
   }
 
@@ -163,8 +165,12 @@ final class DiskChannel extends FileChannel {
   }
 
   @Override
-  public FileLock lock(long from, long size, boolean shared) {
-    throw unsupported("blocking locks");
+  public FileLock lock(long from, long size, boolean shared) throws IOException {
+    FileLock lock = tryLock(from, size, shared);
+    if (lock == null) {
+      throw unsupported("way to wait for a lock");
+    }
+    return lock;
   }
 
   @Override

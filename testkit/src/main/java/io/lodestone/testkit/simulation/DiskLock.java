@@ -4,7 +4,7 @@ import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.util.Optional;
 
-/** An exclusive lock on a whole simulated file. */
+/** A lock on a whole simulated file. Unlike a real one, a shared lock has only one holder too. */
 final class DiskLock extends FileLock {
   private final DiskView view;
   private final Inode inode;

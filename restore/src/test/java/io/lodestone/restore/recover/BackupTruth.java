@@ -1,0 +1,230 @@
+package io.lodestone.restore.recover;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.ConfiguredCluster;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LineageChoiceException;
+import io.lodestone.repository.LineageResolver;
+import io.lodestone.repository.LogTail;
+import io.lodestone.repository.MemberList;
+import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositorySource;
+import io.lodestone.repository.format.ContentCipher;
+import io.lodestone.repository.notes.LineageOrigin;
+import io.lodestone.repository.notes.Origins;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Knows which cluster was put into service when, and what was backed up of each, and compares the
+ * repository's answers with that. Confined to its simulation.
+ */
+final class BackupTruth {
+  /** A state that the agent has stored. */
+  record Backup(Lineage lineage, long revision, Instant at) {}
+
+  /** The last backup of a cluster, and the cluster's place in the order of service then. */
+  private record Newest(Backup backup, int rank) {}
+
+  private final SimulatedWorld world;
+  private final Map<ModelCluster, Integer> ranks = new LinkedHashMap<>();
+  private final Map<ModelCluster, Newest> newest = new LinkedHashMap<>();
+  private final Map<ModelCluster, List<MemberList.Entry>> backedUpMembers = new HashMap<>();
+  private final Map<Lineage, Backup> ends = new TreeMap<>();
+
+  /** The backups that were of the cluster in use when they were made. */
+  private final List<Backup> timeline = new ArrayList<>();
+
+  /** For each cluster that was made from a backup, its lineage. */
+  private final Map<Long, Lineage> sources = new HashMap<>();
+
+  private int successions;
+  private long checkedVersion;
+
+  /** Why the repository may be unable to tell which lineage is in use. */
+  private Optional<String> doubt = Optional.empty();
+
+  private boolean timesAreWrong;
+  private boolean hasExpired;
+
+  BackupTruth(SimulatedWorld world) {
+    this.world = world;
+  }
+
+  /** Notes that a person wants this cluster in the place of all others. */
+  void putIntoService(ModelCluster cluster) {
+    ranks.put(cluster, ++successions);
+  }
+
+  void madeFrom(long clusterId, Lineage source) {
+    sources.put(clusterId, source);
+  }
+
+  boolean isBackedUp(ModelCluster cluster) {
+    return newest.containsKey(cluster);
+  }
+
+  /** Whether no other cluster has been put into service after this one. */
+  boolean isLatest(ModelCluster cluster) {
+    return ranks.getOrDefault(cluster, 0) == successions;
+  }
+
+  /** Whether the last backup is of this cluster, and lists its present members. */
+  boolean knowsMembersOf(ModelCluster cluster) {
+    return doubt.isEmpty()
+        && current().equals(newest.get(cluster))
+        && cluster.memberList().equals(backedUpMembers.get(cluster));
+  }
+
+  Backup newestBackup() {
+    return current().backup();
+  }
+
+  /** Returns the cluster that clients use, if it runs. */
+  ModelCluster inService() {
+    return ranks.entrySet().stream()
+        .filter(rank -> rank.getKey().hasServed)
+        .max(Map.Entry.comparingByValue())
+        .orElseThrow()
+        .getKey();
+  }
+
+  List<Backup> timeline() {
+    return timeline;
+  }
+
+  void allowDoubt(String cause) {
+    doubt = Optional.of(cause);
+  }
+
+  void clockWentWrong() {
+    timesAreWrong = true;
+  }
+
+  void expired() {
+    hasExpired = true;
+  }
+
+  /** Notes what a session of the agent has stored of a cluster, also if it was killed. */
+  void noteBackup(ModelCluster cluster, boolean ended) throws IOException {
+    if (ended) {
+      backedUpMembers.put(cluster, cluster.memberList());
+    }
+    Repository repository = Repository.open(world.bucket);
+    Optional<Lineage> lineage = repository.newest(cluster.id);
+    Optional<LogTail> tail =
+        lineage.isPresent() ? repository.tail(lineage.get()) : Optional.empty();
+    if (tail.isEmpty()) {
+      return;
+    }
+    Backup backup = new Backup(lineage.get(), tail.get().revision(), tail.get().at());
+    if (backup.equals(ends.put(backup.lineage(), backup))) {
+      return;
+    }
+    int rank = ranks.getOrDefault(cluster, 0);
+    newest.put(cluster, new Newest(backup, rank));
+    if (current().rank() == rank) {
+      timeline.add(backup);
+    } else if (!cluster.fenced) {
+      allowDoubt("a replaced cluster was backed up");
+    }
+  }
+
+  private Newest current() {
+    return newest.values().stream().max(Comparator.comparing(Newest::rank)).orElseThrow();
+  }
+
+  /**
+   * Checks "newest", one time, and what status and retention see, unless the bucket is as it was.
+   */
+  void checkIfChanged(Optional<ConfiguredCluster> settings) throws IOException {
+    if (checkedVersion == world.bucketVersion) {
+      return;
+    }
+    checkedVersion = world.bucketVersion;
+    Repository repository =
+        Repository.open(world.bucket).forCluster(settings).warningTo(text -> {});
+    // A reader's clock is taken to be ahead of every wrong one.
+    Instant now = world.simulation.now().plus(Duration.ofDays(1));
+    LineageResolver resolver = repository.resolver(Clock.fixed(now, ZoneOffset.UTC));
+    Backup expected = current().backup();
+    try {
+      requireSame("the newest state", expected, resolver.toRead(RecoveryTarget.NEWEST));
+      if (doubt.isEmpty()) {
+        checkEarlierLineages(repository, expected.lineage());
+      }
+    } catch (LineageChoiceException e) {
+      requireDoubt(e);
+      require(
+          resolver.conflict().isPresent(), "status does not say that a restore would be refused");
+    }
+    if (!timesAreWrong) {
+      checkTime(resolver, timeline.get(world.simulation.random().nextInt(timeline.size())));
+    }
+  }
+
+  private void checkTime(LineageResolver resolver, Backup expected) throws IOException {
+    try {
+      requireSame(
+          "the state at " + expected.at(),
+          expected,
+          resolver.toRead(RecoveryTarget.of(expected.at())));
+    } catch (LineageChoiceException e) {
+      requireDoubt(e);
+    } catch (LodestoneException e) {
+      require(hasExpired, "a time that was backed up is refused: " + e.getMessage());
+    }
+  }
+
+  private void checkEarlierLineages(Repository repository, Lineage current) throws IOException {
+    Set<Lineage> hidden = new TreeSet<>(ends.keySet());
+    hidden.remove(current);
+    repository.successions().before(current).forEach(hidden::remove);
+    require(hidden.isEmpty(), "status and retention do not see " + hidden);
+    Lineage source = sources.get(current.clusterId());
+    Optional<String> recorded =
+        new Origins(world.bucket, ContentCipher.NONE)
+            .recorded(current)
+            .flatMap(LineageOrigin::predecessor);
+    require(
+        source == null || recorded.stream().allMatch(source.toString()::equals),
+        "the predecessor of " + current + " is " + recorded + ", but it was made from " + source);
+  }
+
+  private static void requireSame(String what, Backup expected, RepositorySource found)
+      throws IOException {
+    require(
+        found.lineage().equals(expected.lineage()) && found.revision() == expected.revision(),
+        what
+            + " is revision "
+            + found.revision()
+            + " of "
+            + found.lineage()
+            + ", and not "
+            + expected);
+  }
+
+  private void requireDoubt(LineageChoiceException refusal) {
+    require(doubt.isPresent(), "a person has to choose without a cause: " + refusal.getMessage());
+  }
+
+  private static void require(boolean holds, String violation) {
+    if (!holds) {
+      throw new AssertionError(violation);
+    }
+  }
+}

@@ -1,0 +1,55 @@
+package io.lodestone.restore.recover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.lodestone.json.JsonMappers;
+import io.lodestone.kubernetes.codec.ValueSampler;
+import io.lodestone.restore.machine.HostMap;
+import java.io.BufferedReader;
+import java.io.StringReader;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class HostProtocolTest {
+  @TempDir Path root;
+
+  @Test
+  void carriesSampledValuesToTheCheckOfAnotherMachine() throws Exception {
+    ScriptedMachine host = new ScriptedMachine(root, "host", "m1");
+    host.install(List.of(host));
+    host.write(
+        "/etc/systemd/system/kube-apiserver.service",
+        "[Service]\nExecStart=/usr/bin/kube-apiserver --etcd-servers=" + host.client + "\n");
+    ValueSampler sampler = new ValueSampler();
+    sampler.put(
+        ByteString.copyFromUtf8("/registry/pods/shop/web"),
+        ByteString.copyFromUtf8("k8s:enc:aescbc:v1:gone:" + "x".repeat(32)));
+    RecoveryHost.Keys keys =
+        new RecoveryHost.Keys(false, List.of(), List.of(), Optional.of(sampler.samples()));
+    RecoveryHost.Setup setup =
+        new RecoveryHost.Setup(
+            Optional.empty(),
+            List.of(),
+            MemberLogin.NONE,
+            false,
+            HostMap.NONE,
+            Optional.of(keys),
+            Optional.empty(),
+            Optional.empty());
+    String call =
+        "lodestone-recover/1 {\"method\": \"survey\", \"arguments\": [%s]}"
+            .formatted(JsonMappers.withOptionalsAndTimes().build().writeValueAsString(setup));
+    StringWriter reply = new StringWriter();
+
+    try (LocalHost local = LocalHost.open(host.machine, new SystemEnvironment(Optional.empty()))) {
+      HostProtocol.serve(local, new BufferedReader(new StringReader(call)), reply);
+    }
+
+    assertThat(reply.toString()).contains("could not decrypt the pods", "the aescbc key gone");
+  }
+}

@@ -1,0 +1,128 @@
+package io.lodestone.restore.recover;
+
+import io.lodestone.testkit.simulation.EditedCode;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Shows that the simulation of recoveries can fail. Each case puts a fault back into a copy of the
+ * real code, which the seeds of every check must then find.
+ */
+@Tag("slow")
+@Tag("ci")
+final class KnownFaultsTest {
+  private static final Path RECOVER = Path.of("src/main/java/io/lodestone/restore/recover");
+  private static final Path REPOSITORY =
+      Path.of("../repository/src/main/java/io/lodestone/repository");
+
+  @TempDir Path folder;
+
+  private EditedCode code() {
+    return new EditedCode(folder, "io.lodestone.restore", "io.lodestone.repository");
+  }
+
+  /** An earlier release neither recorded a move, nor compared the last changes of the two sides. */
+  @Test
+  void findsRetiredClusterTakenForNewest() throws Exception {
+    assertFinds(
+        "the newest state is revision",
+        code()
+            .replace(
+                REPOSITORY.resolve("Successions.java"),
+                "if (from.isEmpty()) {",
+                "if (from.isEmpty() || from.isPresent()) {")
+            .replace(
+                REPOSITORY.resolve("Successions.java"),
+                "if (!unrecorded.isEmpty()",
+                "if (unrecorded.size() < 0")
+            .replace(
+                REPOSITORY.resolve("lineage/InferredOrder.java"),
+                "&& hasEnded(other)",
+                "&& false"));
+  }
+
+  @Test
+  void findsUndoThatLetsRevisionFall() throws Exception {
+    assertFinds(
+        "the revision goes back",
+        code()
+            .replace(
+                RECOVER.resolve("UndoPlanner.java"),
+                "if (!mayHaveServed(undone)) {",
+                "if (true) {"));
+  }
+
+  @Test
+  void findsUndoThatLeavesSeveralClusters() throws Exception {
+    assertFinds(
+        "a person has to choose without a cause",
+        code()
+            .replace(
+                RECOVER.resolve("UndoPlanner.java"),
+                "if (isOvertaken(undone)) {",
+                "if (undone.newRevision() > 0) {")
+            .replace(
+                RECOVER.resolve("UndoPlanner.java"),
+                "history.get().recordReturn(undone, clusterId, hosts.time().now());",
+                ""));
+  }
+
+  /**
+   * An earlier release took the oldest restore that fits, and listed only predecessors' clusters.
+   */
+  @Test
+  void findsHiddenLineages() throws Exception {
+    assertFinds(
+        "status and retention do not see",
+        code()
+            .replace(
+                REPOSITORY.resolve("lineage/OriginFinder.java"),
+                "Optional<Succession> announced = announcement(successions);",
+                "Optional<Succession> announced = Optional.empty();")
+            .replace(
+                REPOSITORY.resolve("lineage/OriginFinder.java"),
+                "if (revision > latest.map(Finding::revision).orElse(0L)",
+                "if (revision < latest.map(Finding::revision).orElse(Long.MAX_VALUE)")
+            .replace(
+                REPOSITORY.resolve("lineage/OriginFinder.java"),
+                "long restoredUpTo = restored.map(Finding::revision).orElse(0L);",
+                "long restoredUpTo = restored.isPresent() ? Long.MAX_VALUE : 0;")
+            .replace(
+                REPOSITORY.resolve("lineage/ClusterHistory.java"),
+                "before(one.lineage()).forEach(earlier -> clusters.add(earlier.lineage().clusterId()));",
+                "")
+            .replace(
+                REPOSITORY.resolve("Successions.java"),
+                "history(current).before(current)",
+                "history(current).upTo(current.clusterId()).orElseThrow().before(current)"));
+  }
+
+  @Test
+  void findsRecoveryOfClusterThatHasHealed() throws Exception {
+    assertFinds(
+        "a healthy cluster is replaced",
+        code()
+            .replace(
+                RECOVER.resolve("RecoveryRun.java"),
+                "planned.guard().requireStillLost();",
+                "OldClusterCheck.Guard.NONE.requireStillLost();"));
+  }
+
+  @Test
+  void findsRejoinThatEndsQuorum() throws Exception {
+    assertFinds(
+        "has ended the quorum",
+        code()
+            .replace(
+                RECOVER.resolve("Rejoin.java"),
+                "() -> requireOthersVoting(planned, others)",
+                "() -> {}"));
+  }
+
+  private static void assertFinds(String violation, EditedCode code) throws Exception {
+    System.out.println(
+        "seed " + code.findViolation(RecoveryScenario.class, violation) + ": " + violation);
+  }
+}

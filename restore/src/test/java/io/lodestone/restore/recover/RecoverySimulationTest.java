@@ -1,0 +1,36 @@
+package io.lodestone.restore.recover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lodestone.testkit.simulation.Seeds;
+import io.lodestone.testkit.simulation.Simulation;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Runs the real recovery, lineage and retention code through random sequences of events. Set {@code
+ * lodestone.simulation.seeds} for more seeds, or {@code lodestone.simulation.seed} to repeat one.
+ */
+final class RecoverySimulationTest {
+  private static final long SEED = Long.getLong("lodestone.simulation.seed", -1);
+  private static final int SEEDS = Integer.getInteger("lodestone.simulation.seeds", 1_000);
+
+  @Test
+  void keepsInvariants() {
+    Seeds.run(Math.max(0, SEED), SEED < 0 ? SEEDS : 1, new RecoveryScenario());
+  }
+
+  @Test
+  void repeatsSeedExactly() {
+    for (long seed = 0; seed < 20; seed++) {
+      assertThat(trace(seed)).isEqualTo(trace(seed));
+    }
+  }
+
+  private static List<String> trace(long seed) {
+    try (Simulation simulation = new Simulation(seed)) {
+      new RecoveryScenario().accept(simulation);
+      return List.copyOf(simulation.trace());
+    }
+  }
+}

@@ -1,0 +1,183 @@
+package io.lodestone.restore.recover;
+
+import io.lodestone.api.etcdserverpb.Member;
+import io.lodestone.api.etcdserverpb.RangeResponse;
+import io.lodestone.repository.BackupVerdict;
+import io.lodestone.repository.ConfiguredCluster;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.LogTail;
+import io.lodestone.repository.MemberList;
+import io.lodestone.repository.Ownership;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositoryWriter;
+import io.lodestone.repository.TakeoverTimeout;
+import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.format.WriterIdentity;
+import io.lodestone.revisions.RevisionRecord;
+import io.lodestone.revisions.StreamItem;
+import io.lodestone.revisions.StreamItem.Reason;
+import io.lodestone.revisions.StreamOrigin;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Backs a simulated cluster up through the real repository, with the calls of an agent in their
+ * order. It may be killed before any write. Confined to its simulation.
+ */
+final class SimulatedAgent {
+  private static final WriterIdentity HOLDER = new WriterIdentity("agent", "agent-host", 1);
+
+  private final SimulatedWorld world;
+
+  /** How far its clock is ahead. */
+  Duration clockError = Duration.ZERO;
+
+  /** What a running agent has recorded already, and does not record again. */
+  private record Following(
+      Lineage lineage,
+      ConfiguredCluster settings,
+      List<MemberList.Entry> members,
+      boolean fenced) {}
+
+  private Optional<Following> following = Optional.empty();
+  private int writesLeft;
+
+  private static final class Killed extends Error {
+    private static final long serialVersionUID = 1L;
+
+    Killed() {
+      super(null, null, true, false);
+    }
+  }
+
+  /** What a process does with the repository. */
+  interface Session {
+    void run(Repository repository) throws IOException, InterruptedException;
+  }
+
+  SimulatedAgent(SimulatedWorld world) {
+    this.world = world;
+  }
+
+  Instant now() {
+    return world.simulation.now().plus(clockError);
+  }
+
+  Clock clock() {
+    return Clock.fixed(now(), ZoneOffset.UTC);
+  }
+
+  /** Returns the settings that name a site. */
+  static ConfiguredCluster settingsOf(List<SimulatedMachine> site) {
+    return new ConfiguredCluster(
+        Optional.of("default"),
+        HOLDER.host(),
+        site.stream().map(machine -> SimulatedMachine.clientUrl(machine.name)).toList());
+  }
+
+  /** Returns false if the process was killed, which happens after so many writes. */
+  boolean run(int writes, Session session) throws IOException, InterruptedException {
+    writesLeft = writes;
+    try {
+      session.run(
+          Repository.openOrCreate(
+                  world.bucket(
+                      () -> {
+                        if (writesLeft-- <= 0) {
+                          throw new Killed();
+                        }
+                      }))
+              .warningTo(world.simulation::trace));
+      return true;
+    } catch (Killed e) {
+      following = Optional.empty();
+      return false;
+    }
+  }
+
+  /** Stores what the cluster has now, with a new base if asked to or if the log cannot continue. */
+  void backUp(Repository repository, ModelCluster cluster, ConfiguredCluster settings, boolean base)
+      throws IOException, InterruptedException {
+    Ownership ownership =
+        repository.ownership(settings, request -> RangeResponse.getDefaultInstance());
+    WriterSettings writing =
+        new WriterSettings(1 << 16, 1 << 12, 1, 1, Duration.ofDays(1), clock());
+    Lineage lineage;
+    try (RepositoryWriter writer =
+        repository.openWriter(cluster.id, HOLDER, TakeoverTimeout.FORCED, writing)) {
+      if (following.filter(known -> known.lineage().equals(writer.lineage())).isEmpty()) {
+        following = Optional.empty();
+        ownership.record(writer.lineage());
+      }
+      for (StreamItem item : items(repository, writer, cluster, base)) {
+        writer.accept(item);
+      }
+      long unused = writer.commit();
+      lineage = writer.lineage();
+    }
+    Following now = new Following(lineage, settings, cluster.memberList(), cluster.fenced);
+    if (!following.equals(Optional.of(now))) {
+      ownership.record(lineage);
+      repository
+          .source(lineage)
+          .notes()
+          .append(MemberList.SERIES, new MemberList(now(), now.members()));
+      String source = settings.host() + " " + settings.endpoints();
+      boolean unusedOrigin = repository.recordOrigin(lineage, source);
+      BackupVerdict unused =
+          repository.audit(lineage, clock()).runAndRecord(source, cluster.fenced);
+      boolean current = cluster.fenced || repository.successions().recordObserved(lineage, now());
+      following = Optional.of(now).filter(any -> current);
+    }
+  }
+
+  private List<StreamItem> items(
+      Repository repository, RepositoryWriter writer, ModelCluster cluster, boolean base)
+      throws IOException {
+    ModelData data = cluster.committed;
+    if (writer.resumeFrom().end().isEmpty()) {
+      return base(cluster, Reason.INITIAL);
+    }
+    LogTail end = repository.tail(writer.lineage()).orElseThrow();
+    Optional<RevisionRecord> last = repository.lastChange(writer.lineage(), end.revision());
+    if (data.revision() < end.revision()
+        || last.filter(row -> !data.rowsAfter(end.revision() - 1).contains(row)).isPresent()) {
+      return base(cluster, Reason.DIVERGED);
+    }
+    List<RevisionRecord> rows = data.rowsAfter(end.revision());
+    if (base || end.revision() + rows.size() != data.revision() || now().isBefore(end.at())) {
+      return base(cluster, Reason.REQUESTED);
+    }
+    List<StreamItem> items = new ArrayList<>();
+    for (RevisionRecord row : rows) {
+      items.addAll(List.of(row, new StreamItem.Complete(row.main(), now())));
+    }
+    return items.isEmpty() ? List.of(new StreamItem.Complete(data.revision(), now())) : items;
+  }
+
+  private List<StreamItem> base(ModelCluster cluster, Reason reason) {
+    List<StreamItem> items = new ArrayList<>();
+    items.add(new StreamItem.BaseStart(new StreamOrigin(cluster.id, 1, "3.5.30"), now(), reason));
+    items.add(StreamItem.Compaction.NEVER);
+    cluster.members.forEach(
+        (id, member) ->
+            items.add(
+                new StreamItem.MemberState(
+                    Member.newBuilder()
+                        .setID(id)
+                        .setName(member.name())
+                        .addAllPeerURLs(member.peerUrls())
+                        .addAllClientURLs(member.clientUrls())
+                        .setIsLearner(member.learner())
+                        .build())));
+    items.addAll(cluster.committed.rowsAfter(0));
+    items.add(new StreamItem.Complete(cluster.committed.revision(), now()));
+    return items;
+  }
+}

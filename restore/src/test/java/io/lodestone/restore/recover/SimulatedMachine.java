@@ -1,0 +1,159 @@
+package io.lodestone.restore.recover;
+
+import com.google.common.base.Verify;
+import io.lodestone.restore.machine.Installation;
+import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.SystemdService;
+import io.lodestone.restore.recover.ModelCluster.Copy;
+import io.lodestone.testkit.simulation.SimulatedDisk;
+import io.lodestone.testkit.simulation.SimulatedProcess;
+import io.lodestone.testkit.simulation.Simulation;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * A machine with an etcd unit that starts at boot. Its member's log is a real file on a simulated
+ * disk, which has the number of a {@link Copy}. Confined to its simulation.
+ */
+final class SimulatedMachine {
+  private static final String DATA = "/var/lib/etcd";
+  private static final String LOG = "0.wal";
+
+  final String name;
+  final SimulatedDisk disk;
+
+  /** The copies that have been in use here, and that no fault has destroyed. */
+  final Set<Copy> mustKeep = new LinkedHashSet<>();
+
+  private final List<Copy> copies = new ArrayList<>();
+  boolean on = true;
+  boolean isolated;
+
+  /** Whether its member has had a leader since its start. Until then, etcd answers no client. */
+  boolean joined;
+
+  private Optional<Copy> running = Optional.empty();
+  private Optional<FileChannel> lock = Optional.empty();
+
+  SimulatedMachine(String name, Simulation simulation) {
+    this.name = name;
+    this.disk = new SimulatedDisk(simulation);
+  }
+
+  static String peerUrl(String name) {
+    return "http://" + name + ":2380";
+  }
+
+  static String clientUrl(String name) {
+    return "http://" + name + ":2379";
+  }
+
+  Installation installation() {
+    return new Installation(
+        Installation.Kind.SYSTEMD,
+        Optional.of(name),
+        List.of(peerUrl(name)),
+        DATA,
+        Optional.empty(),
+        Optional.empty(),
+        new Installation.ClientAccess(
+            clientUrl(name), Optional.empty(), Optional.empty(), Optional.empty(), false),
+        new SystemdService("etcd.service", Optional.empty(), true),
+        List.of());
+  }
+
+  Machine seenBy(SimulatedProcess process) {
+    return new Machine(disk.path(process, "/"), name, Optional.empty());
+  }
+
+  DataPlace dataDirectory() {
+    return new DataPlace(disk.path(DATA), Optional.empty());
+  }
+
+  Optional<Copy> running() {
+    return running;
+  }
+
+  void write(DataPlace place, Copy copy) throws IOException {
+    copies.add(copy);
+    Files.writeString(
+        Files.createDirectories(place.wal()).resolve(LOG), Integer.toString(copies.size() - 1));
+  }
+
+  Optional<Copy> copyIn(DataPlace place) {
+    return copyOf(place.wal().resolve(LOG));
+  }
+
+  private Optional<Copy> copyOf(Path log) {
+    try {
+      return Optional.of(Files.exists(log) ? Files.readString(log) : "")
+          .filter(number -> !number.isEmpty())
+          .map(number -> copies.get(Integer.parseInt(number)));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Returns the copies anywhere below the data directory. */
+  List<Copy> copiesOnDisk() throws IOException {
+    if (Files.notExists(disk.path(DATA))) {
+      return List.of();
+    }
+    try (Stream<Path> files = Files.walk(disk.path(DATA))) {
+      return files.filter(file -> file.endsWith(LOG)).flatMap(log -> copyOf(log).stream()).toList();
+    }
+  }
+
+  /** A member without data, with damaged ones, or that was removed, exits at once. */
+  void start() throws IOException {
+    if (on && running.isEmpty()) {
+      running =
+          copyIn(dataDirectory())
+              .filter(copy -> !copy.corrupt && copy.cluster.members.containsKey(copy.memberId));
+      if (running.isPresent()) {
+        mustKeep.add(running.get());
+        lock =
+            Optional.of(
+                FileChannel.open(dataDirectory().wal().resolve(LOG), StandardOpenOption.WRITE));
+        Verify.verifyNotNull(lock.get().tryLock());
+      }
+    }
+  }
+
+  void stop() throws IOException {
+    if (lock.isPresent()) {
+      lock.get().close();
+    }
+    lock = Optional.empty();
+    running = Optional.empty();
+    joined = false;
+  }
+
+  /** Leaves a machine that has only its packages and settings. */
+  void replace() throws IOException {
+    stop();
+    disk.lose();
+    mustKeep.clear();
+    on = true;
+    isolated = false;
+  }
+
+  boolean reaches(SimulatedMachine other) {
+    return other.on && (equals(other) || (!isolated && !other.isolated));
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

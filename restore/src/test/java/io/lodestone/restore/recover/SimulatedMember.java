@@ -1,0 +1,318 @@
+package io.lodestone.restore.recover;
+
+import com.google.common.base.Verify;
+import io.lodestone.api.CorruptDataException;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.etcdfile.member.ClusterSpec;
+import io.lodestone.etcdfile.member.MemberSpec;
+import io.lodestone.repository.MemberList;
+import io.lodestone.restore.RecordedMembers;
+import io.lodestone.restore.machine.Installation;
+import io.lodestone.restore.recover.ModelCluster.Copy;
+import io.lodestone.testkit.simulation.SimulatedProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The member of a {@link SimulatedMachine}. It has no dependents, kept files or agent. {@link
+ * MemberContract} compares it with stock etcd. Confined to its simulation.
+ */
+final class SimulatedMember implements LocalMember, Peers {
+  private final SimulatedWorld world;
+  private final SimulatedMachine machine;
+  private final SimulatedProcess process;
+
+  SimulatedMember(SimulatedWorld world, SimulatedMachine machine, SimulatedProcess process) {
+    this.world = world;
+    this.machine = machine;
+    this.process = process;
+  }
+
+  @Override
+  public RecoveryHost.Survey find(
+      RecoveryHost.Setup setup, Optional<Installation> recorded, Optional<Path> undoneFiles) {
+    return new RecoveryHost.Survey(machine.installation(), List.<String>of());
+  }
+
+  @Override
+  public boolean replacesAllFiles() {
+    return false;
+  }
+
+  @Override
+  public Peers peers() {
+    return this;
+  }
+
+  private Optional<SimulatedMachine> running(String url) {
+    return world
+        .machines()
+        .filter(other -> url.startsWith("http://" + other.name + ":"))
+        .filter(other -> machine.reaches(other) && other.running().isPresent())
+        .findFirst();
+  }
+
+  @Override
+  public List<PeerStatus> probe(List<MemberList.Entry> members) {
+    List<PeerStatus> found = new ArrayList<>();
+    for (MemberList.Entry member : members) {
+      String url = member.peerUrls().get(0);
+      running(url)
+          .map(
+              other ->
+                  askClientPort(SimulatedMachine.clientUrl(other.name)).orElse(silent(url, other)))
+          .ifPresent(found::add);
+    }
+    return found;
+  }
+
+  private static PeerStatus silent(String peerUrl, SimulatedMachine other) {
+    List<MemberList.Entry> members = other.running().orElseThrow().cluster.memberList();
+    return new PeerStatus(peerUrl, PeerStatus.State.RUNNING, "", 0, members);
+  }
+
+  @Override
+  public Optional<PeerStatus> askOwnMember() {
+    String url = SimulatedMachine.clientUrl(machine.name);
+    PeerStatus silent = new PeerStatus(url, PeerStatus.State.RUNNING, "", 0, List.of());
+    return askClientPort(url).or(() -> machine.running().map(any -> silent));
+  }
+
+  @Override
+  public Optional<PeerStatus> askClientPort(String url) {
+    return running(url)
+        .filter(other -> other.joined)
+        .map(
+            other -> {
+              Copy copy = other.running().orElseThrow();
+              return new PeerStatus(
+                  url,
+                  world.quorumOf(copy.cluster).contains(other)
+                      ? PeerStatus.State.HAS_LEADER
+                      : PeerStatus.State.NO_LEADER,
+                  Long.toHexString(copy.cluster.id),
+                  copy.data.revision(),
+                  copy.cluster.votes(copy) ? copy.cluster.memberList() : List.of());
+            });
+  }
+
+  @Override
+  public Optional<RecoveryHost.MemberData> inspect(DataPlace place) {
+    return machine
+        .copyIn(place)
+        .map(
+            copy ->
+                new RecoveryHost.MemberData(
+                    copy.cluster.id,
+                    new RecoveryHost.LogEnd(copy.term, copy.index),
+                    storedRevision(place)));
+  }
+
+  @Override
+  public long storedRevision(DataPlace place) {
+    return machine
+        .copyIn(place)
+        .filter(copy -> !copy.corrupt)
+        .map(copy -> copy.data.revision())
+        .orElse(0L);
+  }
+
+  @Override
+  public RecoveryHost.Export export(DataPlace place, Path file) throws IOException {
+    Copy copy = machine.copyIn(place).orElseThrow();
+    Files.deleteIfExists(file);
+    if (copy.corrupt) {
+      throw new CorruptDataException("the database is damaged", "recover from a backup");
+    }
+    world.writeSnapshot(copy.data, file);
+    return new RecoveryHost.Export(
+        copy.data.revision(), process.now(), new RecordedMembers(copy.cluster.memberList(), true));
+  }
+
+  @Override
+  public void write(DataPlace staged, RecoveryPlan plan, String member, PointData data)
+      throws IOException, InterruptedException {
+    ModelData restored = world.read(data).continuingAt(plan.newRevision());
+    ClusterSpec spec = plan.cluster();
+    MemberSpec own =
+        spec.members().stream().filter(one -> one.name().equals(member)).findFirst().orElseThrow();
+    machine.write(staged, new Copy(world.clusterOf(plan, restored), spec.memberId(own), restored));
+  }
+
+  @Override
+  public void stop(Installation installation) throws IOException {
+    process.step();
+    world.witness.beforeStop(machine);
+    machine.stop();
+    world.settle();
+    world.witness.afterStop(machine);
+  }
+
+  @Override
+  public void putFilesBack(Path saved) {
+    world.witness.beforeSwap(machine);
+  }
+
+  @Override
+  public void start() throws IOException {
+    process.step();
+    machine.start();
+    world.settle();
+  }
+
+  @Override
+  public void startAsBefore(Installation installation) throws IOException {
+    start();
+  }
+
+  @Override
+  public Optional<String> probe() {
+    return machine
+            .running()
+            .filter(copy -> world.quorumOf(copy.cluster).contains(machine))
+            .isPresent()
+        ? Optional.empty()
+        : Optional.of("no leader");
+  }
+
+  @Override
+  public HashProof prove(RecoveryPlan plan, PointData data)
+      throws IOException, InterruptedException {
+    ModelData served = machine.running().orElseThrow(SimulatedMember::unavailable).data;
+    ModelData restored = world.read(data).continuingAt(plan.newRevision());
+    if (served.revision() < plan.newRevision()
+        || !served.upTo(plan.newRevision()).equals(restored)) {
+      throw new CorruptDataException("the member does not serve what was restored", "undo it");
+    }
+    return new HashProof(Optional.of(1L), "");
+  }
+
+  private static LodestoneException unavailable() {
+    return new LodestoneException("the cluster does not answer", "run the command again to resume");
+  }
+
+  @Override
+  public String recentLog() {
+    return "simulated";
+  }
+
+  @Override
+  public List<String> startDependents(List<Path> changedFiles, Duration timeout) {
+    return List.of();
+  }
+
+  @Override
+  public void startAgent() {
+    throw new AssertionError("no survey has asked for an agent");
+  }
+
+  @Override
+  public boolean runsAgent() {
+    return false;
+  }
+
+  @Override
+  public List<MemberList.Entry> configuredMembers() {
+    return world.sites.stream()
+        .filter(site -> site.contains(machine))
+        .flatMap(List::stream)
+        .map(
+            one ->
+                new MemberList.Entry(
+                    "", "", List.of(SimulatedMachine.peerUrl(one.name)), List.of(), false))
+        .toList();
+  }
+
+  @Override
+  public List<MemberList.Entry> storedMembers() {
+    return machine
+        .copyIn(machine.dataDirectory())
+        .filter(copy -> !copy.corrupt)
+        .map(copy -> copy.cluster.memberList())
+        .orElse(List.of());
+  }
+
+  @Override
+  public Membership membership(String clusterId, List<String> voters, Duration timeout) {
+    return new SimulatedMembership(
+        running(voters.get(0))
+            .orElseThrow(SimulatedMember::unavailable)
+            .running()
+            .orElseThrow()
+            .cluster);
+  }
+
+  private final class SimulatedMembership implements Membership {
+    private final ModelCluster cluster;
+
+    SimulatedMembership(ModelCluster cluster) {
+      this.cluster = cluster;
+    }
+
+    private void requireLeader() {
+      process.step();
+      if (world.quorumOf(cluster).stream().noneMatch(machine::reaches)) {
+        throw unavailable();
+      }
+    }
+
+    @Override
+    public void requireEqualVoters() {
+      requireLeader();
+    }
+
+    @Override
+    public void remove(long id) {
+      requireLeader();
+      cluster.members.remove(id);
+      world.settle();
+    }
+
+    @Override
+    public long addLearner() {
+      requireLeader();
+      for (Map.Entry<Long, MemberList.Entry> member : cluster.members.entrySet()) {
+        if (member.getValue().peerUrls().contains(SimulatedMachine.peerUrl(machine.name))) {
+          Verify.verify(member.getValue().learner(), "a voter has the learner's address");
+          return member.getKey();
+        }
+      }
+      long id = world.nextNumber();
+      cluster.addMember(id, machine.name, true);
+      return id;
+    }
+
+    @Override
+    public void writeEmptyLog(DataPlace staged, long id) throws IOException {
+      machine.write(staged, new Copy(cluster, id, ModelData.EMPTY));
+    }
+
+    @Override
+    public long admit(long id, RecoveryListener listener) throws IOException {
+      start();
+      requireLeader();
+      if (probe().isPresent()) {
+        throw unavailable();
+      }
+      cluster.addMember(id, machine.name, false);
+      world.settle();
+      return 1;
+    }
+
+    @Override
+    public void close() {
+      // It holds nothing.
+    }
+  }
+
+  @Override
+  public void close() {
+    // It holds nothing.
+  }
+}

@@ -1,0 +1,235 @@
+package io.lodestone.restore.recover;
+
+import com.google.common.base.Verify;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.ConfiguredCluster;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.repository.format.ContentCipher;
+import io.lodestone.testkit.simulation.SimulatedDisk;
+import io.lodestone.testkit.simulation.SimulatedProcess;
+import io.lodestone.testkit.simulation.Simulation;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.ZoneOffset;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Runs the real {@link Recovery} and {@link Rejoin} as a person would, one command at a time. A
+ * command may be killed before any step, and the world may change at its prompt and between its
+ * steps. Confined to its simulation.
+ */
+final class SimulatedOperator {
+  private static final Duration QUORUM_TIMEOUT = Duration.ofMillis(300);
+
+  /** Lets something happen while a command waits. */
+  interface Interlude {
+    void run() throws IOException, InterruptedException;
+  }
+
+  /**
+   * Where and how a command runs.
+   *
+   * @param local whether it runs on the one machine itself, and not with {@code --hosts}
+   * @param killAtStep 0 for no kill
+   */
+  record Invocation(
+      List<SimulatedMachine> machines,
+      boolean local,
+      Optional<ConfiguredCluster> settings,
+      Duration clockError,
+      int killAtStep) {}
+
+  /**
+   * What a recovery is asked to do.
+   *
+   * @param point empty for the newest
+   */
+  record Choice(
+      Optional<BackupTruth.Backup> point, boolean fromSurvivor, boolean replacesRunning) {}
+
+  private interface Work {
+    void run(Recovery recovery) throws IOException, InterruptedException;
+  }
+
+  private final SimulatedWorld world;
+  private final BackupTruth truth;
+  private final ClusterSafety safety;
+  private final Interlude interlude;
+
+  /** The plans for which a person has agreed to stop a running cluster. */
+  private final Set<RecoveryPlan> agreed = new HashSet<>();
+
+  SimulatedOperator(
+      SimulatedWorld world, BackupTruth truth, ClusterSafety safety, Interlude interlude) {
+    this.world = world;
+    this.truth = truth;
+    this.safety = safety;
+    this.interlude = interlude;
+  }
+
+  /**
+   * Each of these returns the command's refusal or failure; empty if it succeeded or was killed.
+   */
+  Optional<LodestoneException> recover(Invocation how, Choice choice) throws IOException {
+    safety.beginCommand(choice.replacesRunning());
+    return run(
+        "recover " + choice,
+        how,
+        choice,
+        recovery -> {
+          if (choice.replacesRunning()) {
+            recovery.replacingRunningCluster();
+          }
+          choice
+              .point()
+              .ifPresent(point -> recovery.at(RecoveryTarget.of(point.revision()), "" + point));
+          RecoveryPlan plan = confirm(recovery.plan());
+          if (choice.replacesRunning()) {
+            agreed.add(plan);
+          }
+          recovery.run();
+        });
+  }
+
+  private RecoveryPlan confirm(RecoveryOverview overview) throws IOException, InterruptedException {
+    RecoveryPlan plan = overview.plan();
+    world.simulation.trace(
+        "  "
+            + overview.origin()
+            + " plan for cluster "
+            + Long.toHexString(plan.cluster().clusterId())
+            + " at "
+            + plan.newRevision()
+            + ": "
+            + plan.point());
+    plan.point()
+        .lineage()
+        .flatMap(Lineage::parse)
+        .ifPresent(source -> truth.madeFrom(plan.cluster().clusterId(), source));
+    safety.planned(plan, agreed.contains(plan));
+    interlude.run();
+    return plan;
+  }
+
+  Optional<LodestoneException> undo(Invocation how) throws IOException {
+    safety.beginCommand(true);
+    return run(
+        "undo",
+        how,
+        new Choice(Optional.empty(), false, false),
+        recovery -> {
+          if (recovery.hasInterruptedRejoin()) {
+            recovery.cancelRejoin();
+            return;
+          }
+          UndoOverview undo = recovery.planUndo();
+          if (undo.replacement().isPresent()) {
+            confirm(undo.replacement().get());
+          } else {
+            world.simulation.trace("  moving back; the revision falls: " + undo.whyRevisionFalls());
+            safety.movingBack(how.machines(), undo);
+          }
+          recovery.undo();
+        });
+  }
+
+  Optional<LodestoneException> rejoin(Invocation how) throws IOException {
+    safety.beginCommand(false);
+    return run(
+        "rejoin",
+        how,
+        new Choice(Optional.empty(), false, false),
+        recovery -> {
+          try (Rejoin rejoin = recovery.rejoin(List.of())) {
+            world.simulation.trace(
+                "  " + rejoin.plan().origin() + " rejoin of " + rejoin.plan().clusterId());
+            interlude.run();
+            rejoin.run();
+          }
+        });
+  }
+
+  private Optional<LodestoneException> run(String name, Invocation how, Choice choice, Work work)
+      throws IOException {
+    Simulation simulation = world.simulation;
+    simulation.trace(name + (how.local() ? " on " : " with hosts ") + how.machines());
+    SimulatedProcess process = simulation.newProcess("command");
+    if (how.killAtStep() > 0) {
+      process.killAtStep(how.killAtStep());
+    }
+    process.start(
+        () -> {
+          try (Recovery recovery = describe(process, how, choice)) {
+            work.run(recovery);
+          }
+        });
+    Verify.verify(
+        simulation.runUntil(() -> !process.isRunning(), Duration.ofHours(1)), "the command hangs");
+    Optional<Throwable> failure = process.failure();
+    simulation.trace(
+        "  -> "
+            + (process.wasKilled() ? "killed" : failure.map(Throwable::toString).orElse("done")));
+    if (failure.isPresent() && !(failure.get() instanceof LodestoneException)) {
+      throw new AssertionError(String.valueOf(failure.get().getMessage()), failure.get());
+    }
+    safety.endCommand(process.wasKilled());
+    return failure.map(LodestoneException.class::cast);
+  }
+
+  private Recovery describe(SimulatedProcess process, Invocation how, Choice choice) {
+    RecoverySource backup =
+        new RepositoryRecoverySource(
+            new RepositoryRecoverySource.Location(
+                "s3://backups", Optional.empty(), ContentCipher.NONE, how.settings()),
+            () -> world.bucket(process::step),
+            choice.point().map(point -> point.lineage().toString()),
+            Clock.fixed(process.now().plus(how.clockError()), ZoneOffset.UTC));
+    SimulatedMachine first = how.machines().get(0);
+    Recovery recovery =
+        Recovery.from(choice.fromSurvivor() ? RecoverySource.survivor(backup) : backup)
+            .within(new SimulatedEnvironment(world, process, how.clockError()))
+            .spoolingIn(new SimulatedDisk(world.simulation).path("/tmp"))
+            .awaitingQuorum(QUORUM_TIMEOUT)
+            .reportingTo(new Progress());
+    return how.local()
+        ? recovery.on(first.seenBy(process))
+        : recovery.onHosts(
+            Maps.toMap(Lists.transform(how.machines(), one -> one.name), any -> List.of()));
+  }
+
+  private final class Progress implements RecoveryListener {
+    @Override
+    public void warning(String text) {
+      world.simulation.trace("  warning: " + text);
+    }
+
+    @Override
+    public void step(Step step, String host) {
+      if (step == Step.RESTORE || step == Step.STOP || step == Step.PROVE) {
+        pause();
+      }
+    }
+
+    @Override
+    public void rejoinStep(Rejoin.Step step) {
+      if (step == Rejoin.Step.STOP) {
+        pause();
+      }
+    }
+
+    private void pause() {
+      try {
+        interlude.run();
+      } catch (IOException | InterruptedException e) {
+        throw new AssertionError(e);
+      }
+    }
+  }
+}

@@ -1,0 +1,180 @@
+package io.lodestone.restore.recover;
+
+import com.google.common.base.Verify;
+import com.google.protobuf.ByteString;
+import io.lodestone.etcdfile.member.ClusterSpec;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.objects.ForwardingStore;
+import io.lodestone.repository.objects.MemoryObjectStore;
+import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.restore.recover.ModelCluster.Copy;
+import io.lodestone.testkit.simulation.Simulation;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Two sites of machines, the clusters that run on them, and a bucket. Elections and replication
+ * take no time: {@link #settle} carries them out. Confined to its simulation.
+ */
+final class SimulatedWorld {
+  /** Is told what happens to members, at the moment when it does. */
+  interface Witness {
+    default void elected(ModelCluster cluster, boolean firstTime) {}
+
+    default void beforeStop(SimulatedMachine machine) throws IOException {}
+
+    default void afterStop(SimulatedMachine machine) throws IOException {}
+
+    /** A recovery or a rejoin is about to move the data of a stopped member. */
+    default void beforeSwap(SimulatedMachine machine) {}
+  }
+
+  final Simulation simulation;
+  final MemoryObjectStore bucket = new MemoryObjectStore();
+  final List<List<SimulatedMachine>> sites = new ArrayList<>();
+  final List<ModelCluster> clusters = new ArrayList<>();
+
+  /** The data of the snapshot files, each of which has only its index in this list. */
+  private final List<ModelData> snapshots = new ArrayList<>();
+
+  Witness witness = new Witness() {};
+  long bucketVersion;
+  private int numbers;
+
+  SimulatedWorld(Simulation simulation, int size) {
+    this.simulation = simulation;
+    for (String site : List.of("a", "b")) {
+      sites.add(
+          IntStream.rangeClosed(1, size)
+              .mapToObj(number -> new SimulatedMachine(site + number, simulation))
+              .toList());
+    }
+  }
+
+  /** Returns a number that no write or member has yet. */
+  int nextNumber() {
+    return ++numbers;
+  }
+
+  Stream<SimulatedMachine> machines() {
+    return sites.stream().flatMap(List::stream);
+  }
+
+  SimulatedMachine machine(String name) {
+    return machines().filter(one -> one.name.equals(name)).findFirst().orElseThrow();
+  }
+
+  /** Installs a new cluster on fresh machines, and starts it with the next {@link #settle}. */
+  ModelCluster found(long id, List<SimulatedMachine> site, ModelData data) throws IOException {
+    ModelCluster cluster = new ModelCluster(id, data);
+    clusters.add(cluster);
+    for (SimulatedMachine machine : site) {
+      long memberId = nextNumber();
+      cluster.addMember(memberId, machine.name, false);
+      machine.replace();
+      machine.write(machine.dataDirectory(), new Copy(cluster, memberId, data));
+      machine.start();
+    }
+    return cluster;
+  }
+
+  /** Returns the cluster that the members of a plan form. They must all get the same data. */
+  ModelCluster clusterOf(RecoveryPlan plan, ModelData data) {
+    ClusterSpec spec = plan.cluster();
+    for (ModelCluster known : clusters) {
+      if (known.id == spec.clusterId()) {
+        Verify.verify(
+            known.committed.upTo(plan.newRevision()).equals(data),
+            "members start with different data");
+        return known;
+      }
+    }
+    ModelCluster cluster = new ModelCluster(spec.clusterId(), data);
+    spec.members()
+        .forEach(member -> cluster.addMember(spec.memberId(member), member.name(), false));
+    clusters.add(cluster);
+    return cluster;
+  }
+
+  /** Returns the machines whose members follow a leader of this cluster; none without a quorum. */
+  List<SimulatedMachine> quorumOf(ModelCluster cluster) {
+    List<SimulatedMachine> connected =
+        machines()
+            .filter(one -> one.running().filter(copy -> copy.cluster.equals(cluster)).isPresent())
+            .filter(one -> !one.isolated || cluster.members.size() == 1)
+            .toList();
+    long voting =
+        connected.stream().filter(one -> cluster.votes(one.running().orElseThrow())).count();
+    return voting > cluster.voterCount() / 2 ? connected : List.of();
+  }
+
+  /** Elects leaders where that is possible, and brings their followers up to date. */
+  void settle() {
+    for (ModelCluster cluster : List.copyOf(clusters)) {
+      List<SimulatedMachine> quorum = quorumOf(cluster);
+      boolean elected = !quorum.isEmpty() && !cluster.hasLeader;
+      cluster.hasLeader = !quorum.isEmpty();
+      if (elected) {
+        cluster.term++;
+        cluster.index++;
+        witness.elected(cluster, !cluster.hasServed);
+        cluster.hasServed = true;
+      }
+      for (SimulatedMachine machine : quorum) {
+        Copy copy = machine.running().orElseThrow();
+        copy.data = cluster.committed;
+        copy.term = cluster.term;
+        copy.index = cluster.index;
+        machine.joined = true;
+      }
+    }
+  }
+
+  void writeSnapshot(ModelData data, Path file) throws IOException {
+    snapshots.add(data);
+    Files.writeString(file, Integer.toString(snapshots.size() - 1));
+  }
+
+  ModelData read(PointData data) throws IOException, InterruptedException {
+    long revision = data.point().revision();
+    if (data.snapshot().isPresent()) {
+      return snapshots
+          .get(Integer.parseInt(Files.readString(data.snapshot().get())))
+          .upTo(revision);
+    }
+    Lineage lineage = data.point().lineage().flatMap(Lineage::parse).orElseThrow();
+    return ModelData.read(Repository.open(bucket).source(lineage).at(revision));
+  }
+
+  /** Returns the bucket, which runs {@code beforeChange} before each write and deletion. */
+  ObjectStore bucket(Runnable beforeChange) {
+    return new ForwardingStore(bucket) {
+      @Override
+      public boolean create(String name, ByteString bytes) throws IOException {
+        beforeChange.run();
+        bucketVersion++;
+        return super.create(name, bytes);
+      }
+
+      @Override
+      public void overwrite(String name, ByteString bytes) throws IOException {
+        beforeChange.run();
+        bucketVersion++;
+        super.overwrite(name, bytes);
+      }
+
+      @Override
+      public void delete(String name) throws IOException {
+        beforeChange.run();
+        bucketVersion++;
+        super.delete(name);
+      }
+    };
+  }
+}
