@@ -8,7 +8,6 @@ import com.fasterxml.jackson.core.JsonToken;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.invoke.MethodType;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
@@ -31,6 +30,13 @@ import org.jspecify.annotations.Nullable;
  * component is null, which the record's constructor may refuse.
  */
 public final class RecordCodec {
+  private static final Map<Type, Class<?>> PRIMITIVES =
+      Map.of(
+          Boolean.class, boolean.class,
+          Integer.class, int.class,
+          Long.class, long.class,
+          Double.class, double.class);
+
   private final JsonFactory factory = new JsonFactory();
   private final Map<Class<?>, RecordShape> shapes = new ConcurrentHashMap<>();
   private final Map<Class<?>, Function<String, ?>> textTypes;
@@ -117,7 +123,7 @@ public final class RecordCodec {
           ? Optional.of(read(element, in))
           : readList(element, in);
     }
-    Class<?> plain = MethodType.methodType((Class<?>) type).unwrap().returnType();
+    Class<?> plain = PRIMITIVES.getOrDefault(type, (Class<?>) type);
     if (plain.isPrimitive()) {
       return readPrimitive(plain, in);
     }

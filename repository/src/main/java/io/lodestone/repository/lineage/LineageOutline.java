@@ -95,8 +95,14 @@ public record LineageOutline(
         index.recoverable().stream()
             .filter(one -> !one.base().state().at().isAfter(time))
             .reduce((earlier, later) -> later);
-    if (range.isEmpty() || !range.get().end().at().isAfter(time)) {
-      return position(range.map(RecoverableRange::end).orElse(LogState.NOWHERE));
+    if (range.isEmpty()) {
+      // If it had begun, that part has expired. The oldest point that is left stands in for it.
+      return beganAt().isAfter(time)
+          ? position(LogState.NOWHERE)
+          : new Position(lineage.toString(), start().revision(), time);
+    }
+    if (!range.get().end().at().isAfter(time)) {
+      return position(range.get().end());
     }
     try {
       Complete mark = index.lastMarkWithin(range.get(), time);

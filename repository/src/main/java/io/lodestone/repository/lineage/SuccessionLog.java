@@ -1,5 +1,6 @@
 package io.lodestone.repository.lineage;
 
+import com.google.common.base.Strings;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
@@ -13,7 +14,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -86,6 +86,6 @@ public final class SuccessionLog {
   }
 
   private static String name(long number) {
-    return String.format(Locale.ROOT, "%s%010d", ROOT, number);
+    return ROOT + Strings.padStart(Long.toString(number), 10, '0');
   }
 }

@@ -45,8 +45,9 @@ public final class MemoryObjectStore implements ObjectStore {
 
   @Override
   public synchronized Iterator<StoredObject> list(String prefix, String startAfter) {
-    return objects.tailMap(startAfter, false).entrySet().stream()
-        .filter(object -> object.getKey().startsWith(prefix))
+    return objects.tailMap(prefix, true).entrySet().stream()
+        .takeWhile(object -> object.getKey().startsWith(prefix))
+        .filter(object -> object.getKey().compareTo(startAfter) > 0)
         .map(object -> new StoredObject(object.getKey(), object.getValue().size()))
         .toList()
         .iterator();

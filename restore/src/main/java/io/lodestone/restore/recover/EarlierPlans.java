@@ -119,7 +119,7 @@ final class EarlierPlans {
     if (source.history().filter(history -> history.hasLaterThan(plan)).isPresent()) {
       return Optional.of("the cluster has been recovered again");
     }
-    if (hosts.all().stream().anyMatch(host -> host.reached(plan, Stage.STARTING))
+    if (hosts.all().stream().anyMatch(host -> host.hasSwapped(plan))
         || !source.isSourceOf(plan.point())) {
       return Optional.empty();
     }
@@ -161,11 +161,11 @@ final class EarlierPlans {
   }
 
   private boolean hasItsData(RecoveryPlan plan) throws IOException, InterruptedException {
-    if (hosts.all().stream().noneMatch(host -> host.reached(plan, Stage.STARTING))) {
+    if (hosts.all().stream().noneMatch(host -> host.hasInstalled(plan))) {
       return true;
     }
     for (RecoveryHosts.Host host : surveyor.find(plan.point().stateAt()).keySet()) {
-      if (host.reached(plan, Stage.STARTING) && !hasItsData(host, plan)) {
+      if (host.hasInstalled(plan) && !hasItsData(host, plan)) {
         return false;
       }
     }

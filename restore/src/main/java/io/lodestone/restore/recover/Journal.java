@@ -87,9 +87,9 @@ record Journal(
     return DataReplacement.of(machine, installation, aside, swapInVersion1);
   }
 
-  /** Whether its member has been started, as far as the journal still shows. */
+  /** Whether its member may have run on the new data, as far as the journal still shows. */
   boolean mayHaveServed() {
-    return proof.isPresent() || (underWay() && !stage.isBefore(Stage.STARTING));
+    return proof.isPresent() || hasStoppedServices();
   }
 
   boolean underWay() {

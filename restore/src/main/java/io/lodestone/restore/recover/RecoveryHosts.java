@@ -37,6 +37,13 @@ final class RecoveryHosts implements AutoCloseable {
       return journal().filter(last -> last.hasReached(plan, stage)).isPresent();
     }
 
+    /** Whether this plan has put all new data in place. */
+    boolean hasInstalled(RecoveryPlan plan) {
+      return reached(plan, Journal.Stage.STARTING)
+          || (reached(plan, Journal.Stage.STOPPING)
+              && status.swap() == DataReplacement.Progress.INSTALLED);
+    }
+
     /** Whether this plan has put its old data aside. */
     boolean hasSwapped(RecoveryPlan plan) {
       return reached(plan, Journal.Stage.STARTING)

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -137,6 +138,9 @@ final class RecoveryPlanner {
       listener.warning("the members are those of the plan that has begun, and not the named ones");
     }
     Map<Host, Survey> surveys = surveyor.plan(plan.point(), Optional.of(plan));
+    if (existing.origin() == Origin.CONTINUED) {
+      surveys.forEach((host, survey) -> requirePartOf(plan, host, survey));
+    }
     RecoveryOverview overview = overview(plan, existing.origin(), surveys);
     boolean agreed =
         request.replacesRunning()
@@ -155,6 +159,17 @@ final class RecoveryPlanner {
       throw hosts.all().stream().anyMatch(host -> host.reached(plan, Journal.Stage.STOPPING))
           ? OldCluster.cameBack(e)
           : e;
+    }
+  }
+
+  private static void requirePartOf(RecoveryPlan plan, Host host, Survey survey) {
+    if (MemberMatch.find(host.name(), survey.installation(), plan.members()).isEmpty()) {
+      throw new LodestoneException(
+              "a recovery without " + host.name() + " is in progress",
+              "finish it on its own machines, which are those of "
+                  + plan.members().stream().map(MemberSpec::name).collect(Collectors.joining(", "))
+                  + ", or take it back")
+          .remediedBy(RecoveryRemedy.UNDO);
     }
   }
 

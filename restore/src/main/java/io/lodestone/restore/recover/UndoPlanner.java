@@ -168,18 +168,17 @@ final class UndoPlanner {
         undone, Optional.of(planner.resume(request(Optional.empty()), begun)), Optional.empty());
   }
 
+  /** A reboot starts a member on whatever is in place, so the swap counts, and not the start. */
   private boolean mayHaveServed(RecoveryPlan plan) {
     int majority = plan.members().size() / 2 + 1;
-    long started = hosts.all().stream().filter(host -> host.reached(plan, Stage.STARTING)).count();
+    long started = hosts.all().stream().filter(host -> host.hasSwapped(plan)).count();
     if (started == 0) {
       // An undo that was killed has turned the journals back already.
       return hosts.journals().stream()
           .anyMatch(it -> it.plan().equals(plan) && it.underWay() && it.proof().isPresent());
     }
     long unstarted =
-        hosts.journals().stream()
-            .filter(it -> it.plan().equals(plan) && it.stage().isBefore(Stage.STARTING))
-            .count();
+        hosts.all().stream().filter(host -> host.reached(plan, Stage.BEGUN)).count() - started;
     return hosts.journals().stream().anyMatch(it -> it.hasReached(plan, Stage.PROVED))
         || started >= majority
         || Math.min(plan.members().size() - unstarted, followers(plan)) >= majority;

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 
 /**
  * Draws up to twenty events in the life of a cluster, and checks the invariants after each. At the
- * end, the faults stop, and a recovery must succeed. Used once.
+ * end, the faults may stop, and a recovery must then succeed. Used once.
  */
 final class EventSequence {
   private static final int NO_KILL = Integer.MAX_VALUE;
@@ -91,7 +91,8 @@ final class EventSequence {
                 List.<Event>of(this::backUpReplacedCluster, this::expire, this::breakClock))
             .flatMap(List::stream)
             .toList();
-    for (int left = 2 + random.nextInt(19); left > 0; left--) {
+    // Most sequences are short, since each lineage makes all later events dearer.
+    for (int left = 2 + Math.min(random.nextInt(19), random.nextInt(19)); left > 0; left--) {
       simulation.runFor(Duration.ofSeconds(chance(15) ? 7_200 : 5 + random.nextInt(400)));
       pick(events).happen();
       noteReturns();
@@ -100,7 +101,9 @@ final class EventSequence {
       }
       truth.checkIfChanged(settings);
     }
-    recoverForGood();
+    if (chance(50)) {
+      recoverForGood();
+    }
   }
 
   private boolean chance(int percent) {

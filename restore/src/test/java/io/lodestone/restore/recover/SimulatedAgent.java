@@ -12,7 +12,10 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryWriter;
 import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.WriterIdentity;
+import io.lodestone.repository.notes.CheckResults;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Reason;
@@ -130,8 +133,13 @@ final class SimulatedAgent {
           .append(MemberList.SERIES, new MemberList(now(), now.members()));
       String source = settings.host() + " " + settings.endpoints();
       boolean unusedOrigin = repository.recordOrigin(lineage, source);
-      BackupVerdict unused =
-          repository.audit(lineage, clock()).runAndRecord(source, cluster.fenced);
+      CheckResults checks =
+          new CheckResults(new EntryLog(world.bucket, ContentCipher.NONE, lineage.toString()));
+      if (cluster.fenced || checks.audit().filter(CheckResults.Audit::sourceFenced).isPresent()) {
+        // An audit takes long, and matters here only for its record of the fence.
+        BackupVerdict unused =
+            repository.audit(lineage, clock()).runAndRecord(source, cluster.fenced);
+      }
       boolean current = cluster.fenced || repository.successions().recordObserved(lineage, now());
       following = Optional.of(now).filter(any -> current);
     }
