@@ -18,6 +18,9 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record ConfiguredCluster(Optional<String> name, String host, List<String> endpoints) {
+  private static final Pattern SCHEME = Pattern.compile("^https?://");
+  private static final Pattern THIS_HOST =
+      Pattern.compile("^(localhost|0\\.0\\.0\\.0|\\[::1?\\]):");
   private static final Pattern LOCAL = Pattern.compile("unixs?:.*|127\\..*");
 
   public ConfiguredCluster {
@@ -52,9 +55,8 @@ public record ConfiguredCluster(Optional<String> name, String host, List<String>
 
   private List<String> addresses() {
     return endpoints.stream()
-        .map(url -> url.toLowerCase(Locale.ROOT).replaceFirst("^https?://", ""))
-        .map(
-            address -> address.replaceFirst("^(localhost|0\\.0\\.0\\.0|\\[::1?\\]):", "127.0.0.1:"))
+        .map(url -> SCHEME.matcher(url.toLowerCase(Locale.ROOT)).replaceFirst(""))
+        .map(address -> THIS_HOST.matcher(address).replaceFirst("127.0.0.1:"))
         .map(address -> LOCAL.matcher(address).matches() ? address + " on " + host : address)
         .toList();
   }

@@ -1,5 +1,6 @@
 package io.lodestone.repository;
 
+import com.google.common.collect.Lists;
 import io.lodestone.repository.Succession.Cause;
 import io.lodestone.repository.Succession.Position;
 import io.lodestone.repository.lineage.ClusterHistory;
@@ -242,7 +243,9 @@ public final class Successions {
       return false;
     }
     ClusterHistory history = ClusterHistory.of(origins, lineage, repository.lineages());
-    return history.successions().stream()
+    // The cluster may have taken over again, as by a rollback.
+    return Lists.reverse(history.successions()).stream()
+        .takeWhile(one -> !leadsTo(one, clusterId))
         .anyMatch(above.and(one -> one.cause().isCertain() || history.isInEffect(one)));
   }
 

@@ -2,6 +2,7 @@ package io.lodestone.repository;
 
 import io.lodestone.repository.lineage.ClusterHistory;
 import io.lodestone.repository.lineage.LineageOutline;
+import io.lodestone.repository.lineage.SuccessionLog;
 import io.lodestone.repository.notes.LineageOrigin;
 import io.lodestone.repository.notes.Origins;
 import java.io.IOException;
@@ -34,7 +35,7 @@ public record Successor(Lineage lineage, Continuity continuity) {
    */
   static Optional<Successor> find(Origins origins, Lineage lineage, List<Lineage> all)
       throws IOException {
-    if (all.size() < 2) {
+    if (!hasCandidate(origins, lineage, all)) {
       return Optional.empty();
     }
     ClusterHistory history = ClusterHistory.of(origins, lineage, all);
@@ -49,6 +50,23 @@ public record Successor(Lineage lineage, Continuity continuity) {
       }
     }
     return found.stream().max(Comparator.comparing(Successor::continuity));
+  }
+
+  /** A standby asks often, and its lineage is usually the last. Reading the history costs more. */
+  private static boolean hasCandidate(Origins origins, Lineage lineage, List<Lineage> all)
+      throws IOException {
+    for (Lineage other : all) {
+      if (other.clusterId() == lineage.clusterId()
+          ? other.timeline() > lineage.timeline()
+          : origins.recorded(other).filter(origin -> isAfter(origin, lineage)).isPresent()) {
+        return true;
+      }
+    }
+    return all.size() > 1
+        && new SuccessionLog(origins)
+            .read().stream()
+                .flatMap(one -> one.replaced().stream())
+                .anyMatch(old -> old.parsedLineage().equals(lineage));
   }
 
   private static boolean replaces(

@@ -331,6 +331,9 @@ final class LocalHost implements RecoveryHost {
   public Journal finish() throws IOException {
     if (!reached(Stage.DONE)) {
       Files.deleteIfExists(state.received());
+      if (journal().plan().undoes().isPresent()) {
+        Files.deleteIfExists(state.exported());
+      }
       advance(Stage.DONE);
     }
     return journal();

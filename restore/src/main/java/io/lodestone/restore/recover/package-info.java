@@ -7,9 +7,11 @@
  * stopped before every host has its new data on disk, and old data are only renamed.
  *
  * <p>{@code Recovery} connects to each {@code RecoveryHost}: a {@code LocalHost}, or another
- * machine through {@code HostProtocol}. {@code RecoveryPlanner} continues, joins or makes the plan.
- * {@code RecoveryRun} leads all hosts through each step, in which {@code LocalHost} writes the
- * {@code Journal}, {@code DataSwap} renames, and {@code MemberProbe} proves.
+ * machine through {@code HostProtocol}. {@code RecoveryPlanner} takes one of the {@code
+ * EarlierPlans} or makes a new one, and {@code UndoPlanner} does so for an undo. {@code
+ * RecoveryRun} leads all hosts through each step, and repeats the {@code OldClusterCheck} before
+ * those that do harm. {@code LocalHost} writes the {@code Journal}, {@code DataReplacement} swaps
+ * the data, and {@code LocalMember} is all that touches etcd and its services.
  *
  * <p>{@link io.lodestone.restore.recover.Rejoin} replaces one member of a cluster that still runs.
  * {@code RemainingCluster} decides whether that is safe, and {@code RejoinRun} does the steps.

@@ -81,7 +81,10 @@ final class ClusterSafety implements SimulatedWorld.Witness {
   }
 
   private static boolean isOn(SimulatedMachine machine, ModelCluster cluster) {
-    return machine.mustKeep.stream().anyMatch(copy -> copy.cluster.equals(cluster));
+    return machine
+        .copyIn(machine.dataDirectory())
+        .filter(copy -> copy.cluster.equals(cluster))
+        .isPresent();
   }
 
   /** Returns whether an undo has put this cluster back, which is then in service again. */
