@@ -29,6 +29,11 @@ record LineageView(LineageOutline outline, Position end) {
     return end.revision();
   }
 
+  /** Whether its backup of that time has expired, so that its revision then is not known. */
+  boolean hasExpired() {
+    return end.revision() > 0 && end.at().isBefore(outline.start().at());
+  }
+
   Instant endedAt() {
     return end.at();
   }

@@ -87,8 +87,14 @@ final class RecordedOrder {
         || view.revision() < Math.max(1, succession.startRevision())) {
       return false;
     }
-    return !view.lineage().equals(before.parsedLineage())
-        || view.revision() > before.revision()
+    if (!view.lineage().equals(before.parsedLineage())) {
+      return true;
+    }
+    if (view.hasExpired() && before.revision() > 0) {
+      return view.endedAt().isAfter(before.at())
+          && succession.replaced().stream().noneMatch(old -> old.at().isAfter(view.endedAt()));
+    }
+    return view.revision() > before.revision()
         || view.endedAt().isAfter(before.at())
         || (succession.cause() == Succession.Cause.CHOICE && view.end().equals(before));
   }

@@ -1,5 +1,6 @@
 package io.lodestone.restore.recover;
 
+import io.lodestone.api.LodestoneException;
 import io.lodestone.concurrent.Scheduler;
 import io.lodestone.repository.MemberList;
 import io.lodestone.restore.machine.FileRestore;
@@ -94,8 +95,8 @@ final class LocalHost implements RecoveryHost {
     return surveyed.get();
   }
 
-  private Remaining remaining(Optional<Journal> resumed, Survey found) {
-    if (resumed.filter(last -> last.hasReached(last.plan(), Stage.STARTING)).isEmpty()) {
+  private Remaining remaining(Optional<Journal> resumed, Survey found) throws IOException {
+    if (resumed.isEmpty() || !hasInstalled()) {
       return Remaining.EVERYTHING;
     }
     if (resumed.get().stage() == Stage.DONE) {
@@ -105,6 +106,12 @@ final class LocalHost implements RecoveryHost {
         !found.files().addedKeys().isEmpty()
             || (member.replacesAllFiles() && !found.files().replaced().isEmpty());
     return changesFiles ? Remaining.FILES : Remaining.START;
+  }
+
+  /** A reboot starts the member on the new data, also if the journal has not caught up. */
+  private boolean hasInstalled() throws IOException {
+    return journal().hasReached(journal().plan(), Stage.STARTING)
+        || (journal().stage() == Stage.STOPPING && swap().progress() == Progress.INSTALLED);
   }
 
   /** The directory of a recovery here, also once the journal is that of its undo. */
@@ -160,6 +167,11 @@ final class LocalHost implements RecoveryHost {
 
   @Override
   public byte[] readExport(long offset) throws IOException {
+    if (Files.notExists(state.exported())) {
+      throw new LodestoneException(
+          "the data that this plan restores are no longer on " + machine.hostName(),
+          "recover from a backup instead; if that is refused, undo this recovery first");
+    }
     try (InputStream in = Files.newInputStream(state.exported())) {
       in.skipNBytes(offset);
       return in.readNBytes(CHUNK_BYTES);
@@ -214,6 +226,9 @@ final class LocalHost implements RecoveryHost {
               time.now()));
     } else if (replacesRunning && !journal().replacesRunning()) {
       write(journal().replacingRunning());
+    }
+    if (journal().stage() == Stage.STOPPING && hasInstalled()) {
+      finishSwap();
     }
     return !reached(Stage.PROVED) && Files.notExists(state.received());
   }
@@ -276,6 +291,10 @@ final class LocalHost implements RecoveryHost {
       return;
     }
     swap().install();
+    finishSwap();
+  }
+
+  private void finishSwap() throws IOException {
     Path name = inUse().data().resolve("name");
     if (installation().kind().hasNameFile() && Files.notExists(name)) {
       DurableFiles.replace(name, journal().member());

@@ -125,11 +125,13 @@ final class RecoveryRun {
     try {
       planned.guard().requireStillLost();
     } catch (OldCluster.AliveException e) {
-      if (hosts.all().stream().anyMatch(host -> host.hasSwapped(planned.plan()))) {
+      listener.warning("the cluster has come back since the plan was made, so it stays as it is");
+      List<RecoveryHosts.Host> untouched =
+          hosts.all().stream().filter(host -> !host.hasSwapped(planned.plan())).toList();
+      List<RecoveredMember> unused = moveBack(untouched);
+      if (untouched.size() < hosts.all().size()) {
         throw OldCluster.cameBack(e);
       }
-      listener.warning("the cluster has come back since the plan was made, so it stays as it is");
-      List<RecoveredMember> unused = moveBack(hosts.all());
       OptionalWrites.tryWrite(
           "the end of the plan", listener::warning, () -> planned.plans().leave(planned.plan()));
       throw e;

@@ -139,7 +139,8 @@ final class BackupTruth {
     newest.put(cluster, new Newest(backup, rank));
     if (current().rank() == rank) {
       timeline.add(backup);
-    } else if (!cluster.fenced) {
+    }
+    if (!cluster.fenced && (current().rank() != rank || !cluster.equals(inService()))) {
       allowDoubt("a replaced cluster was backed up");
     }
   }

@@ -146,6 +146,7 @@ final class ClusterSafety implements SimulatedWorld.Witness {
     world.clusters.stream()
         .filter(one -> one.id == newId && !truth.isBackedUp(one))
         .forEach(truth::putIntoService);
+    returning.clear();
     Optional<Copy> old =
         machine.copyIn(machine.dataDirectory()).filter(copy -> copy.cluster.id != newId);
     if (old.isEmpty() || command.mayStopQuorum) {

@@ -6,6 +6,8 @@ import io.lodestone.testkit.simulation.Seeds;
 import io.lodestone.testkit.simulation.Simulation;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs the real recovery, lineage and retention code through random sequences of events. Set {@code
@@ -18,6 +20,13 @@ final class RecoverySimulationTest {
   @Test
   void keepsInvariants() {
     Seeds.run(Math.max(0, SEED), SEED < 0 ? SEEDS : 1, new RecoveryScenario());
+  }
+
+  /** Each of these has found a fault that the first thousand miss. */
+  @ParameterizedTest
+  @ValueSource(longs = {5693, 8340, 9757, 13694})
+  void keepsInvariantsInRareSequences(long seed) {
+    Seeds.run(seed, 1, new RecoveryScenario());
   }
 
   @Test
