@@ -31,7 +31,9 @@ record LineageView(LineageOutline outline, Position end) {
 
   /** Whether its backup of that time has expired, so that its revision then is not known. */
   boolean hasExpired() {
-    return end.revision() > 0 && end.at().isBefore(outline.start().at());
+    return end.revision() == outline.start().revision()
+        && end.at().isBefore(outline.start().at())
+        && !end.equals(outline.end());
   }
 
   Instant endedAt() {

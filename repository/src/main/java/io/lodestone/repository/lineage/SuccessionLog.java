@@ -1,7 +1,6 @@
 package io.lodestone.repository.lineage;
 
 import com.google.common.base.Strings;
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import io.lodestone.repository.Succession;
@@ -45,7 +44,7 @@ public final class SuccessionLog {
 
   /** When this returns, the succession is durable, and comes after all that were stored before. */
   public void append(Succession succession) throws IOException {
-    long number = Iterables.getLast(numbers(), 0L) + 1;
+    long number = numbers().stream().mapToLong(Long::longValue).max().orElse(0) + 1;
     while (!IdempotentCreate.create(store, name(number), HeaderJson.write(succession))) {
       number++;
     }

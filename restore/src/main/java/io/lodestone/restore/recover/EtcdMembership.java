@@ -1,7 +1,6 @@
 package io.lodestone.restore.recover;
 
 import com.google.common.base.Stopwatch;
-import com.google.common.collect.Iterables;
 import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
@@ -97,7 +96,7 @@ final class EtcdMembership implements Membership {
     List<String> urls = new ArrayList<>(voterUrls);
     urls.add(setup.installation().access().endpoint());
     try (EtcdConnection all = connect(urls)) {
-      Endpoint own = Iterables.getLast(all.endpoints());
+      Endpoint own = all.endpoints().get(all.endpoints().size() - 1);
       Endpoint voter = all.endpoints().get(0);
       MemberComparison comparison = new MemberComparison(all);
       HashKv hash;

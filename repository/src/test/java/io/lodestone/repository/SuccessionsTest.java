@@ -1,0 +1,90 @@
+package io.lodestone.repository;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lodestone.repository.objects.MemoryObjectStore;
+import io.lodestone.revisions.StreamItem.Reason;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** How recorded successions decide which lineage is current. */
+final class SuccessionsTest {
+  private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
+  private static final Clock CLOCK = Clock.fixed(START.plus(Duration.ofDays(1)), ZoneOffset.UTC);
+
+  private final MemoryObjectStore store = new MemoryObjectStore();
+  private final SimulatedCluster original = new SimulatedCluster(1, 1, START);
+  private Repository repository;
+  private Lineage first;
+
+  @BeforeEach
+  void backUpOriginal() throws Exception {
+    repository = Repository.openOrCreate(store);
+    first = backUp(original, 20);
+  }
+
+  private Lineage backUp(SimulatedCluster cluster, int writes) throws Exception {
+    Lineage lineage =
+        cluster.backUp(store, List.of(cluster.base(Reason.INITIAL, -1), cluster.write(writes)));
+    assertThat(repository.recordOrigin(lineage, "host")).isTrue();
+    return lineage;
+  }
+
+  private void record(Succession.Cause cause, long clusterId) throws IOException {
+    repository
+        .successions()
+        .record(
+            new Successions.NewCluster(cause, first, clusterId, 10, OptionalLong.of(10), 0),
+            original.now());
+  }
+
+  private Lineage current() throws IOException {
+    return repository.resolver(CLOCK).current();
+  }
+
+  @Test
+  void keepsCurrentLineageUntilSuccessorIsBackedUp() throws Exception {
+    record(Succession.Cause.RECOVERY, 2);
+    assertThat(current()).isEqualTo(first);
+
+    Lineage recovered = backUp(original.restored(2, 10), 3);
+
+    assertThat(current()).isEqualTo(recovered);
+    assertThat(repository.successions().before(recovered)).containsExactly(first);
+  }
+
+  @Test
+  void reportsReplacedClusterThatWasWrittenAgainUntilOneIsChosen() throws Exception {
+    record(Succession.Cause.RECOVERY, 2);
+    Lineage recovered = backUp(original.restored(2, 10), 3);
+    original.moveClock(Duration.ofHours(1));
+    original.backUp(store, List.of(original.write(2)));
+
+    assertThatThrownBy(this::current).isInstanceOf(LineageChoiceException.class);
+    assertThat(repository.resolver(CLOCK).conflict().orElseThrow())
+        .contains(first + " was still being backed up");
+
+    assertThat(repository.successions().recordChoice(recovered, original.now()))
+        .containsExactly(first);
+    assertThat(current()).isEqualTo(recovered);
+    assertThat(repository.resolver(CLOCK).conflict()).isEmpty();
+  }
+
+  @Test
+  void keepsOnlyNewestRecordsOfRestoresThatWereNeverBackedUp() throws Exception {
+    for (long clusterId = 2; clusterId < 22; clusterId++) {
+      record(Succession.Cause.RESTORE, clusterId);
+    }
+
+    assertThat(repository.successions().replacedBy(2)).isEmpty();
+    assertThat(repository.successions().replacedBy(21)).contains(first);
+  }
+}
