@@ -164,6 +164,60 @@ final class StoredFormatsTest {
         .isEqualTo(Files.readString(stored.resolve("export")));
   }
 
+  /** Its agent followed a migration, the rollback and a second migration, and missed the fence. */
+  @Test
+  void readsNewestStateAfterUnrecordedSecondMigration() throws Exception {
+    assertThat(newestValue(unpack("history-second-migration.zip")).succeeded().out())
+        .contains("second-move");
+  }
+
+  /** The first cluster was backed up again after a restored one had taken its place. */
+  @Test
+  void refusesHistoryOfUnrecordedUndoUntilOneLineageIsAccepted() throws Exception {
+    Path stored = unpack("history-undo.zip");
+    String reason = "nothing records which of them is in use";
+
+    Cli.Outcome refused = newestValue(stored);
+    assertThat(refused.exitCode()).isNotZero();
+    assertThat(refused.err()).contains(reason);
+    assertThat(status(stored).out()).contains(reason);
+
+    String repository = stored.resolve("repository").toString();
+    run(List.of("--lineage", "bcf5b4c7ffa78a7d-1"), "backup", "accept", "--repository", repository);
+
+    assertThat(newestValue(stored).succeeded().out()).contains("undone-end");
+    assertThat(status(stored).out()).doesNotContain(reason);
+  }
+
+  /** Each of three restored clusters names the first lineage as its predecessor. */
+  @Test
+  void listsAllLineagesAfterUnrecordedRecoveries() throws Exception {
+    Path stored = unpack("history-repeated-recoveries.zip");
+
+    assertThat(newestValue(stored).succeeded().out()).contains("fourth-end");
+    assertThat(status(stored).out().lines())
+        .filteredOn(line -> line.strip().startsWith("earlier lineage"))
+        .hasSize(3);
+  }
+
+  private static Cli.Outcome newestValue(Path stored) {
+    return Cli.run("backup", "get", "k", "--repository", stored.resolve("repository").toString());
+  }
+
+  private static Cli.Outcome status(Path stored) throws IOException {
+    Path settings =
+        Files.writeString(
+            stored.resolve("agent.yaml"),
+            """
+            clusters:
+              default:
+                source: {endpoints: [127.83.17.41:2379]}
+                repository: %s
+            """
+                .formatted(stored.resolve("repository")));
+    return Cli.run("status", "--config", settings.toString());
+  }
+
   private static String run(List<String> keys, String... arguments) {
     List<String> all = new ArrayList<>(List.of(arguments));
     all.addAll(keys);
