@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -55,8 +56,8 @@ final class RestoreAsRootTest {
     Path wal = folder.resolve("wal");
 
     assertThat(restoreMember(data, wal))
-        .contains(
-            "chown -R USER: " + data + " " + wal + "\n", "cannot enter " + folder + " either");
+        .contains("chown -R USER: " + data + " " + wal + "\n")
+        .containsPattern("cannot enter (\\S+ )*" + Pattern.quote(folder + " either"));
   }
 
   @Test

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
-import io.lodestone.kubernetes.print.KubectlYaml;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -165,8 +164,8 @@ public final class EncryptionSections {
     return provider;
   }
 
-  /** Returns the whole configuration as a file, without the comments that it had. */
-  public String toYaml() {
-    return KubectlYaml.of(root);
+  /** Returns a copy of the whole configuration. */
+  public JsonNode toTree() {
+    return root.deepCopy();
   }
 }

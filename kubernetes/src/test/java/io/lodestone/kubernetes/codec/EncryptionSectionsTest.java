@@ -3,6 +3,7 @@ package io.lodestone.kubernetes.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.kubernetes.print.KubectlYaml;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -58,10 +59,11 @@ final class EncryptionSectionsTest {
     EncryptionSections before = EncryptionSections.read(present);
     assertThat(before.canRead(sample)).isFalse();
     String yaml =
-        before
-            .withProviderFor(sample, List.of(EncryptionSections.read(kept)))
-            .orElseThrow()
-            .toYaml();
+        KubectlYaml.of(
+            before
+                .withProviderFor(sample, List.of(EncryptionSections.read(kept)))
+                .orElseThrow()
+                .toTree());
     EncryptionSections after =
         EncryptionSections.read(Files.writeString(folder.resolve("amended.yaml"), yaml));
     assertThat(after.canRead(sample)).isTrue();
@@ -77,14 +79,16 @@ final class EncryptionSectionsTest {
     EncryptionSections amended = amend(present, encrypted(kept, cipher, "old", SECRET), kept);
 
     assertThat(amended.canRead(encrypted(present, cipher, newName, SECRET))).isTrue();
-    assertThat(amended.toYaml()).as("the first key writes").containsSubsequence("YmJi", "YWFh");
+    assertThat(KubectlYaml.of(amended.toTree()))
+        .as("the first key writes")
+        .containsSubsequence("YmJi", "YWFh");
   }
 
   @Test
   void appendsIdentityForValuesFromBeforeEncryption() throws Exception {
     Path present = file("'*.*'", provider("aesgcm", "only", 'a'));
 
-    assertThat(amend(present, sample(SECRET, OBJECT), present).toYaml())
+    assertThat(KubectlYaml.of(amend(present, sample(SECRET, OBJECT), present).toTree()))
         .containsSubsequence("aesgcm", "identity");
     assertThat(
             EncryptionSections.read(present)
@@ -102,7 +106,7 @@ final class EncryptionSectionsTest {
     Path kept = file(resource, provider("aesgcm", "old", 'a'));
     Path present = file("secrets", provider("aesgcm", "new", 'b'));
 
-    assertThat(amend(present, encrypted(kept, "aesgcm", "old", key), kept).toYaml())
+    assertThat(KubectlYaml.of(amend(present, encrypted(kept, "aesgcm", "old", key), kept).toTree()))
         .as("new values stay plain")
         .containsSubsequence("name: new", "identity", "name: old", resource);
   }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.kubernetes.codec.EncryptionSections;
 import io.lodestone.kubernetes.codec.ValueSample;
+import io.lodestone.kubernetes.print.KubectlYaml;
 import io.lodestone.repository.files.KeptFile;
 import io.lodestone.restore.remedy.RecoveryRemedy;
 import io.lodestone.settings.InvalidConfigException;
@@ -116,9 +117,7 @@ public final class EncryptionCheck {
       }
     }
     return new Outcome(
-        added.isEmpty() ? Optional.empty() : Optional.of(keep(sections.toYaml(), kept)),
-        added,
-        warnings);
+        added.isEmpty() ? Optional.empty() : Optional.of(keep(sections, kept)), added, warnings);
   }
 
   private static List<EncryptionSections> readAll(List<KeptFile> files, Path scratch)
@@ -169,8 +168,9 @@ public final class EncryptionCheck {
             "no kept file has that key: add it to the configuration on each control plane, or choose another point");
   }
 
-  /** The file keeps its owner and mode. */
-  private KeptFile keep(String content, List<KeptFile> kept) throws IOException {
+  /** The file keeps its owner and mode, and loses its comments. */
+  private KeptFile keep(EncryptionSections sections, List<KeptFile> kept) throws IOException {
+    String content = KubectlYaml.of(sections.toTree());
     Optional<String> encoded =
         Optional.of(Base64.getEncoder().encodeToString(content.getBytes(StandardCharsets.UTF_8)));
     Path own = preview.resolve(path.orElseThrow());

@@ -432,6 +432,10 @@ final class EventSequence {
     }
   }
 
+  private static boolean asksForUndo(Optional<LodestoneException> failure) {
+    return failure.filter(e -> e.remedies().contains(RecoveryRemedy.UNDO)).isPresent();
+  }
+
   /** Whatever has happened, following the hints must lead to a cluster with the chosen data. */
   private void recoverForGood() throws IOException, InterruptedException {
     calm = true;
@@ -442,7 +446,8 @@ final class EventSequence {
     Invocation how = invocation(site, false, 1);
     Choice choice = new Choice(Optional.of(truth.newestBackup()), false, true);
     Optional<LodestoneException> failure = operator.recover(how, choice);
-    if (failure.filter(e -> e.remedies().contains(RecoveryRemedy.UNDO)).isPresent()) {
+    // Each machine may have been left in another unfinished recovery.
+    for (int undos = 0; undos < site.size() && asksForUndo(failure); undos++) {
       Optional<LodestoneException> unused = operator.undo(how);
       failure = operator.recover(how, choice);
     }
