@@ -24,6 +24,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -118,15 +119,18 @@ public final class OriginFinder {
     Optional<Finding> restored = latestRestore(shared);
     Optional<Candidate> replaced = replaced(source);
     long restoredUpTo = restored.map(Finding::revision).orElse(0L);
-    if (replaced.isPresent()
-        && overlap(replaced.get()) > restoredUpTo
-        && continues(replaced.get(), shared)) {
+    // A raised revision passes the end of a lineage without having any of its later changes.
+    Predicate<Candidate> goesFurther =
+        one ->
+            overlap(one) > restoredUpTo
+                && (restored.isEmpty() || shared.hasChangeBetween(restoredUpTo, overlap(one)));
+    if (replaced.filter(goesFurther).isPresent() && continues(replaced.get(), shared)) {
       return new Finding(Relation.CONTINUES, replaced, overlap(replaced.get()));
     }
     for (Candidate one : candidates) {
       boolean whole = one.end().revision() <= base.state().revision();
       if ((whole || (replaced.isEmpty() && restored.isEmpty()))
-          && overlap(one) > restoredUpTo
+          && goesFurther.test(one)
           && shared.upTo(overlap(one), one.index()) == Match.SAME) {
         return new Finding(
             whole ? Relation.CONTINUES : Relation.COPY, Optional.of(one), overlap(one));

@@ -77,6 +77,13 @@ final class SharedHistory {
     return match;
   }
 
+  /**
+   * Whether the base has a change after {@code from}, up to one of the revisions that were read.
+   */
+  boolean hasChangeBetween(long from, long revision) {
+    return upTo.getOrDefault(revision, List.of()).stream().anyMatch(row -> row.main() > from);
+  }
+
   /** Whether {@code other} has the same history up to exactly this revision, and no further. */
   boolean forksAt(long revision, RecoveryPointIndex other) throws IOException {
     return upTo(revision, other) == Match.SAME

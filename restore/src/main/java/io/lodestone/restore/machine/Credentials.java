@@ -3,6 +3,10 @@ package io.lodestone.restore.machine;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.repository.files.KeptFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
 
@@ -11,12 +15,29 @@ import java.util.List;
  * of those, unlike with another CA, service account key or encryption key.
  */
 final class Credentials {
+  private static final long MOST_BYTES = 1 << 20;
+
   private Credentials() {}
 
+  /**
+   * Whether a renewal explains why a file differs from the kept one. It does not if the file is
+   * damaged now.
+   */
+  static boolean isRenewed(KeptFile file, Path place, List<KeptFile> all) throws IOException {
+    if (!isRenewable(file, all) || Files.size(place) > MOST_BYTES) {
+      return false;
+    }
+    String present = new String(Files.readAllBytes(place), StandardCharsets.UTF_8);
+    PemContents kept = pemOf(file);
+    PemContents now = pemOf(present, file.path());
+    return isKubeconfig(present) == isKubeconfig(textOf(file))
+        && now.certificates().isEmpty() == kept.certificates().isEmpty()
+        && now.keys().isEmpty() == kept.keys().isEmpty();
+  }
+
   /** Whether a kept file is a certificate that is no CA, the key of one, or a kubeconfig. */
-  static boolean isRenewable(KeptFile file, List<KeptFile> all) {
-    String text = textOf(file);
-    if (text.contains("client-certificate") && text.contains("clusters")) {
+  private static boolean isRenewable(KeptFile file, List<KeptFile> all) {
+    if (isKubeconfig(textOf(file))) {
       return true;
     }
     PemContents pem = pemOf(file);
@@ -29,14 +50,21 @@ final class Credentials {
             .anyMatch(certificate -> isLeaf(certificate) && pem.keyOf(certificate).isPresent());
   }
 
+  private static boolean isKubeconfig(String text) {
+    return text.contains("client-certificate") && text.contains("clusters");
+  }
+
   private static boolean isLeaf(X509Certificate certificate) {
     return certificate.getBasicConstraints() < 0;
   }
 
   private static PemContents pemOf(KeptFile file) {
-    String text = textOf(file);
+    return pemOf(textOf(file), file.path());
+  }
+
+  private static PemContents pemOf(String text, String path) {
     try {
-      return text.contains("-----BEGIN") ? PemContents.of(text, file.path()) : PemContents.NONE;
+      return text.contains("-----BEGIN") ? PemContents.of(text, path) : PemContents.NONE;
     } catch (LodestoneException e) {
       return PemContents.NONE; // A file that cannot be read is listed with those that matter.
     }

@@ -90,7 +90,7 @@ public final class FileRestore {
         missing.add(file.path());
       } else if (differs(file, place)) {
         (replaces.test(file.path()) ? replaced : differing).add(file.path());
-        if (!replaces.test(file.path()) && Credentials.isRenewable(file, kept)) {
+        if (!replaces.test(file.path()) && Credentials.isRenewed(file, place, kept)) {
           renewed.add(file.path());
         }
       }
