@@ -131,6 +131,9 @@ final class RecoverBareMachineTest {
     machine.run(
         "systemctl stop %s; rm -r %s /etc/systemd/system/%1$s.service; systemctl daemon-reload"
             .formatted(unit, lost));
+    if (unit.equals("rke2-server")) {
+      machine.run("rke2-killall.sh");
+    }
 
     assertThat(machine.run("lodestone recover --yes --output json" + backup))
         .contains("\"proved\" : true");
@@ -147,10 +150,11 @@ final class RecoverBareMachineTest {
     try (SystemdMachine machine = machine(ca, client)) {
       machine.write("/etc/rancher/rke2/config.yaml.d/disk.yaml", "data-dir: /var/lib/own");
       machine.write(server + "/cred/passwd", "kept");
+      machine.write("/etc/passwd-in-data", "kept");
       machine.write(server + "/db/etcd/name", "host-1");
       machine.program(
           "rke2",
-          "grep kept %s/cred/passwd || exit 1\netcd --name host-1 --data-dir %1$s/db/etcd%s &\necho $! >/var/lib/own/pid; wait"
+          "grep -f /etc/passwd-in-data %s/cred/passwd || exit 1\netcd --name host-1 --data-dir %1$s/db/etcd%s &\necho $! >/var/lib/own/pid; wait"
               .formatted(server, FLAGS.formatted(ca, client)));
       machine.program(
           "rke2-killall.sh",
@@ -173,7 +177,8 @@ final class RecoverBareMachineTest {
                       + backup))
           .contains("\"proved\" : true");
 
-      machine.run("lodestone recover --undo --yes");
+      machine.run("echo rotated >/etc/passwd-in-data");
+      machine.run("lodestone recover --undo --yes --quorum-timeout 1m");
       assertThat(machine.path(server + "/cred/passwd")).hasContent("rotated");
     }
   }
