@@ -1,7 +1,9 @@
 package io.lodestone.restore.recover;
 
 import io.lodestone.testkit.simulation.EditedCode;
+import io.lodestone.testkit.simulation.Seeds;
 import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +20,12 @@ final class KnownFaultsTest {
       Path.of("../repository/src/main/java/io/lodestone/repository");
 
   @TempDir Path folder;
+
+  /** A native library belongs to the class loader that loads it, which must not be a copy's. */
+  @BeforeAll
+  static void loadCompressionLibrary() {
+    Seeds.run(0, 1, new RecoveryScenario());
+  }
 
   private EditedCode code() {
     return new EditedCode(folder, "io.lodestone.restore", "io.lodestone.repository");
