@@ -58,6 +58,13 @@ groups:
         annotations:
           summary: "The agent backs up {{ $labels.cluster }}, which refuses writes"
           description: "After a migration, point the agent at the new cluster."
+      - alert: EtcdBackupAmbiguous
+        expr: max by (cluster) (lodestone_agent_backup_finding{kind="lineage_ambiguous"}) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "A restore of {{ $labels.cluster }} would have to ask which lineage to take"
+          description: "'lodestone status' names the lineages, and the command that chooses one."
       - alert: EtcdBackupRestarted
         expr: max by (cluster) (lodestone_agent_backup_finding{kind="restarted"}) > 0
         labels: {severity: warning}

@@ -46,6 +46,7 @@ tests:
       - {series: 'lodestone_agent_backup_finding{cluster="prod",kind="history_damaged"}', values: '0x10 1x50'}
       - {series: 'lodestone_agent_backup_finding{cluster="prod",kind="data_lost"}', values: '0x10 1x50'}
       - {series: 'lodestone_agent_backup_finding{cluster="prod",kind="source_fenced"}', values: '0x10 1x50'}
+      - {series: 'lodestone_agent_backup_finding{cluster="prod",kind="lineage_ambiguous"}', values: '0x10 1x50'}
       - {series: 'lodestone_agent_backup_finding{cluster="prod",kind="restarted"}', values: '0x10 1x50'}
       - {series: 'lodestone_agent_checked_timestamp_seconds{cluster="prod"}', values: '0+60x10 600x50'}
     alert_rule_test:
@@ -60,6 +61,9 @@ tests:
         exp_alerts: [{exp_labels: {severity: critical, cluster: prod}}]
       - eval_time: 20m
         alertname: EtcdBackupSourceFenced
+        exp_alerts: [{exp_labels: {severity: critical, cluster: prod}}]
+      - eval_time: 20m
+        alertname: EtcdBackupAmbiguous
         exp_alerts: [{exp_labels: {severity: critical, cluster: prod}}]
       - eval_time: 20m
         alertname: EtcdBackupRestarted

@@ -449,7 +449,11 @@ public final class BackupAgent {
     BooleanSupplier isFenced =
         stopCondition == StopCondition.BASE ? () -> false : CorruptAlarm.of(connection, prefix);
     return new BackupMonitor(
-        repository, isFenced, holder.host() + " " + endpoints, writing.clock(), listener);
+        repository.forCluster(Optional.of(ConfiguredCluster.here(clusterName, configured))),
+        isFenced,
+        holder.host() + " " + endpoints,
+        writing.clock(),
+        listener);
   }
 
   private boolean mustEnd(RepositoryWriter writer) {

@@ -180,9 +180,9 @@ final class BackupMonitor implements AutoCloseable {
   private void audit(Watched lineage) throws IOException {
     repository.repairRoot();
     recordOrigin(lineage);
+    recordSuccession(lineage);
     BackupVerdict verdict = lineage.audit.runAndRecord(source, fenced);
     report(verdict);
-    recordSuccession(lineage);
     if (verdict.has(BackupVerdict.Kind.NEWEST_DAMAGED)) {
       leave(lineage, verdict.problem().orElseThrow().text());
     } else if (repository.hasNextTimeline(lineage.lineage)) {

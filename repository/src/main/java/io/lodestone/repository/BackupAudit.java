@@ -37,13 +37,14 @@ public final class BackupAudit {
 
   private static final int LATER_READS = 200;
 
-  /** Every so many rounds also check the ranges before the newest. */
+  /** Every so many rounds also check the ranges before the newest, and the other lineages. */
   private static final int ROUNDS_PER_HISTORY = 30;
 
   private static final int RANGES_AT_A_TIME = 8;
 
   private final EntryLog opened;
   private final Lineage lineage;
+  private final LineageResolver resolver;
   private final Clock clock;
   private final PresenceCheck presence = new PresenceCheck();
 
@@ -51,9 +52,10 @@ public final class BackupAudit {
   private boolean buildRecorded;
   private List<String> landmarks = List.of();
 
-  BackupAudit(EntryLog log, Lineage lineage, Clock clock) {
+  BackupAudit(EntryLog log, Lineage lineage, LineageResolver resolver, Clock clock) {
     this.opened = log;
     this.lineage = lineage;
+    this.resolver = resolver;
     this.clock = clock;
   }
 
@@ -101,17 +103,23 @@ public final class BackupAudit {
       damage.addAll(presence.checkNewest(log, newest, rounds == 0 ? FIRST_READS : LATER_READS));
       landmarks = landmarks(log.names(), newest.base());
     }
+    boolean withHistory = rounds++ % ROUNDS_PER_HISTORY == 0;
     // Damage makes an older range the newest that can be restored, so that has to be checked too.
-    if (rounds++ % ROUNDS_PER_HISTORY == 0 || !damage.isEmpty() || !index.damage().isEmpty()) {
+    if (withHistory || !damage.isEmpty() || !index.damage().isEmpty()) {
       damage.addAll(checkHistory(log, index));
     }
+    Optional<String> conflict =
+        withHistory || last.flatMap(Audit::conflict).isPresent()
+            ? resolver.conflictWith(lineage)
+            : Optional.empty();
     Optional<Audit> source = byAgent.or(() -> last);
     Audit result =
         new Audit(
             clock.instant(),
             source.map(Audit::source).orElse(""),
             source.filter(Audit::sourceFenced).isPresent(),
-            List.copyOf(damage));
+            List.copyOf(damage),
+            conflict);
     if (byAgent.isPresent()) {
       checks.set(result);
       recordBuildOnce();

@@ -37,8 +37,12 @@ public record BackupVerdict(
   /** A running agent renews the verdict several times within this time. */
   private static final Duration FRESH = Duration.ofMinutes(2);
 
+  private static final Comparator<Finding> MOST_URGENT_FIRST =
+      Comparator.comparing((Finding finding) -> !finding.kind().isProblem())
+          .thenComparing(Finding::kind);
+
   public BackupVerdict {
-    findings = findings.stream().sorted(Comparator.comparing(Finding::kind)).toList();
+    findings = findings.stream().sorted(MOST_URGENT_FIRST).toList();
     damage = List.copyOf(damage);
   }
 
@@ -82,7 +86,10 @@ public record BackupVerdict(
     }
   }
 
-  /** What was found, the most urgent first. Metrics have these names, so they must not change. */
+  /**
+   * What was found. Among problems and among warnings, the most urgent comes first. Metrics have
+   * these names, so they must not change.
+   */
   public enum Kind {
     /** The newest point needs an object that is damaged or missing. */
     NEWEST_DAMAGED,
@@ -106,7 +113,9 @@ public record BackupVerdict(
     /** A member differs from the majority. Only a warning: the backup reads the others. */
     MEMBER_EXCLUDED,
     /** A recovery on bare machines would fail. Only a warning: a drill judges the data. */
-    REHEARSAL_FAILED;
+    REHEARSAL_FAILED,
+    /** Several lineages may be the one in use, so a restore would have to ask which to take. */
+    LINEAGE_AMBIGUOUS;
 
     public boolean isProblem() {
       return this != RESTARTED && this != MEMBER_EXCLUDED && this != REHEARSAL_FAILED;

@@ -116,14 +116,24 @@ public final class LineageResolver {
     return single(heads(histories), histories).lineage();
   }
 
-  /** Says why a person would have to name a lineage, if several may be the one in use. */
-  public Optional<String> conflict() throws IOException {
-    List<Lineage> all = candidates();
+  /**
+   * Says why a person would have to name a lineage, if this one and another may be the one in use.
+   * Unless a cluster is configured, unrelated clusters do not count: they may share the repository.
+   */
+  public Optional<String> conflictWith(Lineage lineage) throws IOException {
+    List<Lineage> all = repository.lineages();
     if (all.size() < 2) {
       return Optional.empty();
     }
-    List<ClusterHistory> used = withoutUnused(histories(all));
-    return heads(used).size() > 1 ? Optional.of(describeConflict(used)) : Optional.empty();
+    List<Lineage> own = cluster.isEmpty() ? all : OwnedLineages.select(origins, all, cluster.get());
+    List<ClusterHistory> used =
+        withoutUnused(histories(own)).stream()
+            .filter(history -> cluster.isPresent() || history.has(lineage))
+            .toList();
+    List<LineageOutline> heads = heads(used);
+    return heads.size() > 1 && heads.stream().anyMatch(head -> head.lineage().equals(lineage))
+        ? Optional.of(describeConflict(used))
+        : Optional.empty();
   }
 
   /** The lineages of this resolver's cluster, or else all; those that began first come first. */

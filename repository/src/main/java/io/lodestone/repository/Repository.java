@@ -358,8 +358,14 @@ public final class Repository implements AutoCloseable {
    */
   public BackupVerdict verdict(Lineage lineage) throws IOException {
     EntryLog log = log(lineage);
+    Optional<CheckResults.Audit> audit = new CheckResults(log).audit();
+    if (audit.flatMap(CheckResults.Audit::conflict).isPresent()) {
+      // A person may have settled it since.
+      Optional<String> conflict = resolver(Clock.systemUTC()).conflictWith(lineage);
+      audit = audit.map(last -> last.withConflict(conflict));
+    }
     return new VerdictReader(log, lineage)
-        .read(RecoveryPointIndex.read(log, newest -> true), new CheckResults(log).audit());
+        .read(RecoveryPointIndex.read(log, newest -> true), audit);
   }
 
   /** What the comparisons of the cluster's members have found. */
@@ -379,7 +385,7 @@ public final class Repository implements AutoCloseable {
 
   /** Makes an audit, which looks whether the objects of a lineage exist. */
   public BackupAudit audit(Lineage lineage, Clock clock) {
-    return new BackupAudit(log(lineage), lineage, clock);
+    return new BackupAudit(log(lineage), lineage, resolver(clock), clock);
   }
 
   /** Records damage that was met, so that the verdict shows it. A failure to write is a warning. */

@@ -69,13 +69,37 @@ final class SuccessionsTest {
     original.backUp(store, List.of(original.write(2)));
 
     assertThatThrownBy(this::current).isInstanceOf(LineageChoiceException.class);
-    assertThat(repository.resolver(CLOCK).conflict().orElseThrow())
-        .contains(first + " was still being backed up");
+    for (Lineage lineage : List.of(first, recovered)) {
+      BackupVerdict.Finding problem =
+          repository.audit(lineage, CLOCK).runAndRecord("agent", false).problem().orElseThrow();
+      assertThat(problem.kind()).isEqualTo(BackupVerdict.Kind.LINEAGE_AMBIGUOUS);
+      assertThat(problem.text()).contains(first + " was still being backed up");
+      assertThat(repository.verdict(lineage).problem()).hasValue(problem);
+    }
 
     assertThat(repository.successions().recordChoice(recovered, original.now()))
         .containsExactly(first);
     assertThat(current()).isEqualTo(recovered);
-    assertThat(repository.resolver(CLOCK).conflict()).isEmpty();
+    assertThat(repository.verdict(recovered).problem()).isEmpty();
+  }
+
+  @Test
+  void runningAuditNoticesLaterConflictAndClearsItInTheNextRound() throws Exception {
+    record(Succession.Cause.RECOVERY, 2);
+    Lineage recovered = backUp(original.restored(2, 10), 3);
+    BackupAudit audit = repository.audit(recovered, CLOCK);
+    assertThat(audit.runAndRecord("agent", false).problem()).isEmpty();
+    original.moveClock(Duration.ofHours(1));
+    original.backUp(store, List.of(original.write(2)));
+
+    for (int round = 0; round < 30; round++) {
+      BackupVerdict unused = audit.runAndRecord("agent", false);
+    }
+    assertThat(audit.runAndRecord("agent", false).has(BackupVerdict.Kind.LINEAGE_AMBIGUOUS))
+        .isTrue();
+
+    assertThat(repository.successions().recordChoice(recovered, original.now())).isNotEmpty();
+    assertThat(audit.runAndRecord("agent", false).problem()).isEmpty();
   }
 
   @Test

@@ -21,7 +21,6 @@ import io.lodestone.repository.RepositoryDescription.Range;
 import io.lodestone.repository.deletions.DeletionReports;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
-import io.lodestone.repository.remedy.LineageRemedy;
 import io.lodestone.repository.remedy.RepositoryRemedy;
 import io.lodestone.settings.FilePaths;
 import java.io.IOException;
@@ -195,10 +194,6 @@ public record BackupStatus(
       warnings.add(
           remark("nothing has been backed up for " + Quantities.duration(delay), DELAY_HINT));
     }
-    repository
-        .resolver(clock)
-        .conflict()
-        .ifPresent(conflict -> problems.add(ambiguity(conflict, lineage)));
     List<Earlier> earlier = earlier(repository, lineage, clock);
     if (isDrillOverdue(verdict, earlier, now)) {
       warnings.add(
@@ -243,15 +238,6 @@ public record BackupStatus(
         RequestEstimate.of(stored, repository.isUpgraded())
             .filter(any -> ObjectStores.isRemote(repository.location())),
         repository.lastRehearsal(lineage));
-  }
-
-  private static Remark ambiguity(String conflict, Lineage running) {
-    return new Remark(
-        "a restore would have to ask which lineage to take: " + conflict,
-        "stop the cluster that is not in use, or its agent. If "
-            + running
-            + " is in use, record that",
-        List.of(new LineageRemedy(LineageRemedy.Action.ACCEPT, running.toString())));
   }
 
   /** No agent audits a lineage that has ended, so this does. */

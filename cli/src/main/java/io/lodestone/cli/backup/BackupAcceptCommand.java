@@ -43,13 +43,14 @@ public final class BackupAcceptCommand implements Callable<Integer> {
       Lineage chosen = lineage.choose(opened);
       List<BackupVerdict.Finding> before = opened.verdict(chosen).findings();
       opened.accept(chosen);
+      List<Lineage> replaced = opened.successions().recordChoice(chosen, Instant.now());
       List<BackupVerdict.Finding> after = opened.verdict(chosen).findings();
       Report report = new Report().fact("lineage", chosen).list("accepted").list("remaining");
       for (BackupVerdict.Finding found : before) {
         String list = after.contains(found) ? "remaining" : "accepted";
         report.row(list, "kind", found.kind().label(), list, found.text());
       }
-      for (Lineage other : opened.successions().recordChoice(chosen, Instant.now())) {
+      for (Lineage other : replaced) {
         report.row("accepted", "kind", "succession", "accepted", "it replaces lineage " + other);
       }
       output.print(report);

@@ -29,12 +29,26 @@ public final class CheckResults {
    *
    * @param source the agent's host and the endpoints that it reads
    * @param sourceFenced whether the source refused writes because of a CORRUPT alarm
+   * @param conflict why a restore would have had to ask for a lineage
    */
-  public record Audit(Instant at, String source, boolean sourceFenced, List<Damage> damage) {
+  public record Audit(
+      Instant at,
+      String source,
+      boolean sourceFenced,
+      List<Damage> damage,
+      Optional<String> conflict) {
+    public Audit(Instant at, String source, boolean sourceFenced, List<Damage> damage) {
+      this(at, source, sourceFenced, damage, Optional.empty());
+    }
+
     public Audit {
       Objects.requireNonNull(at);
       Objects.requireNonNull(source);
       damage = shortened(damage);
+    }
+
+    public Audit withConflict(Optional<String> found) {
+      return new Audit(at, source, sourceFenced, damage, found);
     }
   }
 
@@ -100,7 +114,8 @@ public final class CheckResults {
     }
     Optional<Audit> audit = audit().filter(last -> damage.isEmpty() && !last.damage().isEmpty());
     if (audit.isPresent()) {
-      set(new Audit(audit.get().at(), audit.get().source(), audit.get().sourceFenced(), List.of()));
+      Audit last = audit.get();
+      set(new Audit(last.at(), last.source(), last.sourceFenced(), List.of(), last.conflict()));
     }
   }
 

@@ -76,6 +76,7 @@ public final class VerdictReader {
     SnapshotComparisons.Results comparisons = new SnapshotComparisons(log).read();
     comparisons.differences().forEach(this::judgeDifference);
     judgeOrigin();
+    audit.flatMap(Audit::conflict).ifPresent(this::judgeConflict);
     MemberFindings members = new MemberChecks(log).read();
     Predicate<Proof> trusted = judgeMembers(members);
     if (audit.filter(Audit::sourceFenced).isPresent()) {
@@ -146,6 +147,16 @@ public final class VerdictReader {
       bySeq.putIfAbsent(log.seqNeeding(one.object()).orElse(0), one);
     }
     return bySeq.lastEntry().getValue();
+  }
+
+  private void judgeConflict(String conflict) {
+    add(
+        Kind.LINEAGE_AMBIGUOUS,
+        "a restore would have to ask which lineage to take: " + conflict,
+        "stop the cluster that is not in use, or its agent. If "
+            + lineage
+            + " is in use, record that",
+        new LineageRemedy(LineageRemedy.Action.ACCEPT, lineage.toString()));
   }
 
   private void judgeDrill(Drill drill) {

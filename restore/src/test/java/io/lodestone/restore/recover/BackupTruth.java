@@ -170,12 +170,21 @@ final class BackupTruth {
       }
     } catch (LineageChoiceException e) {
       requireDoubt(e);
-      require(
-          resolver.conflict().isPresent(), "status does not say that a restore would be refused");
+      requireConflictReported(repository, resolver);
     }
     if (!timesAreWrong) {
       checkTime(resolver, timeline.get(world.simulation.random().nextInt(timeline.size())));
     }
+  }
+
+  private static void requireConflictReported(Repository repository, LineageResolver resolver)
+      throws IOException {
+    for (Lineage lineage : repository.lineages()) {
+      if (resolver.conflictWith(lineage).isPresent()) {
+        return;
+      }
+    }
+    throw new AssertionError("no verdict says that a restore would be refused");
   }
 
   private void checkTime(LineageResolver resolver, Backup expected) throws IOException {
