@@ -5,6 +5,7 @@ import io.lodestone.repository.format.HeaderJson;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.MissingObjectException;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.objects.RefusedStoreException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
@@ -53,13 +54,18 @@ public final class BaseRequests {
 
   /** Identifies the request that waits; empty if none does. */
   public Optional<ByteString> waiting() throws IOException {
-    return read(request);
+    return read(request).filter(id -> !id.isEmpty());
   }
 
-  /** Deletes a request, unless a later one has replaced it. */
+  /** Ends a request, unless a later one has replaced it. */
   public void answered(ByteString id) throws IOException {
     if (waiting().equals(Optional.of(id))) {
-      store.delete(request);
+      try {
+        store.delete(request);
+      } catch (RefusedStoreException e) {
+        // A store that forbids deletions may still take a new version.
+        store.overwrite(request, ByteString.EMPTY);
+      }
     }
   }
 

@@ -38,7 +38,7 @@ final class AzureFailures {
             || status == 429
             || code.equals("Md5Mismatch");
     return passes
-        ? new UnreachableStoreException(message, "wait, and try again", null, status == 500)
+        ? new UnreachableStoreException(message, S3Failures.hintToWait(code, status), null, status)
         : new RefusedStoreException(message, hint(status, code), null);
   }
 
@@ -49,7 +49,9 @@ final class AzureFailures {
           "the blob was moved to the archive tier: rehydrate it, and exempt this prefix from the"
               + " account's lifecycle rule";
       case "BlobImmutableDueToPolicy", "BlobImmutableDueToLegalHold" ->
-          "the container is immutable; use version-level immutability instead";
+          "an immutability policy or a legal hold forbids this, so backups can be neither compacted"
+              + " nor expired; use a container without one, and protect it with blob versioning and"
+              + " soft delete";
       default ->
           status == 401 || status == 403
               ? "check the account, its key and this machine's clock; a signature must not have"

@@ -79,6 +79,20 @@ record BucketAddress(
    */
   private static final Pattern BUCKET = Pattern.compile("[A-Za-z0-9._-]+");
 
+  BucketAddress {
+    if (dialect == S3Dialect.GCS && asOf.isPresent()) {
+      throw new LodestoneException(
+          "a bucket of Google Cloud Storage cannot be read as it was at another time",
+          "restore its noncurrent versions with Google's tools, or use a second repository");
+    }
+    if (dialect == S3Dialect.GCS
+        && encryption.filter(ServerSideEncryption::usesDefaultKmsKey).isPresent()) {
+      throw new LodestoneException(
+          "Google Cloud Storage has no sse=kms without a key",
+          "add sse-kms-key-id=projects/.../cryptoKeys/NAME, or omit sse to use the bucket's default key");
+    }
+  }
+
   /** Parses {@code s3://bucket/prefix?endpoint=...&region=...&path-style=true&cacert=FILE}. */
   static BucketAddress ofS3(String text) {
     Parts parts = Parts.of(text);

@@ -81,6 +81,9 @@ final class GoogleHttpClient implements SdkHttpClient {
     if (create) {
       google.putHeader(S3Dialect.GCS.header(), S3Dialect.GCS.value());
     }
+    request
+        .firstMatchingHeader("x-amz-server-side-encryption-aws-kms-key-id")
+        .ifPresent(key -> google.putHeader("x-goog-encryption-kms-key-name", key));
     if (body.isPresent()) {
       google.putHeader("Content-MD5", md5(body.get()));
     }

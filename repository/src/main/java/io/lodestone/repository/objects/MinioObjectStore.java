@@ -10,6 +10,7 @@ import io.minio.BucketExistsArgs;
 import io.minio.GetBucketVersioningArgs;
 import io.minio.GetObjectArgs;
 import io.minio.GetObjectLockConfigurationArgs;
+import io.minio.GetObjectResponse;
 import io.minio.Http;
 import io.minio.ListObjectsArgs;
 import io.minio.ObjectArgs;
@@ -23,6 +24,7 @@ import io.minio.credentials.Credentials;
 import io.minio.credentials.MinioEnvironmentProvider;
 import io.minio.credentials.Provider;
 import io.minio.errors.ErrorResponseException;
+import io.minio.errors.InvalidResponseException;
 import io.minio.errors.MinioException;
 import io.minio.errors.ServerException;
 import io.minio.messages.Item;
@@ -43,6 +45,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Stores objects in a bucket of a MinIO server, through MinIO's own client. Server errors and
@@ -53,6 +57,11 @@ public final class MinioObjectStore implements ObjectStore {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
   private static final Duration LONGEST_PAUSE = Duration.ofMillis(800);
   private static final String USUAL_REGION = "us-east-1";
+
+  /**
+   * If a proxy reports an overload with a page that is not XML, only the message has the status.
+   */
+  private static final Pattern PAGE_STATUS = Pattern.compile("Response code: (429|503)");
 
   private final BucketAddress address;
   private final Provider provider;
@@ -156,7 +165,12 @@ public final class MinioObjectStore implements ObjectStore {
           try {
             GetObjectArgs.Builder request = GetObjectArgs.builder();
             place(request, name);
-            return connection.client().getObject(request.offset(offset).length(length).build());
+            request.extraHeaders(new Http.Headers(address.dialect().readHeaders()));
+            GetObjectResponse answer =
+                connection.client().getObject(request.offset(offset).length(length).build());
+            return answer.headers().get(IgnoredRangeBody.CONTENT_RANGE) == null
+                ? new IgnoredRangeBody(answer, offset, length)
+                : answer;
           } catch (ErrorResponseException e) {
             if (status(e) == 416) {
               return new ByteArrayInputStream(new byte[0]);
@@ -432,6 +446,10 @@ public final class MinioObjectStore implements ObjectStore {
     }
     if (e instanceof ServerException server) {
       return S3Failures.refused(where, server.statusCode(), "", e);
+    }
+    Matcher page = PAGE_STATUS.matcher(String.valueOf(e.getMessage()));
+    if (e instanceof InvalidResponseException && page.find()) {
+      return S3Failures.refused(where, Integer.parseInt(page.group(1)), "", e);
     }
     return S3Failures.unreachable(where, "add ?tls=false to the address", e);
   }

@@ -11,6 +11,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -30,6 +31,8 @@ import org.slf4j.LoggerFactory;
  * Sends a small request again, through a new client, if it has no answer after a few seconds. After
  * the failover of a firewall, every pooled connection is dead, and each would take a minute to time
  * out.
+ *
+ * <p>A server that has answered 503 or 429 meanwhile is overloaded, and gets no further attempt.
  *
  * <p>The earlier attempt keeps running and the first answer counts, so a slow store causes no
  * failure. An attempt may thus arrive late. That is harmless for reads, and fencing covers it for
@@ -133,14 +136,24 @@ final class ReconnectingStore implements ObjectStore {
     long patience = Math.max(PATIENCE_NANOS, 2 * latencyNanos) + sizeBytes * NANOS_PER_BYTE;
     CompletableFuture<T> answer = new CompletableFuture<>();
     ObjectStore client = current;
+    long begun = System.nanoTime();
     try {
       attempt(client, request, answer);
       for (int factor : WAITS) {
         try {
           return answer.get(factor * patience, TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-          client = replace(client, name);
-          attempt(client, request, answer);
+          OptionalInt overload = overloadSince(client, begun);
+          if (overload.isPresent()) {
+            LOG.atWarn()
+                .addKeyValue("repository", location())
+                .addKeyValue("object", name)
+                .addKeyValue("status", overload.getAsInt())
+                .log("the repository is overloaded, or limits requests; waiting");
+          } else {
+            client = replace(client, name);
+            attempt(client, request, answer);
+          }
         }
       }
       return answer.get();
@@ -155,6 +168,13 @@ final class ReconnectingStore implements ObjectStore {
     } catch (RejectedExecutionException e) {
       throw new IOException("the connection to " + location() + " was closed", e);
     }
+  }
+
+  /** The other clients give up within the patience, and so report an overload themselves. */
+  private static OptionalInt overloadSince(ObjectStore client, long nanos) {
+    return client instanceof S3ObjectStore s3
+        ? s3.overloads().statusSince(nanos)
+        : OptionalInt.empty();
   }
 
   private <T> void attempt(ObjectStore client, Request<T> request, CompletableFuture<T> answer) {

@@ -5,6 +5,7 @@ import io.lodestone.api.LodestoneException;
 import java.net.URI;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -71,6 +72,11 @@ enum S3Dialect {
   /** Whether the service expects the bucket in the host's name, and refuses it in the path. */
   boolean wantsBucketInHost() {
     return this == OSS || this == COS;
+  }
+
+  /** Headers for each read. Without this one, OSS ignores a range that ends beyond the object. */
+  Map<String, String> readHeaders() {
+    return this == OSS ? Map.of("x-oss-range-behavior", "standard") : Map.of();
   }
 
   String header() {

@@ -35,6 +35,7 @@ final class S3Failures {
   private static final int REDIRECTION = 300;
   private static final int TEMPORARY_REDIRECT = 307;
   private static final int SERVER_ERROR = 500;
+  private static final int SERVICE_UNAVAILABLE = 503;
   private static final int TOO_MANY_REQUESTS = 429;
   private static final int REQUEST_TIMEOUT = 408;
 
@@ -80,6 +81,11 @@ final class S3Failures {
 
   private S3Failures() {}
 
+  /** Whether the status says that the server is too busy, or limits the rate of requests. */
+  static boolean isOverload(int status) {
+    return status == SERVICE_UNAVAILABLE || status == TOO_MANY_REQUESTS;
+  }
+
   private static boolean isTransient(int status, String code) {
     if (TRY_AGAIN.contains(code) || code.contains("Throttl")) {
       return true;
@@ -102,7 +108,7 @@ final class S3Failures {
   static LodestoneException refused(String action, int status, String code, Exception cause) {
     String message = ("cannot " + action + ": the server answered " + status + " " + code).strip();
     return isTransient(status, code)
-        ? new UnreachableStoreException(message, hintToWait(code), cause, status == SERVER_ERROR)
+        ? new UnreachableStoreException(message, hintToWait(code, status), cause, status)
         : new RefusedStoreException(
             message, hint(code, status), cause, code.equals("NotImplemented"));
   }
@@ -156,12 +162,15 @@ final class S3Failures {
             .contains("unrecognized ssl message");
   }
 
-  private static String hintToWait(String code) {
+  static String hintToWait(String code, int status) {
     return switch (code) {
       case "RequestTimeTooSkewed", "RequestExpired", "RequestInTheFuture" ->
           "correct this machine's clock";
       case "XMinioStorageFull" -> "free up space in the store, then try again";
-      default -> "wait, and try again";
+      default ->
+          isOverload(status)
+              ? "the store is overloaded, or limits the rate of requests: wait, and try again"
+              : "wait, and try again";
     };
   }
 
@@ -178,6 +187,11 @@ final class S3Failures {
           "check the keys, and that they can list, read, write and delete in this bucket";
       case "PermanentRedirect", OTHER_REGION, "IllegalLocationConstraintException" ->
           "add the bucket's region to the address: region=NAME";
+      case "PublicEndpointForbidden" ->
+          "this account cannot use the public endpoint of OSS. In the bucket's region, use"
+              + " endpoint=https://oss-REGION-internal.aliyuncs.com. Elsewhere, bind a domain such"
+              + " as backups.example.com to the bucket, and write"
+              + " s3://backups/PREFIX?endpoint=https://example.com&path-style=false&dialect=oss";
       case "InvalidObjectState" ->
           "the object was moved to an archive tier: restore it there, and exempt this"
               + " prefix from the bucket's lifecycle rule";

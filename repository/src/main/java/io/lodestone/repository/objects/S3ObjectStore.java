@@ -64,6 +64,7 @@ public final class S3ObjectStore implements ObjectStore {
 
   private final BucketAddress address;
   private final DefaultAwsCredentials found = new DefaultAwsCredentials();
+  private final OverloadRecorder overloads = new OverloadRecorder();
   private final Function<String, S3Client> clients;
   private final List<S3Client> made = new CopyOnWriteArrayList<>();
   private final int pageKeys;
@@ -102,7 +103,7 @@ public final class S3ObjectStore implements ObjectStore {
    * exist without reading them, and hangs up; without that wait, the next requests would get closed
    * connections, and fail.
    */
-  private static S3Client client(
+  private S3Client client(
       BucketAddress address, String region, AwsCredentialsProvider credentials) {
     Apache5HttpClient.Builder http =
         Apache5HttpClient.builder().connectionTimeout(CONNECT_TIMEOUT).socketTimeout(READ_TIMEOUT);
@@ -135,10 +136,11 @@ public final class S3ObjectStore implements ObjectStore {
     }
   }
 
-  private static void configure(
+  private void configure(
       ClientOverrideConfiguration.Builder configuration, Optional<URI> endpoint) {
     configuration.retryStrategy(StandardRetryStrategy.builder().maxAttempts(ATTEMPTS).build());
     configuration.addExecutionInterceptor(new EagerEntryUpload());
+    configuration.addExecutionInterceptor(overloads);
     endpoint
         .filter(named -> named.getHost() == null)
         .ifPresent(named -> configuration.addExecutionInterceptor(ContainerEndpoint.of(named)));
@@ -182,6 +184,10 @@ public final class S3ObjectStore implements ObjectStore {
   public String location() {
     String at = address.endpoint().map(endpoint -> "?endpoint=" + endpoint).orElse("");
     return "s3://" + address.bucket() + "/" + address.writtenPrefix() + at;
+  }
+
+  OverloadRecorder overloads() {
+    return overloads;
   }
 
   @Override
@@ -232,8 +238,14 @@ public final class S3ObjectStore implements ObjectStore {
                           r.bucket(address.bucket())
                               .key(key(name))
                               .versionId(version.orElse(null))
-                              .range(range)));
-      return checkedStream(answer);
+                              .range(range)
+                              .overrideConfiguration(
+                                  c -> address.dialect().readHeaders().forEach(c::putHeader))));
+      boolean whole =
+          answer.response().contentRange() == null
+              && answer.response().sdkHttpResponse().statusCode() == 200;
+      InputStream body = checkedStream(answer);
+      return whole ? new IgnoredRangeBody(body, offset, length) : body;
     } catch (S3Exception e) {
       if (isMissing(e)) {
         throw new MissingObjectException(location(), name);

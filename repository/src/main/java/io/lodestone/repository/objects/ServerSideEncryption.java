@@ -46,6 +46,11 @@ record ServerSideEncryption(String algorithm, Optional<String> kmsKeyId, boolean
     };
   }
 
+  /** Whether the server is asked for a key service, and left to choose the key. */
+  boolean usesDefaultKmsKey() {
+    return algorithm.equals(KMS) && kmsKeyId.isEmpty();
+  }
+
   Map<String, String> headers() {
     Map<String, String> headers = new HashMap<>();
     headers.put("x-amz-server-side-encryption", algorithm);

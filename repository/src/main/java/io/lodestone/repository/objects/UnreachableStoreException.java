@@ -11,19 +11,25 @@ import io.lodestone.api.LodestoneException;
 public final class UnreachableStoreException extends LodestoneException {
   private static final long serialVersionUID = 1L;
 
-  private final boolean internalError;
+  /** The HTTP status of the answer; 0 if there was none. */
+  private final int status;
 
   public UnreachableStoreException(String message, String hint, Throwable cause) {
-    this(message, hint, cause, false);
+    this(message, hint, cause, 0);
   }
 
-  UnreachableStoreException(String message, String hint, Throwable cause, boolean internalError) {
+  UnreachableStoreException(String message, String hint, Throwable cause, int status) {
     super(message, hint, cause);
-    this.internalError = internalError;
+    this.status = status;
   }
 
   /** Returns whether the server has answered, with status 500. */
   public boolean isInternalError() {
-    return internalError;
+    return status == 500;
+  }
+
+  /** Returns whether the server has answered, with status 503 or 429. */
+  public boolean isOverload() {
+    return S3Failures.isOverload(status);
   }
 }

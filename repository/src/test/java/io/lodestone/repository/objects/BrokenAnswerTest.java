@@ -45,6 +45,9 @@ final class BrokenAnswerTest {
     asked.add(range);
     int from = Integer.parseInt(range.replaceAll("bytes=([0-9]+)-.*", "$1"));
     exchange.getResponseHeaders().set("Connection", "close");
+    exchange
+        .getResponseHeaders()
+        .set("Content-Range", "bytes " + from + "-" + (OBJECT.length - 1) + "/" + OBJECT.length);
     exchange.sendResponseHeaders(206, OBJECT.length - from);
     exchange.getResponseBody().write(OBJECT, from, Math.min(sent, OBJECT.length - from));
     exchange.getResponseBody().flush();

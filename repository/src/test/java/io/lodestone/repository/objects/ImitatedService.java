@@ -16,10 +16,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Answers on loopback as the documents of a service say that it does, which cannot be run here: one
@@ -36,7 +38,10 @@ final class ImitatedService implements AutoCloseable {
   private final ConcurrentNavigableMap<String, byte[]> objects = new ConcurrentSkipListMap<>();
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final HttpServer server;
+  private final AtomicInteger wholeObjects = new AtomicInteger();
   private volatile boolean versioned;
+  private volatile boolean ignoresRanges;
+  private volatile Optional<String> lastKmsKey = Optional.empty();
 
   ImitatedService(S3Dialect dialect) throws IOException {
     this.dialect = dialect;
@@ -49,6 +54,21 @@ final class ImitatedService implements AutoCloseable {
   /** From now on the bucket keeps versions, and Alibaba's and Tencent's condition has no effect. */
   void keepVersions() {
     versioned = true;
+  }
+
+  /** From now on every read is answered with the whole object. */
+  void ignoreRanges() {
+    ignoresRanges = true;
+  }
+
+  /** How many reads were answered with the whole object instead of their range. */
+  int wholeObjectsSent() {
+    return wholeObjects.get();
+  }
+
+  /** The key of Google's key service that the last write has named. */
+  Optional<String> lastKmsKey() {
+    return lastKmsKey;
   }
 
   /** An address that names no dialect. */
@@ -106,6 +126,7 @@ final class ImitatedService implements AutoCloseable {
       refuse(exchange, 400, "NotImplemented");
       return;
     }
+    lastKmsKey = Optional.ofNullable(headers.getFirst("x-goog-encryption-kms-key-name"));
     boolean once = dialect.value().equals(headers.getFirst(dialect.header()));
     boolean counts = once && !(versioned && dialect != S3Dialect.GCS);
     if (counts && objects.putIfAbsent(key, body) != null) {
@@ -147,10 +168,20 @@ final class ImitatedService implements AutoCloseable {
     String[] range = exchange.getRequestHeaders().getFirst("Range").substring(6).split("-", 2);
     int from = Integer.parseInt(range[0]);
     int to = (int) Math.min(found.length, Long.parseLong(range[1]) + 1);
+    boolean standard =
+        "standard".equals(exchange.getRequestHeaders().getFirst("x-oss-range-behavior"));
+    if (ignoresRanges
+        || (dialect == S3Dialect.OSS && !standard && Long.parseLong(range[1]) >= found.length)) {
+      wholeObjects.incrementAndGet();
+      exchange.sendResponseHeaders(200, found.length == 0 ? -1 : found.length);
+      exchange.getResponseBody().write(found);
+      return;
+    }
     if (from >= found.length) {
       refuse(exchange, 416, "InvalidRange");
       return;
     }
+    answer.set("Content-Range", "bytes " + from + "-" + (to - 1) + "/" + found.length);
     exchange.sendResponseHeaders(206, to - from);
     exchange.getResponseBody().write(found, from, to - from);
   }
