@@ -33,6 +33,10 @@ final class DiskSpool implements AutoCloseable {
   private final Path directory;
   private final long limitBytes;
   private final AtomicLong bytes = new AtomicLong();
+
+  /** The part of {@code bytes} that was read, and whose file is still there. */
+  private volatile long consumedBytes;
+
   private final Deque<Segment> segments = new ArrayDeque<>();
 
   /** Used by the writer: the current file, its unwritten end, and how much of it is published. */
@@ -75,9 +79,9 @@ final class DiskSpool implements AutoCloseable {
     this.limitBytes = limitBytes;
   }
 
-  /** Bytes on disk, including those of the newest file that were already read. */
-  long bytes() {
-    return bytes.get();
+  /** Bytes on disk that were not read yet. */
+  long waitingBytes() {
+    return Math.max(0, bytes.get() - consumedBytes);
   }
 
   /**
@@ -176,6 +180,7 @@ final class DiskSpool implements AutoCloseable {
     if ((int) crc.getValue() != expected) {
       throw damaged();
     }
+    consumedBytes = readBytes - ahead.remaining();
     return body;
   }
 
@@ -194,6 +199,7 @@ final class DiskSpool implements AutoCloseable {
     boolean read = current != null && current.complete && readBytes == current.readableBytes;
     if (read && !ahead.hasRemaining()) {
       bytes.addAndGet(-readBytes);
+      consumedBytes = 0;
       current.delete();
       head = null;
     }

@@ -161,7 +161,7 @@ final class Spool implements AutoCloseable {
 
   /** Bytes of changes that wait on disk, for tests and metrics. */
   long diskBytes() {
-    return disk.bytes();
+    return disk.waitingBytes();
   }
 
   /** The next published entry; empty if none came within {@code maxWait} or after {@link #end}. */

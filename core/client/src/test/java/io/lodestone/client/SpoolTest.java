@@ -91,6 +91,20 @@ class SpoolTest {
   }
 
   @Test
+  void countsOnlyUnreadBytesAsWaiting() throws Exception {
+    try (Spool spool = new Spool(folder, 0, PLENTY)) {
+      spool.append(row(1, 0, 3_000));
+      spool.append(row(2, 0, 1_000));
+      spool.publish();
+
+      assertThat(poll(spool)).isPresent();
+      assertThat(spool.diskBytes()).isBetween(1_000L, 1_200L);
+      assertThat(poll(spool)).isPresent();
+      assertThat(spool.diskBytes()).isZero();
+    }
+  }
+
+  @Test
   void whatIsNotPublishedCannotBeRead() throws Exception {
     try (Spool spool = new Spool(folder, 0, PLENTY)) {
       spool.append(row(1, 0, 300_000));
