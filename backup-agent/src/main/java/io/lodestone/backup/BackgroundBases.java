@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -55,8 +55,10 @@ final class BackgroundBases implements AutoCloseable {
 
   /**
    * @param filled whether the draft is ready; false once its job has ended without a base
+   * @param settled set by whoever answers the job or queues it again: a failure and a cancellation
+   *     may meet, and exactly one of them must do that
    */
-  private record Running(Job job, BaseDraft draft, Future<Boolean> filled) {
+  private record Running(Job job, BaseDraft draft, Future<Boolean> filled, AtomicBoolean settled) {
     boolean isReady() {
       return Boolean.TRUE.equals(Futures.getUnchecked(filled));
     }
@@ -111,13 +113,13 @@ final class BackgroundBases implements AutoCloseable {
         .addKeyValue("lineage", writer.lineage())
         .log(job.synthesisDirectory().isPresent() ? "synthesizing a base" : "capturing a base");
     BaseDraft draft = writer.beginDraft(bytesPerSecond);
-    // The thread must see this state, or it takes the job for cancelled.
-    FutureTask<Boolean> filled = new FutureTask<>(() -> fill(job, draft, source));
-    running = Optional.of(new Running(job, draft, filled));
-    thread.execute(filled);
+    AtomicBoolean settled = new AtomicBoolean();
+    Future<Boolean> filled = thread.submit(() -> fill(job, draft, source, settled));
+    running = Optional.of(new Running(job, draft, filled, settled));
   }
 
-  private boolean fill(Job job, BaseDraft draft, Optional<RevisionSource> source)
+  private boolean fill(
+      Job job, BaseDraft draft, Optional<RevisionSource> source, AtomicBoolean settled)
       throws InterruptedException {
     try {
       if (job.synthesisDirectory().isEmpty()) {
@@ -125,6 +127,7 @@ final class BackgroundBases implements AutoCloseable {
           draft.fill(snapshot);
         }
       } else if (!draft.synthesize(job.synthesisDirectory().get())) {
+        settled.set(true);
         job.result().complete(false);
         return false;
       }
@@ -132,7 +135,7 @@ final class BackgroundBases implements AutoCloseable {
     } catch (IOException | RuntimeException e) {
       // If the parts have filled the repository, the log is waiting for their space.
       closeDraft(draft);
-      if (running.filter(one -> one.job().equals(job)).isPresent()) {
+      if (!settled.getAndSet(true)) {
         failed(job, e);
       }
       return false;
@@ -181,9 +184,10 @@ final class BackgroundBases implements AutoCloseable {
     running = Optional.empty();
     cancelled.ifPresent(
         one -> {
-          if (one.filled().cancel(true) || one.isReady()) {
+          if (!one.settled().getAndSet(true)) {
             queue.putBack(one.job());
           }
+          boolean unused = one.filled().cancel(true);
           thread.execute(() -> closeDraft(one.draft()));
         });
   }

@@ -20,6 +20,7 @@ import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.WriterSilence;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.ThisHost;
 import io.lodestone.repository.format.WriterIdentity;
@@ -71,6 +72,7 @@ public final class Backup {
   private FollowOptions follow = FollowOptions.in(Path.of(System.getProperty("java.io.tmpdir")));
   private Optional<WriterIdentity> identity = Optional.empty();
   private TakeoverTimeout takeover = TakeoverTimeout.WHEN_SILENT;
+  private WriterSilence silence = new WriterSilence();
   private Optional<LeaseId> ignoredLease = Optional.empty();
   private AgentListener listener = AgentListener.SILENT;
   private Clock clock = Clock.systemUTC();
@@ -245,6 +247,16 @@ public final class Backup {
   @CanIgnoreReturnValue
   public Backup takeOver() {
     takeover = TakeoverTimeout.FORCED;
+    return this;
+  }
+
+  /**
+   * Counts what earlier runs have seen of the present writer. A caller that waits for its turn
+   * gives each run the same instance, and then takes over sooner.
+   */
+  @CanIgnoreReturnValue
+  public Backup watchingWriter(WriterSilence observed) {
+    silence = observed;
     return this;
   }
 
@@ -428,46 +440,49 @@ public final class Backup {
     }
   }
 
-  @SuppressWarnings("deprecation") // The constructor is deprecated for all callers but this one.
   private BackupReport run(EtcdConnection cluster, Repository repository)
       throws IOException, InterruptedException {
-
     BackupAgent wired =
         new BackupAgent(
-            cluster,
-            filteredSource(cluster),
-            prefix,
-            repository,
-            identity.orElseGet(() -> WriterIdentity.here(ThisHost.name())),
-            takeover,
-            flush,
-            writing,
-            listener);
-    wired.identify(name, configured.orElse(cluster.endpoints()), sameCluster);
-    wired.limitBases(baseBytesPerSecond);
-    if (spoolsDuringOutages) {
-      wired.spoolDuringOutages();
-    }
-    if (stopCondition == StopCondition.FOLLOW) {
-      wired.takeSnapshotsFrom(withoutIgnoredLease(snapshots(cluster)));
-    }
-    if (stopCondition == StopCondition.BASE && prefix.isEmpty() && ignoredLease.isEmpty()) {
-      wired.overlapSnapshotBy(
-          (members, reason, writer, progress) ->
-              new OverlappedSnapshot(members, follow, clock, reason, writer, progress));
-    }
-    wired.avoidDivergedMembers(this::filteredSource);
-    if (comparesSnapshots && prefix.isEmpty()) {
-      wired.compareSnapshotsIn(follow.spoolDirectory());
-    }
-    if (servesRequests && stopCondition == StopCondition.FOLLOW) {
-      wired.serveBaseRequests();
-    }
+            new AgentSetup(
+                sources(cluster),
+                new AgentSetup.Owner(name, configured.orElse(cluster.endpoints()), sameCluster),
+                new AgentSetup.Target(
+                    repository,
+                    identity.orElseGet(() -> WriterIdentity.here(ThisHost.name())),
+                    takeover,
+                    silence,
+                    flush,
+                    writing,
+                    baseBytesPerSecond),
+                new AgentSetup.Duties(
+                    Optional.of(follow.spoolDirectory())
+                        .filter(any -> comparesSnapshots && prefix.isEmpty()),
+                    servesRequests && stopCondition == StopCondition.FOLLOW,
+                    spoolsDuringOutages),
+                listener));
     agent = Optional.of(wired);
     if (stopped) {
       wired.stop();
     }
     return retries ? wired.run(stopCondition) : wired.runOnce(stopCondition);
+  }
+
+  private AgentSetup.Source sources(EtcdConnection cluster) {
+    AgentSetup.SnapshotOpener overlapped =
+        (members, reason, writer, progress) ->
+            new OverlappedSnapshot(members, follow, clock, reason, writer, progress);
+    return new AgentSetup.Source(
+        cluster,
+        prefix,
+        filteredSource(cluster),
+        stopCondition == StopCondition.FOLLOW
+            ? Optional.of(withoutIgnoredLease(snapshots(cluster)))
+            : Optional.empty(),
+        stopCondition == StopCondition.BASE && prefix.isEmpty() && ignoredLease.isEmpty()
+            ? Optional.of(overlapped)
+            : Optional.empty(),
+        Optional.of(this::filteredSource));
   }
 
   private RevisionSource filteredSource(EtcdConnection cluster) {

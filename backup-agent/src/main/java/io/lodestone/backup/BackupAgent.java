@@ -2,37 +2,21 @@ package io.lodestone.backup;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.FailureText;
-import io.lodestone.api.LodestoneException;
-import io.lodestone.client.Endpoint;
+import io.lodestone.backup.RetrySupervisor.Restarts;
 import io.lodestone.client.EtcdConnection;
-import io.lodestone.concurrent.Backoff;
-import io.lodestone.repository.ConfiguredCluster;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.OptionalWrites;
-import io.lodestone.repository.Ownership;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryWriter;
-import io.lodestone.repository.ResumePosition;
-import io.lodestone.repository.SourceHash;
 import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.WriterSettings;
-import io.lodestone.repository.chain.Damage;
+import io.lodestone.repository.WriterSilence;
 import io.lodestone.repository.format.WriterIdentity;
-import io.lodestone.repository.objects.UnreachableStoreException;
 import io.lodestone.revisions.RevisionSource;
-import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem.Reason;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
-import java.util.function.Function;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,51 +31,28 @@ import org.slf4j.LoggerFactory;
  * met, if it is stopped, if another agent has taken over the repository, or if a failure needs a
  * person.
  *
- * <p>A {@link BackupMonitor} checks that the stored objects stay there. If the newest point is
- * damaged, the agent leaves the lineage, and begins the next one with a new base.
+ * <p>An {@link AgentSetup} says what to do, a {@link RetrySupervisor} decides about retries, and a
+ * {@link WriterTerm} does the work of each attempt. Its {@link BackupMonitor} checks that the
+ * stored objects stay there. If the newest point is damaged, the agent leaves the lineage, and
+ * begins the next one with a new base.
  *
  * <p>Confined to the thread that calls {@link #run}, except for {@link #stop}, {@link
  * #requestBase}, {@link #requestSynthesis} and {@link #requestAudit}.
  */
 public final class BackupAgent {
   private static final Logger LOG = LoggerFactory.getLogger(BackupAgent.class);
-  private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
 
-  /** How often a run that has a goal begins again because of damage, before it gives up. */
-  private static final int MOST_REPAIRS = 3;
+  private final AgentSetup setup;
+  private final RetrySupervisor supervisor = new RetrySupervisor(LONGEST_PAUSE);
+  private final AgentRequests requests = new AgentRequests();
 
-  private final EtcdConnection connection;
-  private final RevisionSource cluster;
-  private final Optional<ByteString> prefix;
-  private final Repository repository;
+  /** The present term, or else the last one, which ignores requests. */
+  private volatile Optional<WriterTerm> term = Optional.empty();
 
-  private final WriterIdentity holder;
-  private final TakeoverTimeout timeout;
-  private final FlushPolicy policy;
-  private final WriterSettings writing;
-  private final AgentListener listener;
-  private final CountDownLatch stopped = new CountDownLatch(1);
-  private final BaseQueue requested = new BaseQueue();
-  private volatile Optional<RevisionSource> snapshots = Optional.empty();
-  private volatile Optional<SnapshotOpener> overlapping = Optional.empty();
-  private volatile double baseBytesPerSecond = Double.POSITIVE_INFINITY;
-  private volatile Predicate<Exception> outlasts = failure -> false;
-
-  /** Whether the present stream may read every member. Confined to the agent's thread. */
-  private boolean readsAllMembers;
-
-  private volatile Optional<BackupMonitor> monitor = Optional.empty();
-  private volatile Optional<SnapshotComparisonScheduler> comparisons = Optional.empty();
-  private volatile Optional<Path> comparisonDirectory = Optional.empty();
-  private volatile Optional<String> clusterName = Optional.empty();
-  private volatile boolean ownerConfirmed;
-  private volatile List<Endpoint> configured;
-  private volatile Optional<MemberGuard> guard = Optional.empty();
-  private volatile Optional<Function<EtcdConnection, RevisionSource>> sources = Optional.empty();
-  private volatile boolean servesRequests;
-  private volatile boolean doubted;
-  private volatile boolean ended;
+  BackupAgent(AgentSetup setup) {
+    this.setup = setup;
+  }
 
   /**
    * @param connection to the cluster that {@code cluster} describes; the caller closes it
@@ -139,17 +100,21 @@ public final class BackupAgent {
       FlushPolicy policy,
       WriterSettings writing,
       AgentListener listener) {
-    this.connection = connection;
-    this.configured = connection.endpoints();
-    this.cluster = cluster;
-    this.prefix = prefix;
-    this.repository = repository;
-
-    this.holder = holder;
-    this.timeout = timeout;
-    this.policy = policy;
-    this.writing = writing;
-    this.listener = listener;
+    this(
+        new AgentSetup(
+            new AgentSetup.Source(
+                connection, prefix, cluster, Optional.empty(), Optional.empty(), Optional.empty()),
+            new AgentSetup.Owner(Optional.empty(), connection.endpoints(), /* confirmed= */ false),
+            new AgentSetup.Target(
+                repository,
+                holder,
+                timeout,
+                new WriterSilence(timeout),
+                policy,
+                writing,
+                Double.POSITIVE_INFINITY),
+            AgentSetup.Duties.NONE,
+            listener));
   }
 
   /**
@@ -158,51 +123,9 @@ public final class BackupAgent {
    * the thread only to give up at once: an interrupt closes the files that are being written.
    */
   public BackupReport run(StopCondition stopCondition) throws IOException, InterruptedException {
-    outlasts = outlasts.or(UnreachableStoreException.class::isInstance);
-    try {
-      return runWithRetries(stopCondition);
-    } finally {
-      end();
-    }
-  }
-
-  private BackupReport runWithRetries(StopCondition stopCondition)
-      throws IOException, InterruptedException {
-    BackupProgress progress =
-        new BackupProgress(listener, lineage -> baseTaken(lineage, stopCondition));
-    Backoff backoff = Backoff.doubling(FIRST_PAUSE, LONGEST_PAUSE);
-    RepairPauses repairPauses = new RepairPauses();
-    int repairs = 0;
-    while (true) {
-      long durableBefore = progress.durable();
-      try {
-        runSession(stopCondition, progress);
-        return progress.report();
-      } catch (BackupDamagedException e) {
-        if (stopCondition != StopCondition.FOLLOW && ++repairs > MOST_REPAIRS) {
-          throw e;
-        }
-        LOG.atWarn()
-            .addKeyValue("reason", FailureText.reason(e))
-            .addKeyValue("hint", e.hint())
-            .log("restarting");
-        if (stopped.await(repairPauses.next().toMillis(), TimeUnit.MILLISECONDS)) {
-          throw e;
-        }
-      } catch (UnreachableStoreException e) {
-        if (progress.durable() > durableBefore) {
-          backoff.reset();
-        }
-        Duration pause = backoff.next();
-        LOG.atWarn()
-            .setCause(e)
-            .addKeyValue("nextTryInSeconds", Math.round(pause.toMillis() / 1000.0))
-            .log("the repository cannot be reached");
-        if (stopped.await(pause.toMillis(), TimeUnit.MILLISECONDS)) {
-          return progress.report();
-        }
-      }
-    }
+    return supervise(
+        stopCondition,
+        stopCondition == StopCondition.FOLLOW ? Restarts.TRANSIENT : Restarts.LIMITED);
   }
 
   /**
@@ -211,34 +134,80 @@ public final class BackupAgent {
    */
   public BackupReport runOnce(StopCondition stopCondition)
       throws IOException, InterruptedException {
+    return supervise(stopCondition, Restarts.NONE);
+  }
+
+  private BackupReport supervise(StopCondition stopCondition, Restarts restarts)
+      throws IOException, InterruptedException {
     BackupProgress progress =
-        new BackupProgress(listener, lineage -> baseTaken(lineage, stopCondition));
+        new BackupProgress(setup.listener(), lineage -> term.orElseThrow().baseTaken(lineage));
     try {
-      runSession(stopCondition, progress);
+      supervisor.run(
+          restarts, () -> attempt(stopCondition, restarts, progress), BackupAgent::logRestart);
       return progress.report();
     } finally {
-      end();
+      requests.end();
     }
   }
 
-  private void end() {
-    ended = true;
-    refuseRequests();
+  private void attempt(StopCondition stopCondition, Restarts restarts, BackupProgress progress)
+      throws IOException, InterruptedException {
+    long durableBefore = progress.durable();
+    try (RepositoryWriter writer = openWriter(stopCondition);
+        WriterTerm next =
+            new WriterTerm(setup, requests, supervisor, stopCondition, progress, writer)) {
+      term = Optional.of(next);
+      next.run(restarts);
+    } finally {
+      if (progress.durable() > durableBefore) {
+        supervisor.progressed();
+      }
+    }
   }
 
-  private void refuseRequests() {
-    requested.refuse(endedBefore());
+  private RepositoryWriter openWriter(StopCondition stopCondition)
+      throws IOException, InterruptedException {
+    EtcdConnection connection = setup.source().connection();
+    Optional<ByteString> prefix = setup.source().prefix();
+    AgentSetup.Target target = setup.target();
+    if (stopCondition == StopCondition.CATCH_UP) {
+      // A cluster that denies access must fail before its lineage is claimed.
+      long unused = new BaseReasons(connection, target.repository(), prefix).head();
+    }
+    WriterOpener opener =
+        new WriterOpener(
+            target.repository(),
+            connection.clusterId(),
+            prefix,
+            target.holder(),
+            target.writing(),
+            target.silence());
+    // The id of a kine server is computed from its data, and it does not answer the probe's reads.
+    boolean confirmed = setup.owner().confirmed() || connection.isKine();
+    return new WriterAdmission(opener, setup.ownership(), confirmed)
+        .open(target.takeover(), stopCondition);
   }
 
-  private static LodestoneException endedBefore() {
-    return new LodestoneException(
-        "the agent stopped writing before the base was durable",
-        "the agent's log says why it stopped; the next agent that writes can take a base");
+  private static void logRestart(Exception failure, Duration pause) {
+    if (failure instanceof BackupDamagedException damage) {
+      LOG.atWarn()
+          .addKeyValue("reason", FailureText.reason(damage))
+          .addKeyValue("hint", damage.hint())
+          .log("restarting");
+    } else {
+      LOG.atWarn()
+          .setCause(failure)
+          .addKeyValue("nextTryInSeconds", Math.round(pause.toMillis() / 1000.0))
+          .log(
+              RetrySupervisor.isOverload(failure)
+                  ? "the repository is overloaded, or limits requests"
+                  : "the repository cannot be reached");
+    }
   }
 
   /** Makes {@link #run} end soon, from any thread. */
   public void stop() {
-    stopped.countDown();
+    supervisor.stop();
   }
 
   /**
@@ -246,7 +215,7 @@ public final class BackupAgent {
    * The future completes when the base is durable, and fails if the run ends first.
    */
   public CompletableFuture<Boolean> requestBase() {
-    return asked(requested.requestSnapshot(Reason.REQUESTED));
+    return requests.requestSnapshot(Reason.REQUESTED);
   }
 
   /**
@@ -257,14 +226,7 @@ public final class BackupAgent {
    * @param spoolDirectory holds rows that do not fit into memory
    */
   public CompletableFuture<Boolean> requestSynthesis(Path spoolDirectory) {
-    return asked(requested.requestSynthesis(spoolDirectory));
-  }
-
-  private CompletableFuture<Boolean> asked(CompletableFuture<Boolean> answer) {
-    if (ended) {
-      refuseRequests();
-    }
-    return answer;
+    return requests.requestSynthesis(spoolDirectory);
   }
 
   /**
@@ -272,84 +234,18 @@ public final class BackupAgent {
    * thread.
    */
   public void requestAudit() {
-    monitor.ifPresent(BackupMonitor::auditSoon);
-  }
-
-  /** Makes the agent compare each new snapshot with the backup before it. Call it before a run. */
-  void compareSnapshotsIn(Path spoolDirectory) {
-    comparisonDirectory = Optional.of(spoolDirectory);
-  }
-
-  /** Makes the agent avoid diverged members, by sources for the others. Call it before a run. */
-  void avoidDivergedMembers(Function<EtcdConnection, RevisionSource> sourceOf) {
-    sources = Optional.of(sourceOf);
-  }
-
-  /** Makes the agent take snapshots while the log continues. Call it before a run. */
-  void takeSnapshotsFrom(RevisionSource source) {
-    snapshots = Optional.of(source);
-  }
-
-  /** Opens a snapshot that may give its first rows to the writer directly. */
-  interface SnapshotOpener {
-    RevisionStream open(
-        EtcdConnection members, Reason reason, RepositoryWriter writer, BackupProgress progress)
-        throws IOException;
-  }
-
-  /** Makes the agent store its only snapshot while that is downloading. Call it before a run. */
-  void overlapSnapshotBy(SnapshotOpener opener) {
-    overlapping = Optional.of(opener);
-  }
-
-  void limitBases(double bytesPerSecond) {
-    baseBytesPerSecond = bytesPerSecond;
-  }
-
-  /** Makes the agent wait out every failure of the store once it writes. Call it before a run. */
-  void spoolDuringOutages() {
-    outlasts = failure -> true;
+    term.ifPresent(WriterTerm::requestAudit);
   }
 
   /**
    * Queues a snapshot, since only that has the new users and roles. May be called from any thread.
    */
   void authChanged() {
-    CompletableFuture<Boolean> unused = requested.requestSnapshot(Reason.AUTH_CHANGED);
+    CompletableFuture<Boolean> unused = requests.requestSnapshot(Reason.AUTH_CHANGED);
   }
 
   void requestMemberComparison() {
-    guard.ifPresent(MemberGuard::compareSoon);
-  }
-
-  /** Makes the agent take the bases that other processes ask for. Call it before a run. */
-  void serveBaseRequests() {
-    servesRequests = true;
-  }
-
-  /**
-   * Sets the cluster's name and endpoints, and whether a person has confirmed it as the owner. Call
-   * it before a run.
-   */
-  void identify(Optional<String> name, List<Endpoint> endpoints, boolean confirmed) {
-    configured = endpoints;
-    clusterName = name;
-    ownerConfirmed = confirmed;
-  }
-
-  private Ownership ownership() {
-    return repository.ownership(ConfiguredCluster.here(clusterName, configured), connection::range);
-  }
-
-  private void baseTaken(Lineage lineage, StopCondition stopCondition) {
-    OptionalWrites.tryWrite("the repair", LOG::warn, () -> guard.orElseThrow().baseTaken(lineage));
-    if (stopCondition == StopCondition.FOLLOW) {
-      requestMemberComparison();
-    }
-    OptionalWrites.tryWrite("the owner", LOG::warn, () -> ownership().record(lineage));
-
-    monitor.ifPresent(running -> running.watch(lineage));
-    comparisons.ifPresent(scheduler -> scheduler.compareSoon(lineage));
+    term.ifPresent(WriterTerm::requestMemberComparison);
   }
 
   /**
@@ -357,288 +253,6 @@ public final class BackupAgent {
    * from any thread.
    */
   public void doubt() {
-    doubted = true;
-  }
-
-  /** Work on the backup log other than appending changes. */
-  private BackupSession.Chore chore(RepositoryWriter writer) {
-    return new BackupSession.Chore(
-        () -> doubted,
-        () -> {
-          doubted = false;
-          writer.checkNotFenced();
-          listener.confirmedAsWriter();
-        });
-  }
-
-  private boolean isStopped() {
-    return stopped.getCount() == 0;
-  }
-
-  private void runSession(StopCondition stopCondition, BackupProgress progress)
-      throws IOException, InterruptedException {
-
-    if (stopCondition == StopCondition.CATCH_UP) {
-      // A cluster that denies access must fail before its lineage is claimed.
-      long unused = reasons(connection).head();
-    }
-    WriterOpener opener =
-        new WriterOpener(repository, connection.clusterId(), prefix, holder, writing);
-    // The id of a kine server is computed from its data, and it does not answer the probe's reads.
-    WriterAdmission admission =
-        new WriterAdmission(opener, ownership(), ownerConfirmed || connection.isKine());
-    try (RepositoryWriter writer = admission.open(timeout, stopCondition);
-        MemberRecorder memberList =
-            new MemberRecorder(connection, repository, writing.clock(), writer::lineage);
-        BackupMonitor audits = newMonitor(stopCondition);
-        MemberGuard members = newGuard(writer.lineage(), audits);
-        SnapshotComparisonScheduler comparing =
-            new SnapshotComparisonScheduler(
-                repository, comparisonDirectory, writing.clock(), members::snapshotCompared)) {
-      guard = Optional.of(members);
-      monitor = Optional.of(audits);
-      comparisons = Optional.of(comparing);
-      audits.start();
-      if (prefix.isEmpty()) {
-        memberList.start();
-      }
-      if (stopCondition == StopCondition.FOLLOW && writer.resumeFrom().end().isPresent()) {
-        comparing.compareSoon(writer.lineage());
-      }
-      Optional<BaseRequestListener> requests =
-          servesRequests
-              ? Optional.of(new BaseRequestListener(repository, writer.lineage(), holder, this))
-              : Optional.empty();
-      try {
-        write(writer, stopCondition, progress);
-      } catch (LodestoneException e) {
-        Damage damage = Damage.orRethrow(e);
-        repository.recordDamage(writer.lineage(), damage);
-        throw new BackupDamagedException(writer.lineage(), damage.message());
-      } finally {
-        requests.ifPresent(BaseRequestListener::close);
-      }
-      if (stopCondition != StopCondition.FOLLOW && !mustEnd(writer)) {
-        if (prefix.isEmpty()) {
-          memberList.finish();
-        }
-        comparing.finish(this::isStopped);
-        audits.finish();
-      }
-      Optional<BackupDamagedException> damage = audits.damage(writer.lineage());
-      if (damage.isPresent()) {
-        throw damage.get();
-      }
-    }
-  }
-
-  private MemberGuard newGuard(Lineage lineage, BackupMonitor audits) throws IOException {
-    boolean comparable = sources.isPresent() && prefix.isEmpty() && !connection.isKine();
-    return new MemberGuard(
-        connection,
-        repository,
-        lineage,
-        comparable ? Optional.of(policy.hashes()) : Optional.empty(),
-        writing.clock(),
-        audits::auditSoon);
-  }
-
-  private BackupMonitor newMonitor(StopCondition stopCondition) {
-    List<String> endpoints = configured.stream().map(String::valueOf).sorted().toList();
-    // A base is also taken from a cluster without a majority, which cannot list its alarms.
-    BooleanSupplier isFenced =
-        stopCondition == StopCondition.BASE ? () -> false : CorruptAlarm.of(connection, prefix);
-    return new BackupMonitor(
-        repository.forCluster(Optional.of(ConfiguredCluster.here(clusterName, configured))),
-        isFenced,
-        holder.host() + " " + endpoints,
-        writing.clock(),
-        listener);
-  }
-
-  private boolean mustEnd(RepositoryWriter writer) {
-    return isStopped() || monitor.flatMap(audits -> audits.damage(writer.lineage())).isPresent();
-  }
-
-  private void write(RepositoryWriter writer, StopCondition stopCondition, BackupProgress progress)
-      throws IOException, InterruptedException {
-    try (SourceHashScheduler hashScheduler = testimonies(writer.lineage());
-        BackgroundBases bases =
-            new BackgroundBases(
-                writer,
-                requested,
-                this::backgroundSnapshots,
-                baseBytesPerSecond,
-                (job, failure) -> baseFailed(writer.lineage(), job, failure))) {
-      writer.retryWith(
-          new OutageRetry(
-              outlasts,
-              () -> mustEnd(writer),
-              stopped,
-              failure -> {
-                listener.storeFailed(FailureText.reason(failure));
-                bases.refuse(failure);
-              }));
-      Optional<ResumePosition.End> end = writer.resumeFrom().end();
-      long revision = end.map(ResumePosition.End::revision).orElse(0L);
-      LOG.atInfo()
-          .addKeyValue("lineage", writer.lineage())
-          .addKeyValue("revision", revision)
-          .log("appending to the log");
-      progress.resume(writer.lineage(), revision);
-      end.ifPresent(known -> monitor.orElseThrow().watch(writer.lineage()));
-      BackupSession session;
-      Start start = start(stopCondition, writer);
-      readsAllMembers = start.members().equals(connection);
-      Optional<Reason> firstBase = start.base();
-      firstBase.ifPresent(reason -> bases.yieldToStream());
-      long target =
-          stopCondition == StopCondition.CATCH_UP
-              ? reasons(start.members()).head()
-              : Long.MAX_VALUE;
-      try (RevisionStream stream =
-          firstBase.isPresent()
-              ? openFirstBase(start.members(), firstBase.get(), writer, progress)
-              : sourceOf(start.members())
-                  .openAfter(revision, end.orElseThrow().leases().keySet())) {
-        session = session(stream, writer, progress, hashScheduler, bases);
-        (firstBase.isPresent() ? session.awaitBase() : session).run(stopCondition, target);
-      }
-      while (isBaseDue(session, stopCondition) && !mustEnd(writer)) {
-        Reason wanted = bases.yieldToStream();
-        try (RevisionStream stream = openNextBase(writer.lineage(), progress.durable(), wanted)) {
-          session = session(stream, writer, progress, hashScheduler, bases).awaitBase();
-          session.run(stopCondition, target);
-        }
-      }
-      if (stopCondition != StopCondition.FOLLOW && !mustEnd(writer)) {
-        hashScheduler.finish();
-      }
-    }
-  }
-
-  /** Where the first stream comes from, and why it begins with a base, if it does. */
-  private record Start(EtcdConnection members, Optional<Reason> base) {}
-
-  /** A log that can simply continue does not wait for the comparison of the members. */
-  private Start start(StopCondition stopCondition, RepositoryWriter writer)
-      throws IOException, InterruptedException {
-    MemberGuard members = guard.orElseThrow();
-    boolean follows = stopCondition == StopCondition.FOLLOW;
-    if (follows) {
-      members.start();
-    }
-    if (follows
-        && !members.hasFindings()
-        && firstBase(connection, stopCondition, writer).isEmpty()) {
-      members.compareSoon();
-      return new Start(connection, Optional.empty());
-    }
-    members.compare();
-    EtcdConnection trusted = members.connectForStream();
-    return new Start(trusted, firstBase(trusted, stopCondition, writer));
-  }
-
-  private Optional<Reason> firstBase(
-      EtcdConnection from, StopCondition stopCondition, RepositoryWriter writer)
-      throws IOException, InterruptedException {
-    Optional<Long> end = writer.resumeFrom().end().map(ResumePosition.End::revision);
-    if (end.isEmpty()) {
-      return Optional.of(Reason.INITIAL);
-    }
-    return guard.orElseThrow().isRepairing()
-        ? Optional.of(reasons(from).ofRepair(end.get()))
-        : reasons(from).toBeginWith(stopCondition, writer.lineage(), end.get());
-  }
-
-  private RevisionStream openFirstBase(
-      EtcdConnection members, Reason reason, RepositoryWriter writer, BackupProgress progress)
-      throws IOException, InterruptedException {
-    return overlapping.isPresent() && reason != Reason.DIVERGED && !connection.isKine()
-        ? overlapping.get().open(members, reason, writer, progress)
-        : sourceOf(members).openAtBase(reason);
-  }
-
-  private RevisionStream openNextBase(Lineage lineage, long revision, Reason wanted)
-      throws IOException, InterruptedException {
-    MemberGuard members = guard.orElseThrow();
-    EtcdConnection trusted = members.connectForStream();
-    readsAllMembers = trusted.equals(connection);
-    Reason reason =
-        members.isRepairing()
-            ? reasons(trusted).ofRepair(revision)
-            : reasons(trusted).ofRequested(lineage, revision);
-    return sourceOf(trusted).openAtBase(reason == Reason.REQUESTED ? wanted : reason);
-  }
-
-  private RevisionSource sourceOf(EtcdConnection members) {
-    return members.equals(connection) ? cluster : sources.orElseThrow().apply(members);
-  }
-
-  private BaseReasons reasons(EtcdConnection from) {
-    return new BaseReasons(from, repository, prefix);
-  }
-
-  /** Empty while a snapshot needs a new stream, because the members have to be chosen again. */
-  private Optional<RevisionSource> backgroundSnapshots() {
-    return snapshots.filter(
-        source -> readsAllMembers && !guard.orElseThrow().hasFindings() && !connection.isKine());
-  }
-
-  private void baseFailed(Lineage lineage, BaseQueue.Job job, Exception failure) {
-    if (job.synthesisDirectory().isEmpty()) {
-      listener.baseFailed(FailureText.reason(failure));
-    }
-    if (failure instanceof LodestoneException known) {
-      Damage.of(known).ifPresent(damage -> repository.recordDamageIfNeeded(lineage, damage));
-      requestAudit();
-    }
-  }
-
-  private boolean isBaseWanted() {
-    return (requested.isSnapshotDue() && backgroundSnapshots().isEmpty())
-        || guard.orElseThrow().needsNewStream();
-  }
-
-  private boolean isBaseDue(BackupSession before, StopCondition stopCondition) {
-    if (before.needsBase()) {
-      LOG.atWarn().log("the clock was set back, or was running ahead; taking a base");
-    }
-    return before.needsBase() || (isBaseWanted() && stopCondition == StopCondition.FOLLOW);
-  }
-
-  /**
-   * Makes the scheduler for hash requests. With a prefix, it requests none, since etcd hashes only
-   * the complete keyspace.
-   */
-  private SourceHashScheduler testimonies(Lineage lineage) throws IOException {
-    SourceHashPolicy hashes = policy.hashes();
-    SourceHashRecorder witness =
-        new SourceHashRecorder(connection, repository, writing.clock(), hashes.maxBytes());
-    Optional<Duration> interval = prefix.isEmpty() ? hashes.interval() : Optional.empty();
-    Optional<SourceHash> last =
-        interval.isPresent() ? repository.newestSourceHash(lineage) : Optional.empty();
-    Optional<Duration> sinceLast =
-        last.map(hash -> Duration.between(hash.at(), writing.clock().instant()));
-    return new SourceHashScheduler(witness, interval, sinceLast);
-  }
-
-  private BackupSession session(
-      RevisionStream stream,
-      RepositoryWriter writer,
-      BackupProgress progress,
-      SourceHashScheduler hashScheduler,
-      BackgroundBases bases) {
-    return new BackupSession(
-        stream,
-        writer,
-        policy,
-        progress,
-        hashScheduler,
-        () -> mustEnd(writer),
-        this::isBaseWanted,
-        chore(writer),
-        bases,
-        System::nanoTime);
+    requests.writerCheck().set(true);
   }
 }

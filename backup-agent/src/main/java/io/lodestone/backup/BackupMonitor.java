@@ -60,6 +60,7 @@ final class BackupMonitor implements AutoCloseable {
   private Set<Finding> reported = Set.of();
   private boolean fenced;
   private boolean failing;
+  private boolean filesNeedRenewal;
   private long looks;
 
   private static final class Watched {
@@ -110,6 +111,8 @@ final class BackupMonitor implements AutoCloseable {
           if (watched.filter(known -> known.lineage.equals(lineage)).isEmpty()) {
             watched = Optional.of(new Watched(lineage, repository.audit(lineage, clock)));
           }
+          // Also at a start, since the last agent may have died directly after its base.
+          filesNeedRenewal = true;
         });
     auditSoon();
   }
@@ -187,6 +190,10 @@ final class BackupMonitor implements AutoCloseable {
       leave(lineage, verdict.problem().orElseThrow().text());
     } else if (repository.hasNextTimeline(lineage.lineage)) {
       leave(lineage, "another agent has started the next timeline");
+    }
+    if (filesNeedRenewal) {
+      repository.renewFileSets();
+      filesNeedRenewal = false;
     }
   }
 

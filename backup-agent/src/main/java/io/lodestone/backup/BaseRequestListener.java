@@ -8,6 +8,7 @@ import io.lodestone.repository.BaseRequests;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.format.WriterIdentity;
+import io.lodestone.revisions.StreamItem.Reason;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
@@ -32,7 +33,7 @@ final class BaseRequestListener implements AutoCloseable {
   private final Lineage lineage;
   private final BaseRequests requests;
   private final WriterIdentity agent;
-  private final BackupAgent backup;
+  private final AgentRequests backup;
   private final ScheduledExecutorService thread;
 
   // Confined to that thread.
@@ -43,7 +44,7 @@ final class BaseRequestListener implements AutoCloseable {
 
   /** Starts to listen for a backup that has begun to write. */
   BaseRequestListener(
-      Repository repository, Lineage lineage, WriterIdentity agent, BackupAgent backup) {
+      Repository repository, Lineage lineage, WriterIdentity agent, AgentRequests backup) {
     this.lineage = lineage;
     this.requests = repository.baseRequests(lineage.clusterId());
     this.agent = agent;
@@ -83,7 +84,7 @@ final class BaseRequestListener implements AutoCloseable {
   /** Returns why the base has failed. The agent repeats it by itself, with pauses. */
   private Optional<String> takeBase() throws InterruptedException {
     try {
-      boolean unused = backup.requestBase().get();
+      boolean unused = backup.requestSnapshot(Reason.REQUESTED).get();
       return Optional.empty();
     } catch (ExecutionException e) {
       return Optional.of(FailureText.reason(Objects.requireNonNullElse(e.getCause(), e)));

@@ -12,7 +12,8 @@ import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Opens a writer only for the cluster that owns the lineage, and records that owner. Thread-safe.
+ * Opens a writer only for the cluster that owns the lineage, and records that owner. Confined to
+ * one thread.
  *
  * @param confirmed whether the cluster is known to be the owner, so that nothing is checked
  */

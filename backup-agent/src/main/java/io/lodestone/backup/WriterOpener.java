@@ -9,6 +9,7 @@ import io.lodestone.repository.RepositoryHeldException;
 import io.lodestone.repository.RepositoryWriter;
 import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.WriterSilence;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.format.WriterIdentity;
 import java.io.IOException;
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Opens the writer of one cluster's backup. If the newest point of its lineage is damaged, the
- * writer begins the next timeline instead. Immutable.
+ * writer begins the next timeline instead. Confined to one thread.
  *
  * @param prefix the prefix of all keys that are backed up; empty for a complete cluster
  */
@@ -27,7 +28,8 @@ record WriterOpener(
     long clusterId,
     Optional<ByteString> prefix,
     WriterIdentity holder,
-    WriterSettings writing) {
+    WriterSettings writing,
+    WriterSilence silence) {
 
   private static final Logger LOG = LoggerFactory.getLogger(WriterOpener.class);
 
@@ -59,6 +61,9 @@ record WriterOpener(
     Optional<Lineage> newest = repository.newest(Lineage.history(clusterId, prefix));
     if (newest.isEmpty()) {
       return openNewest(timeout);
+    }
+    if (!timeout.equals(TakeoverTimeout.FORCED)) {
+      silence.await(repository, newest.get(), holder, writing.clock());
     }
     // The recorded verdict costs less, and a standby asks every second. The monitor audits later.
     Optional<BackupVerdict> damaged =

@@ -35,6 +35,7 @@ import io.lodestone.repository.notes.SourceHashes;
 import io.lodestone.repository.objects.BallotStore;
 import io.lodestone.repository.objects.BucketProtection;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.repository.objects.ReadCachingStore;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
@@ -663,9 +664,12 @@ public final class Repository implements AutoCloseable {
           "lineage " + lineage + " has ended: its cluster continues in a later timeline",
           "build a base in that one instead; this one can still be restored");
     }
+    new WriterSilence().await(this, lineage, holder, settings.clock());
     try (RepositoryWriter writer =
         openWriter(lineage.clusterId(), holder, TakeoverTimeout.WHEN_SILENT, settings)) {
-      return writer.synthesizeBase(spoolDirectory);
+      boolean made = writer.synthesizeBase(spoolDirectory);
+      renewFileSets();
+      return made;
     }
   }
 
@@ -695,12 +699,17 @@ public final class Repository implements AutoCloseable {
     fileSets().copyTo(copy.fileSets());
     // Read first, so that the copy never counts as repaired by a base that it lacks.
     MemberFindings members = memberChecks(lineage).read();
+    new WriterSilence().await(copy, lineage, settings.holder(), settings.writer().clock());
+    long baseBefore = copy.newestBaseSeq(lineage);
     RepositoryCopyReport report =
         RepositoryCopyRun.copy(
             log(lineage), copy.log(lineage), copy.root, lineage, settings, damage);
     // Only now is it certain that the lineage of this name in the copy is the same cluster's.
     new OwnerRecords(origins()).copyTo(new OwnerRecords(copy.origins()), lineage);
     copy.memberChecks(lineage).update(outdated -> members);
+    if (report.entries() > 0 && copy.newestBaseSeq(lineage) != baseBefore) {
+      copy.renewFileSets();
+    }
     return report;
   }
 
@@ -807,6 +816,13 @@ public final class Repository implements AutoCloseable {
     return new FileSets(store, cipher);
   }
 
+  /** Follows each base, so that a bucket locks the kept files as long as that base. */
+  public void renewFileSets() throws IOException {
+    if (ObjectStores.isRemote(store.location())) {
+      fileSets().renewNewest();
+    }
+  }
+
   /** The requests to the agent that writes a history, as in {@link Lineage#clusterId}. */
   public BaseRequests baseRequests(long history) {
     return new BaseRequests(store, history);
@@ -868,7 +884,7 @@ public final class Repository implements AutoCloseable {
     return new Origins(store, cipher);
   }
 
-  private EntryLog log(Lineage lineage) {
+  EntryLog log(Lineage lineage) {
     return new EntryLog(store, cipher, lineage.toString());
   }
 
@@ -916,10 +932,17 @@ public final class Repository implements AutoCloseable {
 
   /** When the newest base of a lineage was captured; empty if it has none. */
   public Optional<Instant> newestBase(Lineage lineage) throws IOException {
+    long base = newestBaseSeq(lineage);
+    return base == 0
+        ? Optional.empty()
+        : log(lineage).header(base).base().map(BaseHeaderFields::capturedAt);
+  }
+
+  /** 0 if the lineage has no base. */
+  private long newestBaseSeq(Lineage lineage) throws IOException {
     EntryLog log = log(lineage);
     OptionalLong last = log.lastSeq();
-    long base = last.isEmpty() ? 0 : log.header(last.getAsLong()).state().baseSeq();
-    return base == 0 ? Optional.empty() : log.header(base).base().map(BaseHeaderFields::capturedAt);
+    return last.isEmpty() ? 0 : log.header(last.getAsLong()).state().baseSeq();
   }
 
   /** Reads and checks everything of one lineage, and records the result for its verdict. */

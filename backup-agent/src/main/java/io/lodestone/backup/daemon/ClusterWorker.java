@@ -4,8 +4,7 @@ import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.AgentListener;
 import io.lodestone.backup.Backup;
-import io.lodestone.backup.BackupDamagedException;
-import io.lodestone.backup.RepairPauses;
+import io.lodestone.backup.RetrySupervisor;
 import io.lodestone.backup.config.ClusterSettings;
 import io.lodestone.backup.config.ScheduledTask;
 import io.lodestone.backup.deletions.DeletionAlarm;
@@ -17,7 +16,6 @@ import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.FollowOptions;
 import io.lodestone.client.TlsOptions;
-import io.lodestone.concurrent.Backoff;
 import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.BackupVerdict;
@@ -27,6 +25,7 @@ import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryHeldException;
 import io.lodestone.repository.TakeoverTimeout;
+import io.lodestone.repository.WriterSilence;
 import io.lodestone.repository.files.FileSets;
 import io.lodestone.repository.format.WriterIdentity;
 import io.lodestone.repository.objects.ObjectStore;
@@ -38,7 +37,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -67,7 +65,6 @@ final class ClusterWorker {
   private static final Duration LEASE_POLL = Duration.ofMillis(250);
 
   private static final Duration MEMBER_POLL = Duration.ofSeconds(2);
-  private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
 
   /** Short, so that a member that hangs does not cost the lease. */
@@ -86,9 +83,7 @@ final class ClusterWorker {
   private final Notifier notifier;
   private final Thread thread;
   private final Optional<MoveWatcher> move;
-  private final Backoff backoff = Backoff.doubling(FIRST_PAUSE, LONGEST_PAUSE);
-  private final RepairPauses repairPauses = new RepairPauses();
-  private final CountDownLatch stopped = new CountDownLatch(1);
+  private final RetrySupervisor supervisor = new RetrySupervisor(LONGEST_PAUSE);
   private volatile Optional<Backup> current = Optional.empty();
 
   ClusterWorker(
@@ -158,7 +153,7 @@ final class ClusterWorker {
 
   /** Asks the worker to flush all complete revisions, revoke the lease and end. Returns at once. */
   void stop() {
-    stopped.countDown();
+    supervisor.stop();
     move.ifPresent(MoveWatcher::close);
     current.ifPresent(Backup::stop);
   }
@@ -174,7 +169,7 @@ final class ClusterWorker {
   }
 
   private boolean isStopped() {
-    return stopped.getCount() == 0;
+    return supervisor.isStopped();
   }
 
   private void run() {
@@ -194,8 +189,10 @@ final class ClusterWorker {
         tasks;
         inspections) {
       while (!isStopped()) {
-        attempt();
+        supervisor.run(RetrySupervisor.Restarts.ALL, this::takePart, this::reportRestart);
       }
+    } catch (IOException e) {
+      throw new IllegalStateException("the supervisor restarts after every failure", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
@@ -229,33 +226,19 @@ final class ClusterWorker {
     }
   }
 
-  private void attempt() throws InterruptedException {
-    try {
-      takePart();
-    } catch (FencedException e) {
+  private void reportRestart(Exception failure, Duration pause) {
+    if (failure instanceof FencedException) {
       LOG.atWarn()
           .addKeyValue("cluster", plan.name())
-          .addKeyValue("reason", FailureText.reason(e))
+          .addKeyValue("reason", FailureText.reason(failure))
           .log("another agent has taken over");
-      rest(ASK_EVERY);
-    } catch (BackupDamagedException e) {
-      failed(e, repairPauses.next());
-    } catch (IOException | RuntimeException e) {
-      failed(e, backoff.next());
+      return;
     }
-  }
-
-  private void failed(Exception failure, Duration pause) throws InterruptedException {
     metrics.failed(FailureText.reason(failure));
     FailureLogging.log(LOG, failure)
         .addKeyValue("cluster", plan.name())
         .addKeyValue("nextTryInSeconds", Math.round(pause.toMillis() / 1000.0))
         .log("cannot back up now");
-    rest(pause);
-  }
-
-  private void rest(Duration pause) throws InterruptedException {
-    boolean unused = stopped.await(pause.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private void takePart() throws IOException, InterruptedException {
@@ -364,8 +347,8 @@ final class ClusterWorker {
           }
           takeover = TakeoverTimeout.FORCED;
           metrics.standby("another agent has the lease");
-          backoff.reset();
-          rest(LEASE_POLL);
+          supervisor.progressed();
+          supervisor.pause(LEASE_POLL);
         }
       }
     }
@@ -377,6 +360,7 @@ final class ClusterWorker {
       throws IOException, InterruptedException {
 
     String waitingFor = "";
+    WriterSilence silence = new WriterSilence();
     StandbyCheck standby = new StandbyCheck(plan, connection, repository);
     while (!isStopped()) {
       boolean waited = takeover.equals(TakeoverTimeout.FORCED) || !waitingFor.isEmpty();
@@ -385,6 +369,7 @@ final class ClusterWorker {
               .named(plan.name())
               .configuredAt(plan.source().endpoints())
               .identity(holder)
+              .watchingWriter(silence)
               .flush(plan.flush())
               .writing(plan.writer())
               .following(follow)
@@ -416,7 +401,7 @@ final class ClusterWorker {
         }
         waitingFor = e.holder().toString();
         metrics.standby(waitingFor);
-        rest(ASK_EVERY);
+        supervisor.pause(ASK_EVERY);
       } catch (FencedException e) {
         lease.abandon();
         throw e;
@@ -605,7 +590,7 @@ final class ClusterWorker {
 
     @Override
     public void durable(long revision, Instant at, long waitingBytes) {
-      backoff.reset();
+      supervisor.progressed();
       if (storeFailing.getAndSet(false)) {
         LOG.atInfo().addKeyValue("cluster", plan.name()).log("the repository takes writes again");
         lease.keepAlive();

@@ -16,7 +16,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
@@ -90,6 +92,26 @@ public final class FileSets {
     }
   }
 
+  /**
+   * Stores each machine's newest set again, unchanged. Object lock counts from the creation of a
+   * version, so calling this after a base locks the sets for as long as that base. Needs no keys.
+   */
+  public void renewNewest() throws IOException {
+    Map<String, String> newest = new TreeMap<>();
+    for (String name : names(ROOT)) {
+      newest.put(NAME.matcher(name).replaceFirst("$1"), name);
+    }
+    for (String name : newest.values()) {
+      copy(name, this);
+    }
+  }
+
+  private void copy(String name, FileSets to) throws IOException {
+    try (InputStream in = store.read(name, 0, SealedObject.MAX_BYTES)) {
+      to.store.overwrite(name, ByteString.readFrom(in));
+    }
+  }
+
   /** Copies the sets that another repository lacks, as they are stored. */
   public void copyTo(FileSets copy) throws IOException {
     List<String> missing = names(ROOT);
@@ -97,9 +119,7 @@ public final class FileSets {
       missing.removeAll(copy.names(ROOT));
     }
     for (String name : missing) {
-      try (InputStream in = store.read(name, 0, SealedObject.MAX_BYTES)) {
-        copy.store.overwrite(name, ByteString.readFrom(in));
-      }
+      copy(name, copy);
     }
   }
 

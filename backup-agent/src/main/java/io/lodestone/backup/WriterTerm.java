@@ -1,0 +1,366 @@
+package io.lodestone.backup;
+
+import com.google.protobuf.ByteString;
+import io.lodestone.api.FailureText;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.backup.RetrySupervisor.Restarts;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.OptionalWrites;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositoryWriter;
+import io.lodestone.repository.ResumePosition;
+import io.lodestone.repository.SourceHash;
+import io.lodestone.repository.chain.Damage;
+import io.lodestone.revisions.RevisionSource;
+import io.lodestone.revisions.RevisionStream;
+import io.lodestone.revisions.StreamItem.Reason;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An agent's work from the moment it has taken over a lineage until it gives that up: the log, the
+ * bases, and the checks beside them. Each restart of the agent makes a new one. Confined to the
+ * agent's thread, except for the {@code request} methods.
+ */
+@NullMarked
+final class WriterTerm implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupAgent.class);
+
+  private final AgentSetup setup;
+  private final EtcdConnection connection;
+  private final Optional<ByteString> prefix;
+  private final Repository repository;
+  private final Clock clock;
+  private final AgentRequests requests;
+  private final RetrySupervisor supervisor;
+  private final StopCondition stopCondition;
+  private final BackupProgress progress;
+  private final RepositoryWriter writer;
+  private final MemberRecorder memberList;
+  private final BackupMonitor monitor;
+  private final MemberGuard guard;
+  private final SnapshotComparisonScheduler comparisons;
+
+  /** Whether the present stream may read every member. */
+  private boolean readsAllMembers;
+
+  /**
+   * Starts no thread yet.
+   *
+   * @param writer closed by the caller, after this
+   */
+  WriterTerm(
+      AgentSetup setup,
+      AgentRequests requests,
+      RetrySupervisor supervisor,
+      StopCondition stopCondition,
+      BackupProgress progress,
+      RepositoryWriter writer)
+      throws IOException {
+    this.setup = setup;
+    this.connection = setup.source().connection();
+    this.prefix = setup.source().prefix();
+    this.repository = setup.target().repository();
+    this.clock = setup.target().writing().clock();
+    this.requests = requests;
+    this.supervisor = supervisor;
+    this.stopCondition = stopCondition;
+    this.progress = progress;
+    this.writer = writer;
+    this.memberList = new MemberRecorder(connection, repository, clock, writer::lineage);
+    // A base is also taken from a cluster without a majority, which cannot list its alarms.
+    this.monitor =
+        new BackupMonitor(
+            repository.forCluster(Optional.of(setup.owner().cluster())),
+            stopCondition == StopCondition.BASE ? () -> false : CorruptAlarm.of(connection, prefix),
+            describeSource(setup),
+            clock,
+            setup.listener());
+    boolean comparable =
+        setup.source().ofMembers().isPresent() && prefix.isEmpty() && !connection.isKine();
+    this.guard =
+        new MemberGuard(
+            connection,
+            repository,
+            writer.lineage(),
+            comparable ? Optional.of(setup.target().flush().hashes()) : Optional.empty(),
+            clock,
+            monitor::auditSoon);
+    this.comparisons =
+        new SnapshotComparisonScheduler(
+            repository, setup.duties().comparisonDirectory(), clock, guard::snapshotCompared);
+  }
+
+  private static String describeSource(AgentSetup setup) {
+    return setup.target().holder().host()
+        + " "
+        + setup.owner().endpoints().stream().map(String::valueOf).sorted().toList();
+  }
+
+  /**
+   * Works until the goal is reached or the agent is stopped.
+   *
+   * @param restarts of the whole run; failed writes are repeated accordingly
+   * @throws BackupDamagedException if the agent has to leave this lineage
+   */
+  void run(Restarts restarts) throws IOException, InterruptedException {
+    monitor.start();
+    if (prefix.isEmpty()) {
+      memberList.start();
+    }
+    if (stopCondition == StopCondition.FOLLOW && writer.resumeFrom().end().isPresent()) {
+      comparisons.compareSoon(writer.lineage());
+    }
+    writeAndServeRequests(restarts);
+    if (stopCondition != StopCondition.FOLLOW && !mustEnd()) {
+      if (prefix.isEmpty()) {
+        memberList.finish();
+      }
+      comparisons.finish(supervisor::isStopped);
+      monitor.finish();
+    }
+    Optional<BackupDamagedException> damage = monitor.damage(writer.lineage());
+    if (damage.isPresent()) {
+      throw damage.get();
+    }
+  }
+
+  private void writeAndServeRequests(Restarts restarts) throws IOException, InterruptedException {
+    Optional<BaseRequestListener> listening =
+        setup.duties().servesRequests()
+            ? Optional.of(
+                new BaseRequestListener(
+                    repository, writer.lineage(), setup.target().holder(), requests))
+            : Optional.empty();
+    try {
+      write(restarts);
+    } catch (LodestoneException e) {
+      Damage damage = Damage.orRethrow(e);
+      repository.recordDamage(writer.lineage(), damage);
+      throw new BackupDamagedException(writer.lineage(), damage.message());
+    } finally {
+      listening.ifPresent(BaseRequestListener::close);
+    }
+  }
+
+  void requestAudit() {
+    monitor.auditSoon();
+  }
+
+  void requestMemberComparison() {
+    guard.compareSoon();
+  }
+
+  /** Starts the checks that follow a durable base. */
+  void baseTaken(Lineage lineage) {
+    OptionalWrites.tryWrite("the repair", LOG::warn, () -> guard.baseTaken(lineage));
+    if (stopCondition == StopCondition.FOLLOW) {
+      requestMemberComparison();
+    }
+    OptionalWrites.tryWrite("the owner", LOG::warn, () -> setup.ownership().record(lineage));
+    monitor.watch(lineage);
+    comparisons.compareSoon(lineage);
+  }
+
+  private BackupSession.Chore writerCheck() {
+    return new BackupSession.Chore(
+        requests.writerCheck()::get,
+        () -> {
+          requests.writerCheck().set(false);
+          writer.checkNotFenced();
+          setup.listener().confirmedAsWriter();
+        });
+  }
+
+  private boolean mustEnd() {
+    return supervisor.isStopped() || monitor.damage(writer.lineage()).isPresent();
+  }
+
+  private void write(Restarts restarts) throws IOException, InterruptedException {
+    try (SourceHashScheduler hashScheduler = newHashScheduler();
+        BackgroundBases bases =
+            new BackgroundBases(
+                writer,
+                requests.bases(),
+                this::backgroundSnapshots,
+                setup.target().baseBytesPerSecond(),
+                this::baseFailed)) {
+      writer.retryWith(
+          supervisor.inPlace(
+              setup.duties().spoolsDuringOutages() ? Restarts.ALL : restarts,
+              this::mustEnd,
+              failure -> {
+                setup.listener().storeFailed(FailureText.reason(failure));
+                bases.refuse(failure);
+              }));
+      Optional<ResumePosition.End> end = writer.resumeFrom().end();
+      long revision = end.map(ResumePosition.End::revision).orElse(0L);
+      LOG.atInfo()
+          .addKeyValue("lineage", writer.lineage())
+          .addKeyValue("revision", revision)
+          .log("appending to the log");
+      progress.resume(writer.lineage(), revision);
+      end.ifPresent(known -> monitor.watch(writer.lineage()));
+      BackupSession session;
+      Start start = start();
+      readsAllMembers = start.members().equals(connection);
+      Optional<Reason> firstBase = start.base();
+      firstBase.ifPresent(reason -> bases.yieldToStream());
+      long target =
+          stopCondition == StopCondition.CATCH_UP
+              ? reasons(start.members()).head()
+              : Long.MAX_VALUE;
+      try (RevisionStream stream =
+          firstBase.isPresent()
+              ? openFirstBase(start.members(), firstBase.get())
+              : sourceOf(start.members())
+                  .openAfter(revision, end.orElseThrow().leases().keySet())) {
+        session = session(stream, hashScheduler, bases);
+        (firstBase.isPresent() ? session.awaitBase() : session).run(stopCondition, target);
+      }
+      while (isBaseDue(session) && !mustEnd()) {
+        Reason wanted = bases.yieldToStream();
+        try (RevisionStream stream = openNextBase(writer.lineage(), progress.durable(), wanted)) {
+          session = session(stream, hashScheduler, bases).awaitBase();
+          session.run(stopCondition, target);
+        }
+      }
+      if (stopCondition != StopCondition.FOLLOW && !mustEnd()) {
+        hashScheduler.finish();
+      }
+    }
+  }
+
+  /** Where the first stream comes from, and why it begins with a base, if it does. */
+  private record Start(EtcdConnection members, Optional<Reason> base) {}
+
+  /** A log that can simply continue does not wait for the comparison of the members. */
+  private Start start() throws IOException, InterruptedException {
+    boolean follows = stopCondition == StopCondition.FOLLOW;
+    if (follows) {
+      guard.start();
+    }
+    if (follows && !guard.hasFindings() && firstBase(connection).isEmpty()) {
+      guard.compareSoon();
+      return new Start(connection, Optional.empty());
+    }
+    guard.compare();
+    EtcdConnection trusted = guard.connectForStream();
+    return new Start(trusted, firstBase(trusted));
+  }
+
+  private Optional<Reason> firstBase(EtcdConnection from) throws IOException, InterruptedException {
+    Optional<Long> end = writer.resumeFrom().end().map(ResumePosition.End::revision);
+    if (end.isEmpty()) {
+      return Optional.of(Reason.INITIAL);
+    }
+    return guard.isRepairing()
+        ? Optional.of(reasons(from).ofRepair(end.get()))
+        : reasons(from).toBeginWith(stopCondition, writer.lineage(), end.get());
+  }
+
+  private RevisionStream openFirstBase(EtcdConnection members, Reason reason)
+      throws IOException, InterruptedException {
+    Optional<AgentSetup.SnapshotOpener> overlapping = setup.source().overlapped();
+    return overlapping.isPresent() && reason != Reason.DIVERGED && !connection.isKine()
+        ? overlapping.get().open(members, reason, writer, progress)
+        : sourceOf(members).openAtBase(reason);
+  }
+
+  private RevisionStream openNextBase(Lineage lineage, long revision, Reason wanted)
+      throws IOException, InterruptedException {
+    EtcdConnection trusted = guard.connectForStream();
+    readsAllMembers = trusted.equals(connection);
+    Reason reason =
+        guard.isRepairing()
+            ? reasons(trusted).ofRepair(revision)
+            : reasons(trusted).ofRequested(lineage, revision);
+    return sourceOf(trusted).openAtBase(reason == Reason.REQUESTED ? wanted : reason);
+  }
+
+  private RevisionSource sourceOf(EtcdConnection members) {
+    return members.equals(connection)
+        ? setup.source().changes()
+        : setup.source().ofMembers().orElseThrow().apply(members);
+  }
+
+  private BaseReasons reasons(EtcdConnection from) {
+    return new BaseReasons(from, repository, prefix);
+  }
+
+  /** Empty while a snapshot needs a new stream, because the members have to be chosen again. */
+  private Optional<RevisionSource> backgroundSnapshots() {
+    return setup
+        .source()
+        .snapshots()
+        .filter(source -> readsAllMembers && !guard.hasFindings() && !connection.isKine());
+  }
+
+  private void baseFailed(BaseQueue.Job job, Exception failure) {
+    if (job.synthesisDirectory().isEmpty()) {
+      setup.listener().baseFailed(FailureText.reason(failure));
+    }
+    if (failure instanceof LodestoneException known) {
+      Damage.of(known)
+          .ifPresent(damage -> repository.recordDamageIfNeeded(writer.lineage(), damage));
+      requestAudit();
+    }
+  }
+
+  private boolean isBaseWanted() {
+    return (requests.bases().isSnapshotDue() && backgroundSnapshots().isEmpty())
+        || guard.needsNewStream();
+  }
+
+  private boolean isBaseDue(BackupSession before) {
+    if (before.needsBase()) {
+      LOG.atWarn().log("the clock was set back, or was running ahead; taking a base");
+    }
+    return before.needsBase() || (isBaseWanted() && stopCondition == StopCondition.FOLLOW);
+  }
+
+  /**
+   * Makes the scheduler for hash requests. With a prefix, it requests none, since etcd hashes only
+   * the complete keyspace.
+   */
+  private SourceHashScheduler newHashScheduler() throws IOException {
+    SourceHashPolicy hashes = setup.target().flush().hashes();
+    SourceHashRecorder recorder =
+        new SourceHashRecorder(connection, repository, clock, hashes.maxBytes());
+    Optional<Duration> interval = prefix.isEmpty() ? hashes.interval() : Optional.empty();
+    Optional<SourceHash> last =
+        interval.isPresent() ? repository.newestSourceHash(writer.lineage()) : Optional.empty();
+    Optional<Duration> sinceLast = last.map(hash -> Duration.between(hash.at(), clock.instant()));
+    return new SourceHashScheduler(recorder, interval, sinceLast);
+  }
+
+  private BackupSession session(
+      RevisionStream stream, SourceHashScheduler hashScheduler, BackgroundBases bases) {
+    return new BackupSession(
+        stream,
+        writer,
+        setup.target().flush(),
+        progress,
+        hashScheduler,
+        this::mustEnd,
+        this::isBaseWanted,
+        writerCheck(),
+        bases,
+        System::nanoTime);
+  }
+
+  @Override
+  public void close() {
+    try (memberList;
+        monitor;
+        guard) {
+      comparisons.close();
+    }
+  }
+}
