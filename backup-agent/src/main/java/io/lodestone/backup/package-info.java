@@ -5,16 +5,17 @@
  * <p>A backup runs on the thread that calls it. The package {@code daemon} runs many, by settings
  * and schedules.
  *
- * <p>{@code WriterOpener} takes over the log with a CLAIM. {@code BackupSession} then has {@code
- * EtcdClusterSource} open a watch and download a snapshot from the same member, and hands each item
- * to {@code RepositoryWriter}, which packs frames into parts of 8 MiB. The base exists once its
- * entry is created. Changes then pass {@code KeyspaceWatch}, {@code RevisionAssembler} and {@code
- * Spool}, and become a SEGMENT each second. For one prefix, {@code PrefixSource} is the source.
- * What a killed run has left in the spool is deleted by the next.
+ * <p>{@code BackupAgent} runs one {@code WriterTerm} for each attempt. {@code WriterOpener} takes
+ * over the log with a CLAIM. {@code BackupSession} then has {@code EtcdClusterSource} open a watch
+ * and download a snapshot from the same member, and hands each item to {@code RepositoryWriter},
+ * which packs frames into parts of 8 MiB. The base exists once its entry is created. Changes then
+ * pass {@code KeyspaceWatch}, {@code RevisionAssembler} and {@code Spool}, and become a SEGMENT
+ * each second. For one prefix, {@code PrefixSource} is the source. What a killed run has left in
+ * the spool is deleted by the next.
  *
  * <p>Later bases wait in {@code BaseQueue}. {@code BackgroundBases} uploads each as a {@code
  * BaseDraft} on a thread of its own, and the session appends it between two revisions. While the
- * store fails, {@code OutageRetry} keeps the writer trying and the stream open.
+ * store fails, {@link RetrySupervisor} keeps the writer trying and the stream open.
  *
  * <p>{@code BackupMonitor} audits on its own thread. Every 5 s it looks for the newest base (not in
  * a bucket) and for a CORRUPT alarm (for a prefix, once a minute). Every 20 s (55 s in a bucket),

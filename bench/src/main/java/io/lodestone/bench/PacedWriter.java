@@ -24,7 +24,7 @@ import org.HdrHistogram.Recorder;
  * Thread-safe.
  */
 final class PacedWriter implements AutoCloseable {
-  private static final int MOST_IN_FLIGHT = 512;
+  private static final int MOST_IN_FLIGHT = 2048;
   private static final int KEYS = 100_000;
   private static final ByteString VALUE = ByteString.copyFrom(new byte[256]);
 
@@ -41,16 +41,18 @@ final class PacedWriter implements AutoCloseable {
   PacedWriter(Channel channel, int perSecond) {
     this.kv = KVGrpc.newFutureStub(channel);
     this.perSecond = perSecond;
-    var unused = timer.scheduleAtFixedRate(this::send, 0, 5, TimeUnit.MILLISECONDS);
+    var unused = timer.scheduleAtFixedRate(this::send, 0, 1, TimeUnit.MILLISECONDS);
   }
 
-  /** Leaves out the puts for which the server has no room. */
+  /**
+   * Leaves out the puts for which the server has no room. Latency counts from when a put was due.
+   */
   private void send() {
     for (long until = (System.nanoTime() - beganNanos) / 1000 * perSecond / 1_000_000;
         due < until;
         due++) {
       if (inFlight.tryAcquire()) {
-        long sentNanos = System.nanoTime();
+        long dueNanos = beganNanos + (due + 1) * 1_000_000_000L / perSecond;
         ListenableFuture<PutResponse> put =
             kv.put(
                 PutRequest.newBuilder()
@@ -59,7 +61,7 @@ final class PacedWriter implements AutoCloseable {
                     .build());
         put.addListener(inFlight::release, MoreExecutors.directExecutor());
         put.addListener(
-            () -> latencyNanos.recordValue(System.nanoTime() - sentNanos),
+            () -> latencyNanos.recordValue(Math.max(0, System.nanoTime() - dueNanos)),
             MoreExecutors.directExecutor());
         var unused =
             Futures.transform(

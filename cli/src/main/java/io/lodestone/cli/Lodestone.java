@@ -97,6 +97,7 @@ public final class Lodestone implements Program {
     // digits.
     Locale.setDefault(Locale.ROOT);
     DnsCacheSettings.keepShortly();
+    Pacing.chooseFor(arguments);
     if (isShortLivedClient(arguments)) {
       ProcessEventLoop.useForAllChannels();
       // That loop needs no native library, which gRPC would unpack all the same.

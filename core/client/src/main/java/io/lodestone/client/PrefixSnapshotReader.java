@@ -11,6 +11,7 @@ import io.lodestone.api.etcdserverpb.ResponseHeader;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
+import io.lodestone.revisions.files.BulkFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -102,7 +103,7 @@ final class PrefixSnapshotReader implements AutoCloseable {
   private static PrefixSnapshotReader fetchAt(PagedRange pages, long revision, Path directory)
       throws IOException {
     Path file = Files.createTempFile(directory, "prefix-", ".base");
-    FileChannel values = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE);
+    FileChannel values = BulkFiles.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE);
     boolean fetched = false;
     try {
       List<Place> places = new ArrayList<>();
@@ -114,7 +115,7 @@ final class PrefixSnapshotReader implements AutoCloseable {
     } finally {
       if (!fetched) {
         values.close();
-        Files.deleteIfExists(file);
+        BulkFiles.delete(file);
       }
     }
   }
@@ -188,6 +189,6 @@ final class PrefixSnapshotReader implements AutoCloseable {
   @Override
   public void close() throws IOException {
     values.close();
-    Files.deleteIfExists(file);
+    BulkFiles.delete(file);
   }
 }

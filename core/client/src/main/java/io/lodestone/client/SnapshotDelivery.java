@@ -8,8 +8,8 @@ import io.lodestone.revisions.StreamItem.BaseStart;
 import io.lodestone.revisions.StreamItem.Compaction;
 import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.revisions.StreamItem.LeaseState;
+import io.lodestone.revisions.files.BulkFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -124,7 +124,7 @@ final class SnapshotDelivery implements AutoCloseable {
       open.close();
     }
     if (captured != null) {
-      Files.deleteIfExists(captured.file());
+      BulkFiles.delete(captured.file());
     }
   }
 }

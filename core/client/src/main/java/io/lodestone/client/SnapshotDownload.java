@@ -6,11 +6,10 @@ import io.grpc.ClientCall;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.TruncatedDataException;
 import io.lodestone.api.etcdserverpb.SnapshotRequest;
-import io.lodestone.revisions.files.PrivateFiles;
+import io.lodestone.revisions.files.BulkFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
@@ -79,14 +78,14 @@ final class SnapshotDownload {
       return capturedAt;
     } finally {
       if (!complete) {
-        Files.deleteIfExists(file);
+        BulkFiles.delete(file);
       }
     }
   }
 
   private Instant receive(Path file) throws IOException, InterruptedException {
     try (FileChannel out =
-            PrivateFiles.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+            BulkFiles.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         StreamingResponses<SnapshotRequest, SnapshotMessage> in = request()) {
       progress.begun(file);
       SnapshotMessage first = next(in).orElseThrow(() -> truncated(0));

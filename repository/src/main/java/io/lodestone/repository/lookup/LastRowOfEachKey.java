@@ -4,6 +4,7 @@ import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.revisions.files.BulkFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -91,7 +92,7 @@ final class LastRowOfEachKey implements AutoCloseable {
     if (spool == null) {
       Path file = Files.createTempFile(directory, "lodestone-rows-", ".tmp");
       spool =
-          FileChannel.open(
+          BulkFiles.open(
               file,
               StandardOpenOption.READ,
               StandardOpenOption.WRITE,

@@ -2,6 +2,7 @@ package io.lodestone.repository.objects;
 
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.revisions.files.BulkFiles;
 import io.lodestone.revisions.files.PrivateFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -145,7 +146,7 @@ public final class FileObjectStore implements ObjectStore {
     closeAround(root.relativize(target).toString());
     Path temporary = directory.resolve(UUID.randomUUID().toString());
     try (FileChannel channel =
-        PrivateFiles.open(temporary, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+        BulkFiles.open(temporary, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
       for (ByteBuffer buffer : bytes.asReadOnlyByteBufferList()) {
         write(buffer, channel);
       }

@@ -1,7 +1,7 @@
 package io.lodestone.etcdfile.bolt;
 
 import com.google.protobuf.ByteString;
-import io.lodestone.revisions.files.PrivateFiles;
+import io.lodestone.revisions.files.BulkFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -66,7 +66,7 @@ public final class BoltWriter implements AutoCloseable {
           "page size " + pageSize + " is not a power of two from 512 to 16 MiB");
     }
     FileChannel channel =
-        PrivateFiles.open(
+        BulkFiles.open(
             path,
             StandardOpenOption.CREATE,
             StandardOpenOption.TRUNCATE_EXISTING,

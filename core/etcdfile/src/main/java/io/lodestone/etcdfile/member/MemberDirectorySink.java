@@ -11,7 +11,7 @@ import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionSink;
 import io.lodestone.revisions.StoreImportOptions;
 import io.lodestone.revisions.StreamItem;
-import io.lodestone.revisions.files.PrivateFiles;
+import io.lodestone.revisions.files.BulkFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -234,8 +234,7 @@ public final class MemberDirectorySink implements RevisionSink {
     DatabaseCopy(Path original, Path path) throws IOException {
       this.original = original;
       this.path = path;
-      this.channel =
-          PrivateFiles.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+      this.channel = BulkFiles.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
       this.sync = new BackgroundSync(path, channel);
     }
 

@@ -126,7 +126,7 @@ public final class ScratchDirectory implements AutoCloseable {
       List<Path> deepestFirst = tree.sorted(Comparator.reverseOrder()).toList();
       for (Path path : deepestFirst) {
         if (!path.equals(lock) && !path.equals(directory)) {
-          Files.deleteIfExists(path);
+          BulkFiles.delete(path);
         }
       }
     }

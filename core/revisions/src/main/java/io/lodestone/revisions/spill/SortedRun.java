@@ -1,6 +1,7 @@
 package io.lodestone.revisions.spill;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.revisions.files.BulkFiles;
 import io.lodestone.revisions.files.PrivateFiles;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -50,7 +51,7 @@ final class SortedRun implements AutoCloseable {
   static SortedRun write(Path directory, int level, EntryCursor entries) throws IOException {
     PrivateFiles.createDirectories(directory);
     FileChannel file =
-        FileChannel.open(
+        BulkFiles.open(
             Files.createTempFile(directory, "lodestone-sorted-", ".tmp"),
             StandardOpenOption.READ,
             StandardOpenOption.WRITE,

@@ -1,0 +1,69 @@
+package io.lodestone.revisions.files;
+
+import io.lodestone.concurrent.Scheduler;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes and deletes files that can be as large as a database: snapshots, spills, the parts of a
+ * base, and the copies of a drill.
+ *
+ * <p>Left to itself, the kernel collects such a file in memory and then flushes hundreds of MiB at
+ * once, and etcd's syncs on that disk wait for a second. So a program that works beside etcd calls
+ * {@link #paceIf}, and its files then follow a {@link DiskPace}. The choice holds for the whole
+ * process, as the disk is the whole machine's. Thread-safe.
+ */
+@NullMarked
+public final class BulkFiles {
+  private static final Logger LOG = LoggerFactory.getLogger(BulkFiles.class);
+  private static final DiskPace PACE = new DiskPace(Scheduler.system());
+
+  private static volatile BooleanSupplier isPaced = () -> false;
+
+  private BulkFiles() {}
+
+  /** Paces the files that are opened or deleted while {@code condition} holds. By default none. */
+  public static void paceIf(BooleanSupplier condition) {
+    isPaced = condition;
+  }
+
+  /** Opens a file for writing; if this creates the file, it is private. */
+  public static FileChannel open(Path file, OpenOption... options) throws IOException {
+    FileChannel channel = PrivateFiles.open(file, options);
+    boolean temporary = Arrays.asList(options).contains(StandardOpenOption.DELETE_ON_CLOSE);
+    return isPaced.getAsBoolean() ? new PacedChannel(channel, PACE, temporary) : channel;
+  }
+
+  /** Deletes a file or an empty directory, if it exists. Nobody may still be reading the file. */
+  public static void delete(Path path) throws IOException {
+    try {
+      if (isLargeWithOneName(path) && isPaced.getAsBoolean()) {
+        try (FileChannel file =
+            FileChannel.open(path, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
+          PACE.shrink(file);
+        }
+      }
+    } catch (IOException e) {
+      LOG.atDebug().setCause(e).addKeyValue("file", path).log("deleting a file all at once");
+    }
+    Files.deleteIfExists(path);
+  }
+
+  /** A file that has a hard link elsewhere must keep its content. */
+  private static boolean isLargeWithOneName(Path path) throws IOException {
+    return Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)
+        && Files.size(path) > DiskPace.DELETE_STEP_BYTES
+        && path.getFileSystem().supportedFileAttributeViews().contains("unix")
+        && Files.getAttribute(path, "unix:nlink", LinkOption.NOFOLLOW_LINKS).equals(1);
+  }
+}

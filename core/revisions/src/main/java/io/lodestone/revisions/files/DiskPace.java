@@ -1,0 +1,78 @@
+package io.lodestone.revisions.files;
+
+import io.lodestone.concurrent.Scheduler;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.channels.FileChannel;
+import java.time.Duration;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Spaces out the steps of bulk work on a disk that etcd uses too. All files share one pace. A step
+ * is followed by a pause at least as long as itself, so the work slows down when the disk is busy,
+ * which is also when etcd's own syncs take longer. Thread-safe.
+ */
+@NullMarked
+final class DiskPace {
+  /** The most bytes that one file has written and not yet synced. */
+  static final int WRITE_STEP_BYTES = 1 << 20;
+
+  /** The most bytes that one step of a deletion frees. */
+  static final int DELETE_STEP_BYTES = 16 << 20;
+
+  /** The least time from one step to the next: 64 MiB a second. */
+  private static final long STEP_NANOS = Duration.ofSeconds(1).toNanos() / 64;
+
+  private final Scheduler time;
+  private long nextStepNanos;
+
+  interface Step {
+    void run() throws IOException;
+  }
+
+  DiskPace(Scheduler time) {
+    this.time = time;
+    this.nextStepNanos = time.nanoTime();
+  }
+
+  /** Waits for the next turn, and then runs a step that ends with a sync. */
+  void run(Step step) throws IOException {
+    long waitNanos = reserveTurn();
+    if (waitNanos > 0) {
+      try {
+        time.sleep(Duration.ofNanos(waitNanos));
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException("interrupted while waiting for the disk");
+      }
+    }
+    long begun = time.nanoTime();
+    step.run();
+    restAfter(begun);
+  }
+
+  private synchronized long reserveTurn() {
+    long now = time.nanoTime();
+    long waitNanos = Math.max(0, nextStepNanos - now);
+    nextStepNanos = now + waitNanos + STEP_NANOS;
+    return waitNanos;
+  }
+
+  private synchronized void restAfter(long begunNanos) {
+    long now = time.nanoTime();
+    long restedNanos = now + (now - begunNanos);
+    if (restedNanos - nextStepNanos > 0) {
+      nextStepNanos = restedNanos;
+    }
+  }
+
+  /**
+   * Shortens a file before its deletion. Freeing many blocks at once holds up the syncs of other
+   * files.
+   */
+  void shrink(FileChannel file) throws IOException {
+    while (file.size() > DELETE_STEP_BYTES) {
+      run(() -> file.truncate(file.size() - DELETE_STEP_BYTES).force(false));
+    }
+  }
+}

@@ -1,0 +1,149 @@
+package io.lodestone.revisions.files;
+
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lodestone.concurrent.Scheduler;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class BulkFilesTest {
+  private static final int MIB = 1 << 20;
+
+  @TempDir Path folder;
+
+  private final SleepCountingClock time = new SleepCountingClock();
+  private final DiskPace pace = new DiskPace(time);
+
+  @AfterEach
+  void stopPacing() {
+    BulkFiles.paceIf(() -> false);
+  }
+
+  @Test
+  void writesSameBytesInStepsOfOneMebibyte() throws IOException {
+    byte[] content = new byte[5 * MIB + 17];
+    new Random(1).nextBytes(content);
+    Path file = folder.resolve("file");
+
+    try (FileChannel out =
+        new PacedChannel(FileChannel.open(file, CREATE_NEW, WRITE), pace, false)) {
+      for (int at = 0; at < content.length; at += MIB / 4) {
+        ByteBuffer piece = ByteBuffer.wrap(content, at, Math.min(MIB / 4, content.length - at));
+        int unused = at % MIB == 0 ? out.write(piece, at) : out.position(at).write(piece);
+      }
+    }
+
+    assertThat(file).hasBinaryContent(content);
+    assertThat(Duration.ofNanos(time.nanos)).isEqualTo(Duration.ofSeconds(4).dividedBy(64));
+  }
+
+  @Test
+  void restsAsLongAsBusyDiskTookForStep() throws IOException {
+    long slowNanos = Duration.ofMillis(200).toNanos();
+    pace.run(() -> time.nanos += slowNanos);
+
+    pace.run(() -> assertThat(time.nanos).isEqualTo(2 * slowNanos));
+  }
+
+  @Test
+  void keepsInterruptThatEndsPause() throws IOException {
+    pace.run(() -> {});
+    Thread.currentThread().interrupt();
+
+    assertThatThrownBy(() -> pace.run(() -> {})).isInstanceOf(InterruptedIOException.class);
+    assertThat(Thread.interrupted()).isTrue();
+  }
+
+  @Test
+  void shrinksLargeFileBeforeDeletingIt() throws IOException {
+    BulkFiles.paceIf(() -> true);
+    Path file = largeFile();
+
+    try (FileChannel observer = FileChannel.open(file, READ)) {
+      BulkFiles.delete(file);
+
+      assertThat(observer.size()).isLessThanOrEqualTo(DiskPace.DELETE_STEP_BYTES);
+    }
+    assertThat(file).doesNotExist();
+  }
+
+  @Test
+  void leavesContentBehindLinksAlone() throws IOException {
+    BulkFiles.paceIf(() -> true);
+    Path file = largeFile();
+
+    BulkFiles.delete(Files.createSymbolicLink(folder.resolve("symbolic"), file));
+    BulkFiles.delete(Files.createLink(folder.resolve("hard"), file));
+
+    assertThat(file).hasSize(50 * MIB);
+    assertThat(folder.toFile().list()).containsExactly("large");
+  }
+
+  @Test
+  void deletesFileForInterruptedThread() throws IOException {
+    BulkFiles.paceIf(() -> true);
+    Path file = largeFile();
+    Thread.currentThread().interrupt();
+
+    BulkFiles.delete(file);
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(file).doesNotExist();
+  }
+
+  private Path largeFile() throws IOException {
+    Path file = folder.resolve("large");
+    try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
+      out.setLength(50 * MIB);
+    }
+    return file;
+  }
+
+  /** A clock that moves only while somebody sleeps. */
+  private static final class SleepCountingClock implements Scheduler {
+    long nanos;
+
+    @Override
+    public long nanoTime() {
+      return nanos;
+    }
+
+    @Override
+    public Instant now() {
+      return Instant.EPOCH.plusNanos(nanos);
+    }
+
+    @Override
+    public void sleep(Duration duration) throws InterruptedException {
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
+      nanos += duration.toNanos();
+    }
+
+    @Override
+    public Repetition repeat(String name, Duration delay, Runnable task) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Repetition repeatBlocking(String name, Duration delay, BlockingTask task) {
+      throw new UnsupportedOperationException();
+    }
+  }
+}
