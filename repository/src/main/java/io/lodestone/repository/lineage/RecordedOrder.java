@@ -157,6 +157,7 @@ final class RecordedOrder {
     boolean keptRunning =
         !succession.cause().isMove()
             && !view.outline().fenced()
+            && !view.hasExpired()
             && view.endedAt()
                 .isAfter(Comparators.max(known.at(), succession.at()).plus(CLOCKS_APART));
     // Only a wrong clock lets the successor begin before the end of what it has replaced.

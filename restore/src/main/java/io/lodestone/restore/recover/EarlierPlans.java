@@ -103,6 +103,12 @@ final class EarlierPlans {
       return latest;
     }
     Optional<String> reason = whyOvertaken(latest.get());
+    long revision = latest.get().newRevision();
+    if (reason.isEmpty()
+        && journals.stream()
+            .anyMatch(it -> it.stage() == Stage.UNDONE && it.plan().newRevision() > revision)) {
+      reason = Optional.of("a later recovery has run here, and was undone");
+    }
     if (reason.isEmpty() && !hasItsData(latest.get())) {
       reason = Optional.of("its data are lost again");
     }

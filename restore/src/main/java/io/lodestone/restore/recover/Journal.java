@@ -100,6 +100,12 @@ record Journal(
     return underWay() && !stage.isBefore(Stage.STOPPING);
   }
 
+  /** Whether this run is one of that plan, or has changed the machine just as that would. */
+  boolean standsFor(RecoveryPlan other) {
+    return plan.equals(other)
+        || (!stage.isBefore(Stage.STOPPING) && plan.startsSameClusterAs(other));
+  }
+
   /** Whether it has come so far with this plan, and has not turned back. */
   boolean hasReached(RecoveryPlan other, Stage wanted) {
     return plan.equals(other) && !stage.isBefore(wanted) && stage.isBefore(Stage.UNDOING);

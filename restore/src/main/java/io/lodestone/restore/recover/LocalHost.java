@@ -83,7 +83,7 @@ final class LocalHost implements RecoveryHost {
     Optional<Installation> rejoining =
         state.rejoinJournal().filter(RejoinJournal::underWay).map(RejoinJournal::installation);
     Optional<Journal> resumed =
-        journal.filter(last -> setup.resumes().equals(Optional.of(last.plan())));
+        journal.filter(last -> setup.resumes().filter(last::standsFor).isPresent());
     boolean replacedFiles =
         resumed.filter(last -> last.underWay() && state.isReplacingFiles(last.aside())).isPresent();
     Survey found =
@@ -118,7 +118,7 @@ final class LocalHost implements RecoveryHost {
   private Optional<String> asideOf(RecoveryPlan undone) {
     return journal.flatMap(
         last ->
-            last.plan().equals(undone)
+            last.standsFor(undone)
                 ? Optional.of(last.aside())
                 : last.undoneAside()
                     .filter(any -> last.plan().undoes().equals(Optional.of(undone))));
@@ -201,11 +201,13 @@ final class LocalHost implements RecoveryHost {
   public boolean begin(RecoveryPlan plan, String name, boolean replacesRunning)
       throws IOException, InterruptedException {
     Installation installation = surveyed.orElseThrow().installation();
+    // The survey has counted data in place that another plan for the same cluster has put there.
     boolean resumes =
-        journal
-            .filter(last -> last.hasReached(plan, Stage.BEGUN))
-            .filter(last -> reached(Stage.STOPPING) || last.installation().equals(installation))
-            .isPresent();
+        surveyed.orElseThrow().remaining() != Remaining.EVERYTHING
+            || journal
+                .filter(last -> last.hasReached(plan, Stage.BEGUN))
+                .filter(last -> reached(Stage.STOPPING) || last.installation().equals(installation))
+                .isPresent();
     if (!resumes) {
       boolean stopped = journal.filter(Journal::hasStoppedServices).isPresent();
       Optional<String> undoneAside = plan.undoes().flatMap(this::asideOf);

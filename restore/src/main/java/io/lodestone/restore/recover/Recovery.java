@@ -395,8 +395,7 @@ public final class Recovery implements AutoCloseable {
     }
     return run.moveBack(
         hosts().all().stream()
-            .filter(
-                host -> host.journal().filter(it -> it.plan().equals(undo.undone())).isPresent())
+            .filter(host -> host.journal().filter(it -> it.standsFor(undo.undone())).isPresent())
             .toList());
   }
 

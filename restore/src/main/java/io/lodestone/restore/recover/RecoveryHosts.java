@@ -33,8 +33,11 @@ final class RecoveryHosts implements AutoCloseable {
     }
 
     /** Whether it has come so far with this plan, and has not turned back. */
+    /** Once it has stopped services, another plan that starts the same cluster counts too. */
     boolean reached(RecoveryPlan plan, Journal.Stage stage) {
-      return journal().filter(last -> last.hasReached(plan, stage)).isPresent();
+      return journal()
+          .filter(last -> last.hasReached(last.standsFor(plan) ? last.plan() : plan, stage))
+          .isPresent();
     }
 
     /** Whether this plan has put all new data in place. */

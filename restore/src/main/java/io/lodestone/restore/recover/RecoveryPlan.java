@@ -120,4 +120,10 @@ public record RecoveryPlan(
             + (dropsLeasedKeys() ? "-unleased" : ""),
         members);
   }
+
+  /** Machines that could not find each other's plan make their own, and still form one cluster. */
+  boolean startsSameClusterAs(RecoveryPlan other) {
+    return undoes().isPresent() == other.undoes().isPresent()
+        && cluster().clusterId() == other.cluster().clusterId();
+  }
 }

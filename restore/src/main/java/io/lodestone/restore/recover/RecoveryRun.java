@@ -58,6 +58,7 @@ final class RecoveryRun {
     RecoveryOverview overview = planned.overview();
     RecoverySource source = planned.source();
     if (overview.origin() != RecoveryOverview.Origin.FINISHED) {
+      requireLostBeforeGivingUp(planned);
       planned.plans().publish(overview);
       provide(planned, begin(planned));
       List<RecoveryHosts.Host> fresh = having(overview, work -> work == Remaining.EVERYTHING);
@@ -85,6 +86,15 @@ final class RecoveryRun {
       awaitBackup(overview, source);
     }
     return members;
+  }
+
+  /** Giving up an earlier run stops its member if the swap of its data is half done. */
+  private void requireLostBeforeGivingUp(RecoveryPlanner.Planned planned)
+      throws IOException, InterruptedException {
+    if (hosts.journals().stream()
+        .anyMatch(it -> it.hasStoppedServices() && !it.plan().equals(planned.plan()))) {
+      planned.guard().requireStillLost();
+    }
   }
 
   /** Returns the machines that need the data. */
