@@ -66,7 +66,7 @@ public final class OriginFinder {
     List<Succession> successions = all.size() > 1 ? new SuccessionLog(origins).read() : List.of();
     collect(all, successions);
     Optional<Succession> announced = announcement(successions);
-    Optional<Position> point = announced.flatMap(Succession::source);
+    Optional<Position> point = announced.flatMap(last -> sourceOf(last, successions));
     Optional<Candidate> restored = point.flatMap(this::candidateAt);
     if (restored.isPresent()) {
       boolean whole = point.orElseThrow().revision() >= restored.get().end().revision();
@@ -93,6 +93,15 @@ public final class OriginFinder {
         .filter(one -> one.cause().isCertain() && one.startRevision() <= base.state().revision())
         .filter(this::announces)
         .reduce((earlier, later) -> later);
+  }
+
+  /** An undo brings a cluster back as the succession before has made it. */
+  private Optional<Position> sourceOf(Succession announced, List<Succession> successions) {
+    return announced.cause() == Succession.Cause.UNDO
+        ? announcement(
+                successions.stream().filter(one -> one.cause() != Succession.Cause.UNDO).toList())
+            .flatMap(Succession::source)
+        : announced.source();
   }
 
   private boolean announces(Succession succession) {

@@ -130,7 +130,7 @@ public final class DataReplacement {
 
   /** Puts the old data aside, and the staged ones in their place. */
   void install() throws IOException {
-    Progress progress = progress();
+    Progress progress = recordedProgress();
     if (progress.isBefore(Progress.STAGED)) {
       throw new LodestoneException(
           "the restored data in " + swaps.get(0).staged() + " are gone", "run the command again");
@@ -232,7 +232,32 @@ public final class DataReplacement {
     return DataPlace.of(swaps.stream().map(folder).toList());
   }
 
+  /** A kill can come between the last move and its record, and a reboot then starts the member. */
   Progress progress() throws IOException {
+    Progress recorded = recordedProgress();
+    return recorded == Progress.SET_ASIDE && isAllStagedInPlace() ? Progress.INSTALLED : recorded;
+  }
+
+  private boolean isAllStagedInPlace() throws IOException {
+    for (DataSwap swap : swaps) {
+      if (!swap.dataIn(swap.staged()).isEmpty() || swap.dataIn(swap.directory()).isEmpty()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Makes an installation durable that a kill has left without its record. Moves nothing. */
+  void confirmInstalled() throws IOException {
+    if (recordedProgress() == Progress.SET_ASIDE) {
+      for (DataSwap swap : swaps) {
+        swap.installStaged(); // Nothing is left to move, so this only syncs the directories.
+      }
+      record(Progress.INSTALLED);
+    }
+  }
+
+  private Progress recordedProgress() throws IOException {
     Progress reached = recordedElsewhere;
     for (Progress step : Progress.values()) {
       if (reached.isBefore(step) && isRecorded(step)) {

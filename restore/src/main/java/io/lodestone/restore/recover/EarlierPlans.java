@@ -191,7 +191,7 @@ final class EarlierPlans {
   }
 
   /** Returns the plan in the repository, if it is wanted and still waits for this machine. */
-  Optional<Chosen> shared(Predicate<RecoveryPlan> wanted) throws IOException {
+  Optional<Chosen> shared(Predicate<RecoveryPlan> wanted) throws IOException, InterruptedException {
     Optional<RecoveryRecords> records = records();
     number = records.isPresent() ? records.get().newest() : 0;
     if (number == 0) {
@@ -209,10 +209,18 @@ final class EarlierPlans {
         begun
             ? !records.get().isWithdrawn(number)
             : records.get().isOpen(number, own.name(), plan.members().size());
-    return open
+    return open && !hasRejoinedClusterOf(plan, own)
         ? unless(whyOvertaken(plan), plan)
             .map(same -> new Chosen(same, begun ? Origin.CONTINUED : Origin.JOINED))
         : Optional.empty();
+  }
+
+  /** A machine that was away may have come back by a rejoin, and then needs no recovery. */
+  private boolean hasRejoinedClusterOf(RecoveryPlan plan, RecoveryHosts.Host own)
+      throws IOException, InterruptedException {
+    return own.status().hasRejoined()
+        && surveyor.find(plan.point().stateAt()).containsKey(own)
+        && own.steps().storedRevision() >= plan.newRevision();
   }
 
   private Optional<RecoveryRecords> records() throws IOException {

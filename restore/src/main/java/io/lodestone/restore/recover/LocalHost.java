@@ -230,6 +230,7 @@ final class LocalHost implements RecoveryHost {
       write(journal().replacingRunning());
     }
     if (journal().stage() == Stage.STOPPING && hasInstalled()) {
+      swap().confirmInstalled();
       finishSwap();
     }
     return !reached(Stage.PROVED) && Files.notExists(state.received());

@@ -79,10 +79,11 @@ final class OldClusterCheck {
   Guard requireLost(OldCluster old, RecoveryOverview overview, Joiners joiners) throws IOException {
     RecoveryPlan.Point point = overview.plan().point();
     // The backup itself is no evidence later on: it also grows while a copy of its cluster is made.
-    long planned =
-        Math.max(requireNoQuorum(old, overview, joiners), point.revision() + point.lostRevisions());
+    long backedUp = point.revision() + point.lostRevisions();
+    long seen = requireNoQuorum(old, overview, joiners);
     return () -> {
       long highest = requireNoQuorum(probe(), overview, joiners);
+      long planned = predatesBackup(seen, highest, backedUp) ? seen : Math.max(seen, backedUp);
       if (highest > planned) {
         throw new OldCluster.AliveException(
             "the cluster has reached revision "
@@ -92,6 +93,14 @@ final class OldClusterCheck {
             "run the command again, for a plan that counts those writes");
       }
     };
+  }
+
+  /**
+   * Whether the machines hold a cluster from before the recovery that the backup continues, as
+   * after an undo. The backup's revision would hide every write of that cluster.
+   */
+  private static boolean predatesBackup(long seen, long highest, long backedUp) {
+    return seen > 0 && highest / RecoveryPlanner.STRIDE < backedUp / RecoveryPlanner.STRIDE;
   }
 
   /** Returns the highest revision that the old cluster is known to have. */

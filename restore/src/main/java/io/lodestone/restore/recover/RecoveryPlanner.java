@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  */
 final class RecoveryPlanner {
   /** The cluster continues at a multiple of this, and skips at least as many revisions. */
-  private static final long STRIDE = 1_000_000_000;
+  static final long STRIDE = 1_000_000_000;
 
   private final Surveyor surveyor;
   private final RecoverySource source;

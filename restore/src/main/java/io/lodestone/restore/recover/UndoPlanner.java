@@ -139,7 +139,7 @@ final class UndoPlanner {
   }
 
   /** Returns the undo that another machine has begun. */
-  private Optional<Chosen> sharedUndo() {
+  private Optional<Chosen> sharedUndo() throws InterruptedException {
     try {
       return new EarlierPlans(surveyor)
           .shared(

@@ -24,7 +24,11 @@ final class RecoverySimulationTest {
 
   /** Each of these has found a fault that the first thousand miss. */
   @ParameterizedTest
-  @ValueSource(longs = {5693, 8340, 9757, 13694, 21732, 31739, 33309, 35338, 40802})
+  @ValueSource(
+      longs = {
+        5693, 8340, 9757, 13694, 21732, 31739, 33309, 35338, 40802, 45032, 47646, 47943, 50297,
+        52578
+      })
   void keepsInvariantsInRareSequences(long seed) {
     Seeds.run(seed, 1, new RecoveryScenario());
   }
