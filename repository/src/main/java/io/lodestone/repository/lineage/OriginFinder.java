@@ -98,8 +98,7 @@ public final class OriginFinder {
   /** An undo brings a cluster back as the succession before has made it. */
   private Optional<Position> sourceOf(Succession announced, List<Succession> successions) {
     return announced.cause() == Succession.Cause.UNDO
-        ? announcement(
-                successions.stream().filter(one -> one.cause() != Succession.Cause.UNDO).toList())
+        ? announcement(successions.stream().filter(one -> one.source().isPresent()).toList())
             .flatMap(Succession::source)
         : announced.source();
   }

@@ -11,6 +11,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Looks for what is left of the cluster that a recovery replaces: when it is planned, and again
@@ -79,38 +83,48 @@ final class OldClusterCheck {
   Guard requireLost(OldCluster old, RecoveryOverview overview, Joiners joiners) throws IOException {
     RecoveryPlan.Point point = overview.plan().point();
     // The backup itself is no evidence later on: it also grows while a copy of its cluster is made.
-    long backedUp = point.revision() + point.lostRevisions();
-    long seen = requireNoQuorum(old, overview, joiners);
+    NavigableSet<Long> known = requireNoQuorum(old, overview, joiners);
+    known.add(point.revision() + point.lostRevisions());
     return () -> {
-      long highest = requireNoQuorum(probe(), overview, joiners);
-      long planned = predatesBackup(seen, highest, backedUp) ? seen : Math.max(seen, backedUp);
-      if (highest > planned) {
-        throw new OldCluster.AliveException(
-            "the cluster has reached revision "
-                + highest
-                + " since the plan was made, which knew of "
-                + planned,
-            "run the command again, for a plan that counts those writes");
+      for (long revision : requireNoQuorum(probe(), overview, joiners).descendingSet()) {
+        if (isNew(revision, known)) {
+          throw new OldCluster.AliveException(
+              "the cluster has reached revision "
+                  + revision
+                  + " since the plan was made, which knew of "
+                  + known.floor(revision),
+              "run the command again, for a plan that counts those writes");
+        }
       }
     };
   }
 
   /**
-   * Whether the machines hold a cluster from before the recovery that the backup continues, as
-   * after an undo. The backup's revision would hide every write of that cluster.
+   * After an undo, machines can hold clusters from before and after a recovery. Those are a stride
+   * apart, and the revisions of the later one must not hide the writes of the earlier one.
    */
-  private static boolean predatesBackup(long seen, long highest, long backedUp) {
-    return seen > 0 && highest / RecoveryPlanner.STRIDE < backedUp / RecoveryPlanner.STRIDE;
+  private static boolean isNew(long revision, NavigableSet<Long> known) {
+    Long below = known.floor(revision);
+    Long above = known.ceiling(revision);
+    return above == null
+        || (below != null && isSameStride(below, revision) && !isSameStride(above, revision));
   }
 
-  /** Returns the highest revision that the old cluster is known to have. */
-  private long requireNoQuorum(OldCluster probed, RecoveryOverview overview, Joiners joiners)
-      throws IOException {
+  private static boolean isSameStride(long one, long other) {
+    return one / RecoveryPlanner.STRIDE == other / RecoveryPlanner.STRIDE;
+  }
+
+  /** Returns the revisions that members of the old cluster are known to have. */
+  private NavigableSet<Long> requireNoQuorum(
+      OldCluster probed, RecoveryOverview overview, Joiners joiners) throws IOException {
     OldCluster old = probed.withoutRecovered(overview, joiners.exist());
     old.requireLost(overview.plan().point().revision());
-    return hosts.all().stream()
-        .filter(host -> !host.hasSwapped(overview.plan()))
-        .mapToLong(host -> host.steps().storedRevision())
-        .reduce(old.highestRevision(), Math::max);
+    return Stream.concat(
+            old.running().stream().map(PeerStatus::revision),
+            hosts.all().stream()
+                .filter(host -> !host.hasSwapped(overview.plan()))
+                .map(host -> host.steps().storedRevision()))
+        .filter(revision -> revision > 0)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 }

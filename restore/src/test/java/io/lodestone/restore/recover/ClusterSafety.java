@@ -40,6 +40,9 @@ final class ClusterSafety implements SimulatedWorld.Witness {
   /** For each cluster that an undo has put back without a warning, the undone one. */
   private final Map<ModelCluster, ModelCluster> returningUnannounced = new HashMap<>();
 
+  /** Those that can come back only through other members, since the undo found damaged data. */
+  private final Set<ModelCluster> returningUnrecorded = new HashSet<>();
+
   private Command command = new Command();
   private List<ModelCluster> ledBeforeStop = List.of();
   private long seenByClients;
@@ -74,6 +77,9 @@ final class ClusterSafety implements SimulatedWorld.Witness {
               .reduce((earlier, later) -> later);
       if (old.isPresent() && undo.whyRevisionFalls().isPresent()) {
         returning.add(old.get().cluster);
+        if (undo.whyRevisionFalls().get().contains("damaged")) {
+          returningUnrecorded.add(old.get().cluster);
+        }
       } else if (old.isPresent() && undone.isPresent() && isOn(machine, undone.get())) {
         returningUnannounced.put(old.get().cluster, undone.get());
       }
@@ -89,7 +95,11 @@ final class ClusterSafety implements SimulatedWorld.Witness {
 
   /** Returns whether an undo has put this cluster back, which is then in service again. */
   boolean takeReturn(ModelCluster cluster) {
-    return returning.remove(cluster);
+    boolean returned = returning.remove(cluster);
+    if (returningUnrecorded.remove(cluster) && returned) {
+      truth.allowDoubt("an undo could not read which cluster it has put back");
+    }
+    return returned;
   }
 
   void clientsSaw(long revision) {

@@ -27,7 +27,7 @@ final class RecoverySimulationTest {
   @ValueSource(
       longs = {
         5693, 8340, 9757, 13694, 21732, 31739, 33309, 35338, 40802, 45032, 47646, 47943, 50297,
-        52578
+        52578, 79469, 97251, 97904
       })
   void keepsInvariantsInRareSequences(long seed) {
     Seeds.run(seed, 1, new RecoveryScenario());
