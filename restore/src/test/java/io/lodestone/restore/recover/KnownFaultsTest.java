@@ -114,8 +114,8 @@ final class KnownFaultsTest {
         code()
             .replace(
                 RECOVER.resolve("RecoveryRun.java"),
-                "planned.guard().requireStillLost();",
-                "OldClusterCheck.Guard.NONE.requireStillLost();"));
+                "planned.guard().requireStillLost();\n    } catch",
+                "OldClusterCheck.Guard.NONE.requireStillLost();\n    } catch"));
   }
 
   @Test
