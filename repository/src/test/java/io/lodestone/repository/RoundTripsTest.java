@@ -265,6 +265,9 @@ final class RoundTripsTest {
     BackupAudit audit = Repository.open(bucket).audit(Histories.LINEAGE, Clock.systemUTC());
     listings.set(0);
     assertThat(audit.run().damage()).isEmpty();
+    assertThat(listings).hasValueLessThanOrEqualTo(4); // The first round also lists the lineages.
+    listings.set(0);
+    assertThat(audit.run().damage()).isEmpty();
     assertThat(listings).hasValueLessThanOrEqualTo(3);
 
     String lost = new LineageObjectNames(Histories.LINEAGE.toString()).entry(190);
