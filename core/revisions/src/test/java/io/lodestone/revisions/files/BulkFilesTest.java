@@ -138,12 +138,12 @@ final class BulkFilesTest {
 
     @Override
     public Repetition repeat(String name, Duration delay, Runnable task) {
-      throw new UnsupportedOperationException();
+      return Scheduler.system().repeat(name, delay, task);
     }
 
     @Override
     public Repetition repeatBlocking(String name, Duration delay, BlockingTask task) {
-      throw new UnsupportedOperationException();
+      return Scheduler.system().repeatBlocking(name, delay, task);
     }
   }
 }
