@@ -5,12 +5,12 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.FailureText;
 import io.lodestone.backup.BaseQueue.Job;
 import io.lodestone.concurrent.Interrupts;
-import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.BaseDraft;
 import io.lodestone.repository.RepositoryWriter;
 import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem.Reason;
+import io.lodestone.revisions.files.BulkWork;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,7 +46,7 @@ final class BackgroundBases implements AutoCloseable {
 
   /** One thread, so that each draft is closed before the next is filled. */
   private final ExecutorService thread =
-      Executors.newSingleThreadExecutor(Threads.daemons("agent-base"));
+      Executors.newSingleThreadExecutor(BulkWork.threads("agent-base"));
 
   private volatile Optional<Running> running = Optional.empty();
 

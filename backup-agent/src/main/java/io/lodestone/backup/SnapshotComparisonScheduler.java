@@ -1,10 +1,10 @@
 package io.lodestone.backup;
 
 import io.lodestone.api.FailureText;
-import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.SnapshotComparison;
+import io.lodestone.revisions.files.BulkWork;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -40,7 +40,7 @@ final class SnapshotComparisonScheduler implements AutoCloseable {
   private final Runnable onResult;
   private final ScheduledThreadPoolExecutor thread =
       new ScheduledThreadPoolExecutor(
-          1, Threads.daemons("agent-compare"), new ThreadPoolExecutor.DiscardPolicy());
+          1, BulkWork.threads("agent-compare"), new ThreadPoolExecutor.DiscardPolicy());
 
   /**
    * @param spoolDirectory empty to compare nothing

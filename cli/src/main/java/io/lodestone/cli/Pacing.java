@@ -1,7 +1,7 @@
 package io.lodestone.cli;
 
 import com.google.common.base.Suppliers;
-import io.lodestone.revisions.files.BulkFiles;
+import io.lodestone.revisions.files.BulkWork;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -14,8 +14,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a command writes its large files slowly, for the sake of an etcd on the same
- * disk. A restore or a recovery never does, since somebody waits for it.
+ * Decides whether a command paces its {@link BulkWork}, for the sake of an etcd on the same
+ * machine. A restore, a recovery or a promotion never does, since somebody waits for it.
  */
 @NullMarked
 final class Pacing {
@@ -25,7 +25,22 @@ final class Pacing {
   /** An agent runs unattended, and in a container it would not see etcd's process. */
   private static final List<String> SERVICES = List.of("backup agent");
 
-  private static final List<String> ROUTINE_COMMANDS = List.of("backup", "init", "restore drill");
+  private static final List<String> ROUTINE_COMMANDS =
+      List.of("backup", "init", "restore drill", "replica", "migrate run", "migrate verify");
+
+  /** These follow no cluster and serve no client, so all their threads are bulk threads. */
+  private static final List<String> BULK_COMMANDS =
+      List.of(
+          "backup snapshot",
+          "backup verify",
+          "backup synthesize",
+          "backup compact",
+          "backup copy",
+          "backup import",
+          "restore drill",
+          "init",
+          "migrate verify",
+          "replica verify");
 
   /** The processes that run etcd, by their names in {@code /proc}. */
   private static final Set<String> ETCD = Set.of("etcd", "k3s-server");
@@ -35,16 +50,23 @@ final class Pacing {
   static void chooseFor(String... arguments) {
     List<String> words = List.of(arguments);
     if (isRoutine(words)) {
-      BulkFiles.paceIf(condition(words, System.getenv(VARIABLE), Path.of("/proc")));
+      BulkWork.paceIf(condition(words, System.getenv(VARIABLE), Path.of("/proc")));
+    }
+    if (isOneOf(BULK_COMMANDS, words) || isRehearsal(words)) {
+      BulkWork.adoptCurrentThread();
     }
   }
 
   static boolean isRoutine(List<String> arguments) {
-    return isOneOf(ROUTINE_COMMANDS, arguments)
-        || (isOneOf(List.of("recover"), arguments) && arguments.contains("--rehearse"));
+    return (isOneOf(ROUTINE_COMMANDS, arguments) && !isOneOf(List.of("replica promote"), arguments))
+        || isRehearsal(arguments);
   }
 
-  /** Looks at the processes only when the first large file is written. */
+  private static boolean isRehearsal(List<String> arguments) {
+    return isOneOf(List.of("recover"), arguments) && arguments.contains("--rehearse");
+  }
+
+  /** Looks at the processes only when bulk work begins. */
   static BooleanSupplier condition(
       List<String> arguments, @Nullable String choice, Path processes) {
     if ("never".equals(choice)) {

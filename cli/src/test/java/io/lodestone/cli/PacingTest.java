@@ -22,6 +22,12 @@ final class PacingTest {
     "backup snapshot, sshd, always, true",
     "restore drill, k3s-server, , true",
     "recover --yes --rehearse, etcd, , true",
+    "replica --mode raft, etcd, , true",
+    "replica --mode raft, sshd, , false",
+    "replica promote, etcd, always, false",
+    "migrate run, etcd, , true",
+    "migrate cold, etcd, always, false",
+    "migrate rollback, etcd, always, false",
     "restore --data-dir new, etcd, always, false",
     "recover --yes, etcd, always, false"
   })

@@ -6,11 +6,11 @@ import io.lodestone.api.StoreException;
 import io.lodestone.api.etcdserverpb.HashKVResponse;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.concurrent.PeriodicTasks;
-import io.lodestone.concurrent.Threads;
 import io.lodestone.mvcc.Engine;
 import io.lodestone.mvcc.EngineView;
 import io.lodestone.revisions.RowScan;
 import io.lodestone.revisions.digest.HashKv;
+import io.lodestone.revisions.files.BulkWork;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -34,7 +34,7 @@ final class PeriodicVerification implements AutoCloseable {
   private final EtcdConnection source;
   private final VerificationMetrics record;
   private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(Threads.daemons("replica-verify"));
+      Executors.newSingleThreadScheduledExecutor(BulkWork.threads("replica-verify"));
   private volatile boolean closed;
 
   /**

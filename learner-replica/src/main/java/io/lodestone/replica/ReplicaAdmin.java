@@ -13,6 +13,7 @@ import io.lodestone.api.replicapb.RollForwardRequest;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.replica.remedy.ReplicaRemedy;
 import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.revisions.files.BulkWork;
 import io.lodestone.server.forward.ReplicaAdminService;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -161,7 +162,13 @@ final class ReplicaAdmin implements ReplicaAdminService.Commands, AutoCloseable 
 
   @Override
   public CompletableFuture<ReplicaResponse> promote(PromoteRequest request) {
-    return submit(() -> promoteOnce(request));
+    return submit(
+        () -> {
+          BulkWork.Suspension fullSpeed = BulkWork.suspendPacing();
+          try (fullSpeed) {
+            promoteOnce(request);
+          }
+        });
   }
 
   private synchronized void promoteOnce(PromoteRequest request)

@@ -4,7 +4,6 @@ import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.concurrent.PeriodicTasks;
-import io.lodestone.concurrent.Threads;
 import io.lodestone.mvcc.Engine;
 import io.lodestone.mvcc.EngineView;
 import io.lodestone.mvcc.rocks.ColumnFamily;
@@ -21,6 +20,7 @@ import io.lodestone.repository.objects.RefusedStoreException;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RowScan;
 import io.lodestone.revisions.digest.HashKv;
+import io.lodestone.revisions.files.BulkWork;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
@@ -57,7 +57,7 @@ final class StandbyDrill implements AutoCloseable {
   private final VerificationMetrics record;
   private final Path spool;
   private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(Threads.daemons("standby-drill"));
+      Executors.newSingleThreadScheduledExecutor(BulkWork.threads("standby-drill"));
   private boolean toldReadOnly;
 
   StandbyDrill(

@@ -1,12 +1,12 @@
 package io.lodestone.replica;
 
-import io.lodestone.concurrent.Threads;
 import io.lodestone.etcdfile.db.ItemReader;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
 import io.lodestone.etcdfile.db.StreamingRowReader;
 import io.lodestone.mvcc.stream.EngineSink;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StoreImportOptions;
+import io.lodestone.revisions.files.BulkWork;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -48,7 +48,7 @@ final class StreamingSnapshotImport implements AutoCloseable {
   }
 
   private static void start(Runnable task) {
-    Threads.daemon("import-ahead", task).start();
+    BulkWork.thread("import-ahead", task).start();
   }
 
   /**

@@ -5,6 +5,7 @@ import io.lodestone.repository.format.SealedObject;
 import io.lodestone.repository.objects.BoundedStream;
 import io.lodestone.repository.objects.ForwardingStore;
 import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.revisions.files.BulkFiles;
 import io.lodestone.revisions.files.PrivateFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -142,7 +143,7 @@ public final class DownloadCache extends ForwardingStore {
   private boolean write(InputStream in, Path part) throws IOException {
     byte[] piece = new byte[PIECE_BYTES];
     try (FileChannel out =
-        PrivateFiles.open(part, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        BulkFiles.open(part, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       for (int count = in.read(piece); count >= 0; count = in.read(piece)) {
         if (!append(out, ByteBuffer.wrap(piece, 0, count))) {
           return false;

@@ -3,7 +3,7 @@ package io.lodestone.backup.daemon;
 import io.lodestone.api.FailureText;
 import io.lodestone.backup.config.ScheduledTask;
 import io.lodestone.backup.metrics.ClusterMetrics;
-import io.lodestone.concurrent.Threads;
+import io.lodestone.revisions.files.BulkWork;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
@@ -41,7 +41,7 @@ final class TaskExecutor implements AutoCloseable {
     this.cluster = cluster;
     this.metrics = metrics;
     this.thread =
-        Executors.newSingleThreadExecutor(Threads.daemons("agent-" + cluster + "-" + purpose));
+        Executors.newSingleThreadExecutor(BulkWork.threads("agent-" + cluster + "-" + purpose));
   }
 
   /** Queues a task that is due. Returns at once. */

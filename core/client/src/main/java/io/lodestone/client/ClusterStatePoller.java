@@ -6,6 +6,7 @@ import io.lodestone.api.FailureText;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.StoreException;
+import io.lodestone.revisions.files.BulkWork;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Collection;
@@ -167,6 +168,9 @@ final class ClusterStatePoller implements Runnable {
     if (polled.sinceMark().compareTo(options.heartbeatInterval()) >= 0) {
       Instant before = clock.instant();
       polled.head(new PolledClusterState.Head(connection.revision(), before));
+    } else if (BulkWork.isPaced()) {
+      // Bulk work slows down if this takes longer than usual.
+      long unused = connection.revision();
     }
   }
 

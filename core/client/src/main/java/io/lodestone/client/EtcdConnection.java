@@ -35,6 +35,8 @@ import io.lodestone.api.etcdserverpb.RangeResponse;
 import io.lodestone.api.etcdserverpb.StatusRequest;
 import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.concurrent.Backoff;
+import io.lodestone.revisions.files.BulkWork;
+import io.lodestone.revisions.files.EtcdLatency;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -50,6 +52,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -91,6 +94,7 @@ public final class EtcdConnection implements AutoCloseable {
   private final Map<Endpoint, MemberChannel> channels = new LinkedHashMap<>();
   private final Map<Endpoint, Channel> loggedIn = new LinkedHashMap<>();
   private final ConnectionLogin tokens = new ConnectionLogin(this::login);
+  private final EtcdLatency.Gauge latency = BulkWork.newLatencyGauge();
   private final AtomicInteger preferred = new AtomicInteger();
   private volatile Optional<LodestoneException> lastFailure = Optional.empty();
 
@@ -375,12 +379,22 @@ public final class EtcdConnection implements AutoCloseable {
 
   /** The cluster's newest revision, by a linearizable read. */
   public long revision() {
-    return read(KVGrpc.getRangeMethod(), count(false)).getHeader().getRevision();
+    return timedRevision(() -> read(KVGrpc.getRangeMethod(), count(false)));
   }
 
   /** The same from {@code member}, which responds once it has applied that revision. */
   public long revision(Endpoint member) {
-    return ask(member, KVGrpc.getRangeMethod(), count(false)).getHeader().getRevision();
+    return timedRevision(() -> ask(member, KVGrpc.getRangeMethod(), count(false)));
+  }
+
+  /**
+   * Whoever follows a cluster makes such a read each second, so pacing needs no probe of its own.
+   */
+  private long timedRevision(Supplier<RangeResponse> linearizableRead) {
+    long begun = System.nanoTime();
+    RangeResponse answer = linearizableRead.get();
+    latency.record(System.nanoTime() - begun);
+    return answer.getHeader().getRevision();
   }
 
   /**
@@ -402,7 +416,7 @@ public final class EtcdConnection implements AutoCloseable {
   public long revision(KeyRange readable) {
     RangeRequest request =
         RangeRequest.newBuilder().setKey(readable.start()).setCountOnly(true).build();
-    return read(KVGrpc.getRangeMethod(), request).getHeader().getRevision();
+    return timedRevision(() -> read(KVGrpc.getRangeMethod(), request));
   }
 
   /**

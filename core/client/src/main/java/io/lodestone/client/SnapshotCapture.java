@@ -3,6 +3,7 @@ package io.lodestone.client;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.TruncatedDataException;
+import io.lodestone.revisions.files.BulkWork;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Path;
@@ -28,6 +29,7 @@ final class SnapshotCapture implements Runnable {
 
   @Override
   public void run() {
+    BulkWork.adoptCurrentThread();
     try {
       base.captured()
           .complete(Optional.of(new PendingSnapshot.Captured(file, download.into(file))));

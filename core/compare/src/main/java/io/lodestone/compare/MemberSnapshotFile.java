@@ -16,6 +16,7 @@ import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.revisions.digest.Differences;
 import io.lodestone.revisions.digest.HashKv;
+import io.lodestone.revisions.files.BulkFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,7 +53,7 @@ final class MemberSnapshotFile implements AutoCloseable {
       write(alone, revision, file, directory);
       return new MemberSnapshotFile(file, EtcdDatabase.open(file));
     } catch (IOException | InterruptedException | RuntimeException e) {
-      Files.deleteIfExists(file);
+      BulkFiles.delete(file);
       throw e;
     }
   }
@@ -67,7 +68,7 @@ final class MemberSnapshotFile implements AutoCloseable {
       alone.downloadSnapshot(member, file);
       return new MemberSnapshotFile(file, EtcdDatabase.open(file));
     } catch (IOException | InterruptedException | RuntimeException e) {
-      Files.deleteIfExists(file);
+      BulkFiles.delete(file);
       throw e;
     }
   }
@@ -120,7 +121,7 @@ final class MemberSnapshotFile implements AutoCloseable {
     try {
       database.close();
     } finally {
-      Files.deleteIfExists(file);
+      BulkFiles.delete(file);
     }
   }
 }

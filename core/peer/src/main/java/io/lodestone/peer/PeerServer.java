@@ -15,14 +15,17 @@ import io.lodestone.etcdfile.db.MemberJson;
 import io.lodestone.peer.PeerMessage.Database;
 import io.lodestone.peer.PeerMessage.RaftMessage;
 import io.lodestone.peer.PeerMessage.StorageFailure;
+import io.lodestone.revisions.files.BulkFiles;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;
+import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -182,6 +185,7 @@ final class PeerServer implements AutoCloseable {
       CompletableFuture<Void> taken = new CompletableFuture<>();
       inbox.put(new Database(message, file, taken));
       taken.get();
+      BulkFiles.delete(file);
       return HttpURLConnection.HTTP_NO_CONTENT;
     } catch (ExecutionException e) {
       LOG.atWarn().setCause(e).log("could not receive the leader's database");
@@ -200,7 +204,13 @@ final class PeerServer implements AutoCloseable {
    */
   private static void keep(InputStream in, Path file) throws IOException {
     byte[] part = new byte[COPY_BYTES];
-    try (OutputStream out = Files.newOutputStream(file)) {
+    try (OutputStream out =
+        Channels.newOutputStream(
+            BulkFiles.open(
+                file,
+                StandardOpenOption.CREATE,
+                StandardOpenOption.TRUNCATE_EXISTING,
+                StandardOpenOption.WRITE))) {
       for (int length = in.read(part); length >= 0; length = in.read(part)) {
         write(part, length, out, file);
       }

@@ -8,6 +8,7 @@ import io.lodestone.migrate.run.FencedSteps;
 import io.lodestone.migrate.run.MigrationStateTracker;
 import io.lodestone.migrate.run.RunContext;
 import io.lodestone.migrate.run.TransferMethod;
+import io.lodestone.revisions.files.BulkWork;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +36,10 @@ final class MigrationStateMachine {
     method.followUntilCutover();
     Optional<FencedSteps> steps = method.prepareCutover();
     if (steps.isPresent()) {
-      fenceAndProve(steps.get());
+      BulkWork.Suspension fullSpeed = BulkWork.suspendPacing();
+      try (fullSpeed) {
+        fenceAndProve(steps.get());
+      }
     }
     boolean held =
         run.options().fence() == FenceKind.ALARM && steps.isPresent() && steps.get().holdsLeases();

@@ -5,6 +5,7 @@ import io.lodestone.client.EtcdConnection;
 import io.lodestone.compare.ClusterComparison;
 import io.lodestone.compare.ComparisonResult;
 import io.lodestone.concurrent.BackgroundTask;
+import io.lodestone.revisions.files.BulkWork;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -58,7 +59,11 @@ public final class RunningProof implements AutoCloseable {
     return new RunningProof(
         digests,
         BackgroundTask.start(
-            "migrate-compare", () -> comparison.keysWithoutHalting(revision, Long.MAX_VALUE)));
+            "migrate-compare",
+            () -> {
+              BulkWork.adoptCurrentThread();
+              return comparison.keysWithoutHalting(revision, Long.MAX_VALUE);
+            }));
   }
 
   public boolean isBulkCompared() {

@@ -20,6 +20,7 @@ import io.lodestone.migrate.leases.LeaseGuard;
 import io.lodestone.migrate.remedy.MigrationRemedy;
 import io.lodestone.migrate.run.MigrationStateTracker;
 import io.lodestone.migrate.run.RunContext;
+import io.lodestone.revisions.files.BulkWork;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -96,7 +97,8 @@ public final class Rollback {
       awaitMembers();
     }
     long unused = calls.insist(source::revision);
-    try {
+    BulkWork.Suspension fullSpeed = BulkWork.suspendPacing();
+    try (fullSpeed) {
       guard.beginReturn();
       if (!source.isKine()) {
         data.raiseSourceIndex();

@@ -5,6 +5,7 @@ import com.github.luben.zstd.ZstdCompressCtx;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.lodestone.concurrent.Threads;
+import io.lodestone.revisions.files.BulkWork;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -49,6 +50,7 @@ final class FrameCompressor implements AutoCloseable {
 
   /** Returns the stored form of a frame. No other frame may be in progress. */
   ByteString compress(byte[] plain, int length) {
+    BulkWork.advance(length);
     int bound = Math.toIntExact(Zstd.compressBound(length));
     byte[] buffer = packed.length < bound ? new byte[bound] : packed;
     if (bound <= 2 * CompressedFrames.TARGET_BYTES) {

@@ -23,6 +23,7 @@ import io.lodestone.revisions.StreamItem.LeaseState;
 import io.lodestone.revisions.StreamItem.MemberState;
 import io.lodestone.revisions.StreamItem.RoleState;
 import io.lodestone.revisions.StreamItem.UserState;
+import io.lodestone.revisions.files.BulkWork;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.Optional;
@@ -105,6 +106,7 @@ public final class FrameReader implements AutoCloseable {
       throw corrupt("the checksum of a frame does not match");
     }
     unpack(packedLength, plainLength);
+    BulkWork.advance(plainLength);
     position += CompressedFrames.HEADER_LENGTH + packedLength;
   }
 

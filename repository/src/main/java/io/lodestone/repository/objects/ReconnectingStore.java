@@ -3,6 +3,7 @@ package io.lodestone.repository.objects;
 import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
 import io.lodestone.concurrent.Threads;
+import io.lodestone.revisions.files.BulkWork;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -61,6 +62,11 @@ final class ReconnectingStore implements ObjectStore {
   private final Supplier<ObjectStore> clients;
   private final ExecutorService threads =
       Executors.newCachedThreadPool(Threads.daemons("repository-request"));
+
+  /** A new thread inherits the low priority of bulk work, so it must never serve the log. */
+  private final ExecutorService bulkThreads =
+      Executors.newCachedThreadPool(BulkWork.threads("repository-bulk-request"));
+
   private final Set<ObjectStore> replaced = ConcurrentHashMap.newKeySet();
   private volatile ObjectStore current;
 
@@ -178,7 +184,8 @@ final class ReconnectingStore implements ObjectStore {
   }
 
   private <T> void attempt(ObjectStore client, Request<T> request, CompletableFuture<T> answer) {
-    threads.execute(
+    ExecutorService pool = BulkWork.isBulkThread() ? bulkThreads : threads;
+    pool.execute(
         () -> {
           long begun = System.nanoTime();
           try {
@@ -232,6 +239,7 @@ final class ReconnectingStore implements ObjectStore {
   @Override
   public synchronized void close() {
     threads.shutdownNow();
+    bulkThreads.shutdownNow();
     replaced.forEach(this::closeReplaced);
     current.close();
   }

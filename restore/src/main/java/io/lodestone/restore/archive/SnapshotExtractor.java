@@ -7,7 +7,7 @@ import io.lodestone.api.TruncatedDataException;
 import io.lodestone.api.UnsupportedFormatException;
 import io.lodestone.etcdfile.db.EtcdDatabase;
 import io.lodestone.restore.remedy.RestoreRemedy;
-import io.lodestone.revisions.files.PrivateFiles;
+import io.lodestone.revisions.files.BulkFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -129,8 +129,7 @@ final class SnapshotExtractor implements ArchiveWalker.Visitor {
     try (FileChannel out =
         onDisk(
             () ->
-                PrivateFiles.open(
-                    target, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE))) {
+                BulkFiles.open(target, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE))) {
       long written = 0;
       for (int count = content.readNBytes(buffer, 0, buffer.length);
           count > 0;

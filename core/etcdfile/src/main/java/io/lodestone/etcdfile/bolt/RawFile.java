@@ -1,6 +1,7 @@
 package io.lodestone.etcdfile.bolt;
 
 import io.lodestone.api.TruncatedDataException;
+import io.lodestone.revisions.files.BulkWork;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -71,6 +72,7 @@ final class RawFile implements AutoCloseable {
       }
       target.position(target.position() + read);
       at += read;
+      BulkWork.advance(read);
     }
   }
 

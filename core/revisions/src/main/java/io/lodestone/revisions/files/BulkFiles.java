@@ -9,7 +9,6 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,35 +18,27 @@ import org.slf4j.LoggerFactory;
  * base, and the copies of a drill.
  *
  * <p>Left to itself, the kernel collects such a file in memory and then flushes hundreds of MiB at
- * once, and etcd's syncs on that disk wait for a second. So a program that works beside etcd calls
- * {@link #paceIf}, and its files then follow a {@link DiskPace}. The choice holds for the whole
- * process, as the disk is the whole machine's. Thread-safe.
+ * once, and etcd's syncs on that disk wait for a second. So while {@link BulkWork} is paced, these
+ * files follow a {@link DiskPace}. Thread-safe.
  */
 @NullMarked
 public final class BulkFiles {
   private static final Logger LOG = LoggerFactory.getLogger(BulkFiles.class);
-  private static final DiskPace PACE = new DiskPace(Scheduler.system());
-
-  private static volatile BooleanSupplier isPaced = () -> false;
+  private static final DiskPace PACE = new DiskPace(Scheduler.system(), BulkWork::isPaced);
 
   private BulkFiles() {}
-
-  /** Paces the files that are opened or deleted while {@code condition} holds. By default none. */
-  public static void paceIf(BooleanSupplier condition) {
-    isPaced = condition;
-  }
 
   /** Opens a file for writing; if this creates the file, it is private. */
   public static FileChannel open(Path file, OpenOption... options) throws IOException {
     FileChannel channel = PrivateFiles.open(file, options);
     boolean temporary = Arrays.asList(options).contains(StandardOpenOption.DELETE_ON_CLOSE);
-    return isPaced.getAsBoolean() ? new PacedChannel(channel, PACE, temporary) : channel;
+    return BulkWork.isPaced() ? new PacedChannel(channel, PACE, temporary) : channel;
   }
 
   /** Deletes a file or an empty directory, if it exists. Nobody may still be reading the file. */
   public static void delete(Path path) throws IOException {
     try {
-      if (isLargeWithOneName(path) && isPaced.getAsBoolean()) {
+      if (isLargeWithOneName(path) && BulkWork.isPaced()) {
         try (FileChannel file =
             FileChannel.open(path, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
           PACE.shrink(file);

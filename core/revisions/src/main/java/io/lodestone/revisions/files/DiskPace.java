@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.channels.FileChannel;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -24,20 +25,25 @@ final class DiskPace {
   private static final long STEP_NANOS = Duration.ofSeconds(1).toNanos() / 64;
 
   private final Scheduler time;
+  private final BooleanSupplier isPaced;
   private long nextStepNanos;
 
   interface Step {
     void run() throws IOException;
   }
 
-  DiskPace(Scheduler time) {
+  /**
+   * @param isPaced while this is false, steps follow each other at once
+   */
+  DiskPace(Scheduler time, BooleanSupplier isPaced) {
+    this.isPaced = isPaced;
     this.time = time;
     this.nextStepNanos = time.nanoTime();
   }
 
   /** Waits for the next turn, and then runs a step that ends with a sync. */
   void run(Step step) throws IOException {
-    long waitNanos = reserveTurn();
+    long waitNanos = isPaced.getAsBoolean() ? reserveTurn() : 0;
     if (waitNanos > 0) {
       try {
         time.sleep(Duration.ofNanos(waitNanos));
@@ -71,7 +77,7 @@ final class DiskPace {
    * files.
    */
   void shrink(FileChannel file) throws IOException {
-    while (file.size() > DELETE_STEP_BYTES) {
+    while (isPaced.getAsBoolean() && file.size() > DELETE_STEP_BYTES) {
       run(() -> file.truncate(file.size() - DELETE_STEP_BYTES).force(false));
     }
   }

@@ -50,6 +50,7 @@ final class PacedChannel extends FileChannel {
     if (unsyncedBytes.addAndGet(bytes) >= DiskPace.WRITE_STEP_BYTES) {
       pace.run(() -> force(false));
     }
+    BulkWork.advance(bytes);
     return bytes;
   }
 

@@ -6,7 +6,6 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lodestone.concurrent.Scheduler;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.RandomAccessFile;
@@ -15,7 +14,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -27,11 +25,11 @@ final class BulkFilesTest {
   @TempDir Path folder;
 
   private final SleepCountingClock time = new SleepCountingClock();
-  private final DiskPace pace = new DiskPace(time);
+  private final DiskPace pace = new DiskPace(time, () -> true);
 
   @AfterEach
   void stopPacing() {
-    BulkFiles.paceIf(() -> false);
+    BulkWork.paceIf(() -> false);
   }
 
   @Test
@@ -61,6 +59,20 @@ final class BulkFilesTest {
   }
 
   @Test
+  void skipsPausesOnlyWhilePacingIsSuspended() throws IOException {
+    BulkWork.paceIf(() -> true);
+    DiskPace suspendable = new DiskPace(time, BulkWork::isPaced);
+    suspendable.run(() -> {});
+
+    BulkWork.Suspension fullSpeed = BulkWork.suspendPacing();
+    try (fullSpeed) {
+      suspendable.run(() -> assertThat(time.nanos).isZero());
+    }
+
+    suspendable.run(() -> assertThat(time.nanos).isPositive());
+  }
+
+  @Test
   void keepsInterruptThatEndsPause() throws IOException {
     pace.run(() -> {});
     Thread.currentThread().interrupt();
@@ -71,7 +83,7 @@ final class BulkFilesTest {
 
   @Test
   void shrinksLargeFileBeforeDeletingIt() throws IOException {
-    BulkFiles.paceIf(() -> true);
+    BulkWork.paceIf(() -> true);
     Path file = largeFile();
 
     try (FileChannel observer = FileChannel.open(file, READ)) {
@@ -84,7 +96,7 @@ final class BulkFilesTest {
 
   @Test
   void leavesContentBehindLinksAlone() throws IOException {
-    BulkFiles.paceIf(() -> true);
+    BulkWork.paceIf(() -> true);
     Path file = largeFile();
 
     BulkFiles.delete(Files.createSymbolicLink(folder.resolve("symbolic"), file));
@@ -96,7 +108,7 @@ final class BulkFilesTest {
 
   @Test
   void deletesFileForInterruptedThread() throws IOException {
-    BulkFiles.paceIf(() -> true);
+    BulkWork.paceIf(() -> true);
     Path file = largeFile();
     Thread.currentThread().interrupt();
 
@@ -112,38 +124,5 @@ final class BulkFilesTest {
       out.setLength(50 * MIB);
     }
     return file;
-  }
-
-  /** A clock that moves only while somebody sleeps. */
-  private static final class SleepCountingClock implements Scheduler {
-    long nanos;
-
-    @Override
-    public long nanoTime() {
-      return nanos;
-    }
-
-    @Override
-    public Instant now() {
-      return Instant.EPOCH.plusNanos(nanos);
-    }
-
-    @Override
-    public void sleep(Duration duration) throws InterruptedException {
-      if (Thread.interrupted()) {
-        throw new InterruptedException();
-      }
-      nanos += duration.toNanos();
-    }
-
-    @Override
-    public Repetition repeat(String name, Duration delay, Runnable task) {
-      return Scheduler.system().repeat(name, delay, task);
-    }
-
-    @Override
-    public Repetition repeatBlocking(String name, Duration delay, BlockingTask task) {
-      return Scheduler.system().repeatBlocking(name, delay, task);
-    }
   }
 }

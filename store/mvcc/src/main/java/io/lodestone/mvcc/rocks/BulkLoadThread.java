@@ -1,7 +1,7 @@
 package io.lodestone.mvcc.rocks;
 
 import com.google.common.base.Throwables;
-import io.lodestone.concurrent.Threads;
+import io.lodestone.revisions.files.BulkWork;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +28,7 @@ final class BulkLoadThread implements AutoCloseable {
 
   BulkLoadThread(String name) {
     this.name = name;
-    this.thread = Executors.newSingleThreadExecutor(Threads.daemons(name));
+    this.thread = Executors.newSingleThreadExecutor(BulkWork.threads(name));
   }
 
   /** Begins a step once the previous one has succeeded. If that has failed, throws its failure. */

@@ -1,5 +1,6 @@
 package io.lodestone.mvcc.rocks;
 
+import io.lodestone.revisions.files.BulkWork;
 import java.nio.file.Path;
 import java.util.Locale;
 import org.rocksdb.EnvOptions;
@@ -44,6 +45,7 @@ final class SstFile implements AutoCloseable {
   /** Adds a row from an array that contains the key and, directly after it, the value. */
   void put(byte[] bytes, int keyStart, int keyEnd, int valueEnd) throws RocksDBException {
     buffers.put(bytes, keyStart, keyEnd, valueEnd, writer);
+    BulkWork.advance(valueEnd - keyStart);
   }
 
   void delete(byte[] key) throws RocksDBException {
