@@ -13,7 +13,7 @@ import java.util.OptionalDouble;
  * @param provedAt the time of the drill, by the clock of {@code host}
  * @param host the machine that made the drill
  * @param source whether the source cluster itself returned the same hash, when the revision was
- *     backed up or during the drill
+ *     backed up or during the drill, or the same keys
  * @param bytes the number of stored bytes that were read
  * @param seconds how long that took
  * @param etcdVersion the stock etcd that served the restored data; empty if the drill ran none

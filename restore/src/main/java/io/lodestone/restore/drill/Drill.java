@@ -34,6 +34,7 @@ import io.lodestone.revisions.StreamItem.RoleState;
 import io.lodestone.revisions.StreamItem.UserState;
 import io.lodestone.revisions.digest.Differences;
 import io.lodestone.revisions.digest.HashKv;
+import io.lodestone.revisions.digest.LiveKeysDigest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -66,6 +67,7 @@ public final class Drill {
   private final Optional<EtcdConnection> source;
   private final LongConsumer progress;
   private Optional<EtcdWitness> witness = Optional.empty();
+  private Optional<LiveKeysDigest> sourceKeys = Optional.empty();
 
   /**
    * @param directory an empty directory with free space for two copies; the caller deletes its
@@ -93,6 +95,11 @@ public final class Drill {
 
   void useEtcd(Path program, RestoredEtcdCheck further) throws IOException, InterruptedException {
     witness = Optional.of(new EtcdWitness(program, further));
+  }
+
+  /** Also compares the result with the source's keys at the revision that will be restored. */
+  void expectKeys(LiveKeysDigest ofSource) {
+    sourceKeys = Optional.of(ofSource);
   }
 
   /** Reads {@code stream} to its end; the caller closes it. */
@@ -135,17 +142,38 @@ public final class Drill {
           new Differences(view.rows(), member.rows(), compacted, revision).keys(MOST_KEYS);
       Optional<SourceAnswer> answer =
           source.isPresent() ? Optional.of(ask(source.get(), view, revision)) : Optional.empty();
+      List<String> keyViolations =
+          sourceKeys.isPresent() ? compareKeys(sourceKeys.get(), member) : List.of();
       return new DrillReport(
-          transfer,
-          hash,
-          memberHash,
-          differing,
-          sideStateOf(database).isEqualTo(told),
-          captured.isPresent() ? Optional.of(compare(captured.get(), member)) : Optional.empty(),
-          answer,
-          Invariants.ofRevisions(member.rows(), revision),
-          witness.map(EtcdWitness::version));
+              transfer,
+              hash,
+              memberHash,
+              differing,
+              sideStateOf(database).isEqualTo(told),
+              captured.isPresent()
+                  ? Optional.of(compare(captured.get(), member))
+                  : Optional.empty(),
+              answer,
+              Invariants.ofRevisions(member.rows(), revision),
+              witness.map(EtcdWitness::version),
+              sourceKeys.isPresent() && keyViolations.isEmpty())
+          .withViolations(keyViolations);
     }
+  }
+
+  private static List<String> compareKeys(LiveKeysDigest ofSource, EtcdDatabase member)
+      throws IOException {
+    LiveKeysDigest restored = LiveKeysDigest.of(member.rows(), ofSource.revision());
+    return restored.equals(ofSource)
+        ? List.of()
+        : List.of(
+            "the restored keys or values differ from the source's at revision "
+                + ofSource.revision()
+                + " (keys restored: "
+                + restored.keys()
+                + ", in the source: "
+                + ofSource.keys()
+                + ")");
   }
 
   /** Hashes the member's rows, since the store has already carried out later compactions. */

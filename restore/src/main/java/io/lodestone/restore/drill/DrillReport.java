@@ -24,6 +24,7 @@ import java.util.stream.Stream;
  * @param violations the broken rules of leases, members and revisions, and what stock etcd found
  *     wrong
  * @param etcdVersion the stock etcd that ran on the result, if any
+ * @param sourceKeysEqual whether the running source's keys were read, and equal the restored ones
  */
 public record DrillReport(
     TransferReport transfer,
@@ -34,10 +35,35 @@ public record DrillReport(
     Optional<CapturedHash> captured,
     Optional<SourceAnswer> source,
     List<String> violations,
-    Optional<String> etcdVersion) {
+    Optional<String> etcdVersion,
+    boolean sourceKeysEqual) {
   public DrillReport {
     differing = List.copyOf(differing);
     violations = List.copyOf(violations);
+  }
+
+  /** A report of a drill that has not read the source's keys. */
+  public DrillReport(
+      TransferReport transfer,
+      HashKv hash,
+      HashKv memberHash,
+      List<ByteString> differing,
+      boolean sideStateEqual,
+      Optional<CapturedHash> captured,
+      Optional<SourceAnswer> source,
+      List<String> violations,
+      Optional<String> etcdVersion) {
+    this(
+        transfer,
+        hash,
+        memberHash,
+        differing,
+        sideStateEqual,
+        captured,
+        source,
+        violations,
+        etcdVersion,
+        false);
   }
 
   /** A report without violations, of a drill without stock etcd. */
@@ -71,7 +97,8 @@ public record DrillReport(
         captured,
         source,
         Stream.concat(violations.stream(), more.stream()).toList(),
-        etcdVersion);
+        etcdVersion,
+        sourceKeysEqual);
   }
 
   /**
@@ -95,9 +122,10 @@ public record DrillReport(
     }
   }
 
-  /** Whether the restored data has the source's own hash, captured or requested now. */
+  /** Whether the restored data has the source's keys or its hash, captured or requested now. */
   public boolean agreesWithSource() {
-    return captured.filter(CapturedHash::agrees).isPresent()
+    return sourceKeysEqual
+        || captured.filter(CapturedHash::agrees).isPresent()
         || source.filter(SourceAnswer::agrees).isPresent();
   }
 

@@ -21,6 +21,7 @@ import io.lodestone.restore.RecordedMembers;
 import io.lodestone.revisions.PrefetchedStream;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem.Reason;
+import io.lodestone.revisions.digest.LiveKeysDigest;
 import io.lodestone.revisions.files.ScratchDirectory;
 import io.lodestone.revisions.leases.LeaseLookup;
 import io.lodestone.revisions.leases.LeaseRepairStream;
@@ -49,6 +50,7 @@ public final class RepositoryDrill {
   private final LongConsumer progress;
   private final Optional<Path> etcd;
   private final Optional<Consumer<String>> refusals;
+  private final SourceKeys sourceKeys;
 
   /**
    * The result of a drill.
@@ -76,7 +78,14 @@ public final class RepositoryDrill {
       Path parent,
       Optional<EtcdConnection> liveCluster,
       LongConsumer progress) {
-    this(repository, parent, liveCluster, progress, Optional.empty(), Optional.empty());
+    this(
+        repository,
+        parent,
+        liveCluster,
+        progress,
+        Optional.empty(),
+        Optional.empty(),
+        SourceKeys.NONE);
   }
 
   private RepositoryDrill(
@@ -85,7 +94,9 @@ public final class RepositoryDrill {
       Optional<EtcdConnection> liveCluster,
       LongConsumer progress,
       Optional<Path> etcd,
-      Optional<Consumer<String>> refusals) {
+      Optional<Consumer<String>> refusals,
+      SourceKeys sourceKeys) {
+    this.sourceKeys = sourceKeys;
     this.etcd = etcd;
     this.refusals = refusals;
     this.repository = repository;
@@ -96,13 +107,19 @@ public final class RepositoryDrill {
 
   /** Returns a drill that also starts this etcd program on the result, if one is given. */
   public RepositoryDrill withEtcd(Optional<Path> program) {
-    return new RepositoryDrill(repository, parent, liveCluster, progress, program, refusals);
+    return new RepositoryDrill(
+        repository, parent, liveCluster, progress, program, refusals, sourceKeys);
   }
 
   /** Returns a drill that needs only read access: it warns if it may not record its proof. */
   public RepositoryDrill warningIfReadOnly(Consumer<String> warnings) {
     return new RepositoryDrill(
-        repository, parent, liveCluster, progress, etcd, Optional.of(warnings));
+        repository, parent, liveCluster, progress, etcd, Optional.of(warnings), sourceKeys);
+  }
+
+  /** Returns a drill that also compares the result with the keys of the running source. */
+  public RepositoryDrill comparingWith(SourceKeys keys) {
+    return new RepositoryDrill(repository, parent, liveCluster, progress, etcd, refusals, keys);
   }
 
   /** Restores the newest point of a lineage. */
@@ -145,6 +162,7 @@ public final class RepositoryDrill {
       members = RecordedMembers.read(base, reported);
     }
     Optional<SourceHash> captured = repository.newestSourceHash(plan);
+    Optional<LiveKeysDigest> keys = sourceKeys.digest(source.lineage(), plan.revision());
     try (ScratchDirectory work = ScratchDirectory.create(parent, "drill");
         RevisionStream stream =
             new LeaseRepairStream(
@@ -154,6 +172,7 @@ public final class RepositoryDrill {
                 work.path(),
                 createdLeases -> {})) {
       Drill drill = new Drill(work.path(), captured, liveCluster, progress);
+      keys.ifPresent(drill::expectKeys);
       if (etcd.isPresent()) {
         drill.useEtcd(etcd.get(), further);
       }
