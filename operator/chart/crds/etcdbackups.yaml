@@ -123,7 +123,7 @@ spec:
                 type: string
               hashMaxSize:
                 description: 'Members with more data than this are not asked for their
-                  hash. Default: 256 MiB.'
+                  hash. Default: 16 MiB.'
                 type: string
               idleInterval:
                 description: 'How often the log records that nothing has changed.

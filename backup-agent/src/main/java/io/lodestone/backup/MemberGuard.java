@@ -1,9 +1,11 @@
 package io.lodestone.backup;
 
+import com.google.common.util.concurrent.Futures;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.compare.ScanPace;
 import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.Lineage;
@@ -16,10 +18,13 @@ import java.io.UncheckedIOException;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
@@ -34,6 +39,7 @@ import org.slf4j.LoggerFactory;
 @NullMarked
 final class MemberGuard implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MemberGuard.class);
+  private static final long POLL_MILLIS = 100;
 
   private final EtcdConnection cluster;
   private final Repository repository;
@@ -91,24 +97,46 @@ final class MemberGuard implements AutoCloseable {
       thread.execute(
           () -> {
             queued.set(false);
-            try {
-              compare();
-            } catch (InterruptedException e) {
-              Thread.currentThread().interrupt();
-            }
+            compareUntilClosed(ScanPace.BACKGROUND);
           });
     }
   }
 
-  /** Compares the members on this thread. A failure is logged, since it must not stop a backup. */
-  void compare() throws InterruptedException {
+  /** Compares members of any size, and waits for the result unless the agent is stopped. */
+  void compareAndWait(BooleanSupplier isStopped) throws InterruptedException {
+    CountDownLatch done = new CountDownLatch(1);
+    Future<?> comparison = thread.submit(() -> compareUntilClosed(ScanPace.FULL_SPEED));
+    thread.execute(done::countDown);
+    while (!done.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+      if (isStopped.getAsBoolean()) {
+        return;
+      }
+    }
+    Futures.getUnchecked(comparison);
+  }
+
+  /** Compares the members on this thread if HashKV can, and forgets those that were removed. */
+  void compareIfQuick() throws InterruptedException {
+    compare(Optional.empty());
+  }
+
+  private void compareUntilClosed(ScanPace pace) {
+    try {
+      compare(Optional.of(pace));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** A failure is logged, since it must not stop a backup. */
+  private void compare(Optional<ScanPace> scan) throws InterruptedException {
     if (policy.isEmpty() || (policy.get().interval().isEmpty() && !hasFindings())) {
       return;
     }
     try {
       Lineage compared = lineage;
       long baseSeq = repository.memberChecks(compared).newestBaseSeq();
-      MemberVote vote = MemberVote.take(cluster, policy.get(), findings);
+      MemberVote vote = MemberVote.take(cluster, policy.get(), findings, scan);
       synchronized (lock) {
         if (compared.equals(lineage)) {
           update(known -> vote.applyTo(known, baseSeq, clock.instant()));

@@ -6,6 +6,8 @@ import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.compare.ComparisonResult;
 import io.lodestone.compare.MemberComparison;
+import io.lodestone.compare.MemberScan;
+import io.lodestone.compare.ScanPace;
 import io.lodestone.repository.divergence.DivergedMember;
 import io.lodestone.repository.divergence.Divergence.Stage;
 import io.lodestone.repository.divergence.MemberFindings;
@@ -19,8 +21,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The result of comparing a cluster's members by HashKV. The leader's data count no more than any
- * other member's. Immutable.
+ * The result of comparing a cluster's members: by HashKV if all are small enough for it, and
+ * otherwise by a scan of their keys. The leader's data count no more than any other member's.
+ * Immutable.
  *
  * @param voters the ids of all voting members
  * @param agreeing the largest group with equal data; empty if nothing could be compared
@@ -28,30 +31,50 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 record MemberVote(Set<Long> voters, List<Voter> agreeing, List<Voter> differing, long revision) {
-  /** Compares the members that have a leader, unless the policy forbids hashing them. */
-  static MemberVote take(EtcdConnection cluster, SourceHashPolicy policy, MemberFindings known)
+  /** Compares members, each through a connection of its own; empty if it has no result. */
+  private interface Method {
+    Optional<MemberScan.Outcome> compare(List<EtcdConnection> members)
+        throws IOException, InterruptedException;
+  }
+
+  /**
+   * Compares the members that have a leader, unless the policy forbids it.
+   *
+   * @param scan empty to compare nothing if that would take a scan
+   */
+  static MemberVote take(
+      EtcdConnection cluster,
+      SourceHashPolicy policy,
+      MemberFindings known,
+      Optional<ScanPace> scan)
       throws IOException, InterruptedException {
     MemberSurvey survey = MemberSurvey.of(cluster);
-    boolean allowed =
-        policy.interval().isPresent()
-            && survey.reachable().stream()
-                .allMatch(one -> one.status().getDbSizeInUse() <= policy.maxBytes());
+    boolean hashable =
+        survey.reachable().stream()
+            .allMatch(one -> one.status().getDbSizeInUse() <= policy.maxBytes());
+    boolean allowed = policy.interval().isPresent() && (hashable || scan.isPresent());
+    Method method =
+        hashable
+            ? MemberVote::compareHashes
+            : all -> Optional.of(MemberScan.compare(all, scan.orElseThrow()));
     List<Voter> members =
         survey.reachable().stream()
             .filter(one -> allowed && one.status().getLeader() != 0)
             .toList();
-    MemberVote vote = compare(cluster, survey.ids(), members);
+    MemberVote vote = compare(cluster, method, survey.ids(), members);
     if (vote.differing.stream().allMatch(one -> known.excludes(one.id()))) {
       return vote;
     }
     // A new difference has to show twice. A member that is known to be wrong cannot cause a tie.
     return compare(
         cluster,
+        method,
         survey.ids(),
         members.stream().filter(one -> vote.hasMajority() || !known.excludes(one.id())).toList());
   }
 
-  private static MemberVote compare(EtcdConnection cluster, Set<Long> voters, List<Voter> members)
+  private static MemberVote compare(
+      EtcdConnection cluster, Method method, Set<Long> voters, List<Voter> members)
       throws IOException, InterruptedException {
     MemberVote none = new MemberVote(voters, List.of(), List.of(), 0);
     if (members.size() < 2) {
@@ -60,23 +83,34 @@ record MemberVote(Set<Long> voters, List<Voter> agreeing, List<Voter> differing,
     List<EtcdConnection> connections = new ArrayList<>();
     try {
       members.forEach(member -> connections.add(cluster.alone(member.endpoint())));
-      MemberComparison.Outcome outcome =
-          new MemberComparison(connections, Optional.empty()).compare();
-      Set<Endpoint> differing =
-          Maps.filterValues(outcome.others(), result -> !result.equal()).keySet();
-      return !outcome.quorum()
-          ? none
-          : new MemberVote(
-              voters,
-              members.stream().filter(one -> !differing.contains(one.endpoint())).toList(),
-              members.stream().filter(one -> differing.contains(one.endpoint())).toList(),
-              outcome.others().values().stream()
-                  .mapToLong(ComparisonResult::revision)
-                  .min()
-                  .orElseThrow());
+      return method.compare(connections).map(outcome -> of(voters, members, outcome)).orElse(none);
     } finally {
       connections.forEach(EtcdConnection::close);
     }
+  }
+
+  private static MemberVote of(Set<Long> voters, List<Voter> members, MemberScan.Outcome outcome) {
+    return new MemberVote(
+        voters,
+        members.stream().filter(one -> outcome.agreeing().contains(one.endpoint())).toList(),
+        members.stream().filter(one -> !outcome.agreeing().contains(one.endpoint())).toList(),
+        outcome.revision());
+  }
+
+  private static Optional<MemberScan.Outcome> compareHashes(List<EtcdConnection> members)
+      throws IOException, InterruptedException {
+    MemberComparison.Outcome outcome = new MemberComparison(members, Optional.empty()).compare();
+    if (!outcome.quorum()) {
+      return Optional.empty();
+    }
+    List<Endpoint> agreeing = new ArrayList<>(List.of(outcome.reference()));
+    agreeing.addAll(Maps.filterValues(outcome.others(), ComparisonResult::equal).keySet());
+    long revision =
+        outcome.others().values().stream()
+            .mapToLong(ComparisonResult::revision)
+            .min()
+            .orElseThrow();
+    return Optional.of(new MemberScan.Outcome(agreeing, revision));
   }
 
   private boolean hasMajority() {

@@ -11,12 +11,12 @@ import java.util.Optional;
  * @param interval the time between two requests, in addition to one request after each base (full
  *     snapshot); empty for no requests at all
  * @param maxBytes the limit for a member's database, in bytes in use; members with a larger one are
- *     not asked
+ *     not asked, and their keys are scanned instead
  */
 public record SourceHashPolicy(Optional<Duration> interval, long maxBytes) {
-  /** Allows 256 MiB, which an idle machine hashes within half a second. */
+  /** Allows 16 MiB, which an idle machine hashes in about 30 ms. */
   public static final SourceHashPolicy DEFAULT =
-      new SourceHashPolicy(Optional.of(Duration.ofHours(1)), 256L << 20);
+      new SourceHashPolicy(Optional.of(Duration.ofHours(1)), 16L << 20);
 
   /** The same policy with another interval; empty for no requests. */
   public SourceHashPolicy every(Optional<Duration> newInterval) {

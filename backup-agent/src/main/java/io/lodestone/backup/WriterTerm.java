@@ -240,7 +240,10 @@ final class WriterTerm implements AutoCloseable {
   /** Where the first stream comes from, and why it begins with a base, if it does. */
   private record Start(EtcdConnection members, Optional<Reason> base) {}
 
-  /** A log that can simply continue does not wait for the comparison of the members. */
+  /**
+   * A log that can simply continue does not wait for the comparison of the members. No continuous
+   * backup waits for a scan of their keys, which can take minutes.
+   */
   private Start start() throws IOException, InterruptedException {
     boolean follows = stopCondition == StopCondition.FOLLOW;
     if (follows) {
@@ -250,9 +253,17 @@ final class WriterTerm implements AutoCloseable {
       guard.compareSoon();
       return new Start(connection, Optional.empty());
     }
-    guard.compare();
+    if (follows) {
+      guard.compareIfQuick();
+    } else {
+      guard.compareAndWait(supervisor::isStopped);
+    }
     EtcdConnection trusted = guard.connectForStream();
-    return new Start(trusted, firstBase(trusted));
+    Optional<Reason> base = firstBase(trusted);
+    if (follows && base.isEmpty()) {
+      guard.compareSoon(); // Otherwise the end of the base starts it.
+    }
+    return new Start(trusted, base);
   }
 
   private Optional<Reason> firstBase(EtcdConnection from) throws IOException, InterruptedException {

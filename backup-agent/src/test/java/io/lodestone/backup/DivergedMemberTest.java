@@ -23,11 +23,8 @@ import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.sandbox.EtcdCluster;
-import io.lodestone.sandbox.EtcdMember;
 import io.lodestone.sandbox.EtcdRelease;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -38,6 +35,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three members of stock etcd, in whose database files one value is changed. */
 @Tag("slow")
@@ -45,12 +44,15 @@ final class DivergedMemberTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String RIGHT = "price-is-right";
   private static final String WRONG = "price-is-wrong";
+  private static final long ALWAYS_HASH = Long.MAX_VALUE;
+  private static final long NEVER_HASH = 0;
 
   @TempDir Path folder;
   private EtcdCluster etcd;
   private EtcdConnection cluster;
   private Repository repository;
   private Lineage lineage;
+  private SourceHashPolicy hashes = SourceHashPolicy.DEFAULT;
 
   @BeforeEach
   void start() throws Exception {
@@ -71,8 +73,11 @@ final class DivergedMemberTest {
     etcd.close();
   }
 
-  @Test
-  void takesSnapshotFromMajorityWhenOnlyEndpointIsDivergedLeader() throws Exception {
+  @ParameterizedTest
+  @ValueSource(longs = {ALWAYS_HASH, NEVER_HASH})
+  void takesSnapshotFromMajorityWhenOnlyEndpointIsDivergedLeader(long maxHashBytes)
+      throws Exception {
+    hashes = hashes.upTo(maxHashBytes);
     changeValue(0, RIGHT, WRONG);
     etcd.etcdctl(
         "move-leader",
@@ -135,8 +140,10 @@ final class DivergedMemberTest {
     assertThat(price(repository.source(lineage))).isEqualTo(RIGHT);
   }
 
-  @Test
-  void repairsLogThatWatchedDivergedMember() throws Exception {
+  @ParameterizedTest
+  @ValueSource(longs = {ALWAYS_HASH, NEVER_HASH})
+  void repairsLogThatWatchedDivergedMember(long maxHashBytes) throws Exception {
+    hashes = hashes.upTo(maxHashBytes);
     backupThrough(1).snapshot().run();
     etcd.etcdctl("put", "other", "1");
     backupThrough(1).untilCaughtUp().run();
@@ -189,11 +196,12 @@ final class DivergedMemberTest {
     assertThat(price(resolver().toRestore(RecoveryTarget.NEWEST))).isEqualTo(RIGHT);
   }
 
-  @Test
-  void findsNothingInHealthyClusterUnderWritesAndCompactions() throws Exception {
+  @ParameterizedTest
+  @ValueSource(longs = {ALWAYS_HASH, NEVER_HASH})
+  void findsNothingInHealthyClusterUnderWritesAndCompactions(long maxHashBytes) throws Exception {
+    hashes = hashes.upTo(maxHashBytes);
     FlushPolicy often =
-        FlushPolicy.DEFAULT.hashed(
-            SourceHashPolicy.DEFAULT.every(Optional.of(Duration.ofMillis(20))));
+        FlushPolicy.DEFAULT.hashed(hashes.every(Optional.of(Duration.ofMillis(20))));
     try (RunningJob agent = backupThrough(0).flush(often).start()) {
       await()
           .atMost(PATIENCE)
@@ -210,19 +218,32 @@ final class DivergedMemberTest {
     assertThat(repository.memberChecks(lineage).read().divergences()).isEmpty();
   }
 
+  @Test
+  void drillComparesWithKeysOfMemberThatIsTooLargeToHash() throws Exception {
+    hashes = hashes.upTo(NEVER_HASH);
+    etcd.etcdctl("put", "deleted", "1");
+    etcd.etcdctl("put", "changed", "1");
+    cluster.compact(cluster.revision());
+    backupThrough(0).snapshot().run();
+    etcd.etcdctl("del", "deleted");
+    etcd.etcdctl("put", "changed", "2");
+    backupThrough(0).untilCaughtUp().run();
+    etcd.etcdctl("put", "changed", "after the backup");
+    RepositoryDrill drill =
+        new RepositoryDrill(repository, folder, Optional.empty(), rows -> {})
+            .comparingWith(new SourceKeyReader(cluster, repository, hashes));
+    assertThat(drill.run(lineage).report().sourceKeysEqual()).isTrue();
+
+    changeValue(0, RIGHT, WRONG);
+    assertThat(drill.run(lineage).report().proved()).isFalse();
+    assertThat(text(Kind.DRILL_FAILED)).contains("differ from the source's");
+
+    cluster.compact(cluster.revision());
+    assertThat(drill.run(lineage).report().agreesWithSource()).isFalse();
+  }
+
   private void changeValue(int index, String from, String to) throws Exception {
-    EtcdMember member = etcd.member(index);
-    Path database = member.dataDir().resolve("member/snap/db");
-    await()
-        .atMost(PATIENCE)
-        .until(() -> Files.readString(database, StandardCharsets.ISO_8859_1).contains(from));
-    member.close();
-    Files.writeString(
-        database,
-        Files.readString(database, StandardCharsets.ISO_8859_1).replace(from, to),
-        StandardCharsets.ISO_8859_1);
-    member.start();
-    etcd.awaitReady();
+    DatabaseEdits.replace(etcd, index, from, to);
     await()
         .atMost(PATIENCE)
         .ignoreExceptions()
@@ -234,7 +255,9 @@ final class DivergedMemberTest {
   }
 
   private Backup backupThrough(int member) {
-    return Backup.of(etcd.endpoints().get(member), address()).spoolDirectory(folder);
+    return Backup.of(etcd.endpoints().get(member), address())
+        .spoolDirectory(folder)
+        .flush(FlushPolicy.DEFAULT.hashed(hashes));
   }
 
   private static Backup withoutHashes(Backup backup) {

@@ -200,6 +200,7 @@ final class RestoreDrillCommandTest {
     assertThat(base.path("captured").asText()).isEqualTo("agrees");
     JsonNode early = Cli.report(drill("--to-revision", "6"));
     assertThat(early.path("captured").asText()).isEqualTo("not told");
+    assertThat(Cli.run(drill("--to-revision", "6")).err()).contains("not compared");
     JsonNode unused = Cli.report(drill());
     assertThat(
             Cli.report("backup", "describe", "--repository", repository())

@@ -15,6 +15,9 @@ import java.util.OptionalLong;
  * consistency. Every failure becomes a finding, and a run always ends. Immutable.
  */
 public final class ClusterInspections {
+  /** The limit for an inspection that a person has asked for: a halt of about half a second. */
+  public static final long MAX_HASH_BYTES = 256L << 20;
+
   private final long quotaBytes;
   private final OptionalLong maxHashBytes;
   private final Optional<KeyRange> readable;

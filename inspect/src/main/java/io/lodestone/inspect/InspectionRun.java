@@ -5,6 +5,7 @@ import io.lodestone.inspect.InspectionFinding.Verdict;
 import java.time.Instant;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /**
  * The findings of inspections that ran together. Immutable.
@@ -34,5 +35,14 @@ public record InspectionRun(Instant at, List<Entry> entries) {
     return differing + count(Kind.MEMBERS_EQUAL) == 0
         ? OptionalLong.empty()
         : OptionalLong.of(differing);
+  }
+
+  /** Adds a difference between the members that was found outside this run. */
+  public InspectionRun withDifferingMember(String seen, String hint) {
+    Entry found =
+        new Entry(
+            "consistency",
+            InspectionFinding.problem("cluster", seen, hint).as(Kind.MEMBERS_DIFFER));
+    return new InspectionRun(at, Stream.concat(entries.stream(), Stream.of(found)).toList());
   }
 }

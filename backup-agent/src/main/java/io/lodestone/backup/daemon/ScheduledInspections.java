@@ -13,6 +13,7 @@ import io.lodestone.inspect.InspectionFinding;
 import io.lodestone.inspect.InspectionFinding.Verdict;
 import io.lodestone.inspect.InspectionHistory;
 import io.lodestone.inspect.InspectionRun;
+import io.lodestone.repository.BackupVerdict;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.objects.ObjectStore;
@@ -95,12 +96,13 @@ final class ScheduledInspections implements AutoCloseable {
 
   /** Updates the metrics first, so that they are current even if the repository fails. */
   private boolean inspect() throws IOException, InterruptedException {
-    InspectionRun run = inspections().run(source.get(), clock);
+    InspectionRun own = inspections().run(source.get(), clock);
+    InspectionRun run = own.differingMembers().isPresent() ? own : withExcludedMembers(own);
     metrics.inspected(run);
     recordNextTime();
     logProblems(run);
     boolean differ =
-        run.entries().stream()
+        own.entries().stream()
             .anyMatch(entry -> entry.finding().kind() == InspectionFinding.Kind.MEMBERS_DIFFER);
     if (differ || membersDiffered) {
       compareMembers.run();
@@ -111,6 +113,16 @@ final class ScheduledInspections implements AutoCloseable {
       store(lineage.get(), run);
     }
     return true;
+  }
+
+  /** Adds what the backup's own comparison has found, which works at any size. */
+  private InspectionRun withExcludedMembers(InspectionRun run) {
+    return metrics.verdict().stream()
+        .flatMap(verdict -> verdict.findings().stream())
+        .filter(finding -> finding.kind() == BackupVerdict.Kind.MEMBER_EXCLUDED)
+        .findFirst()
+        .map(finding -> run.withDifferingMember(finding.text(), finding.hint()))
+        .orElse(run);
   }
 
   private ClusterInspections inspections() {

@@ -6,6 +6,7 @@ import io.lodestone.api.Quantities;
 import io.lodestone.backup.Backup;
 import io.lodestone.backup.SourceHashPolicy;
 import io.lodestone.backup.SourceHashRecorder;
+import io.lodestone.backup.SourceKeyReader;
 import io.lodestone.backup.TooLargeToHashException;
 import io.lodestone.backup.config.ClusterSettings;
 import io.lodestone.backup.config.ScheduledTask;
@@ -292,6 +293,7 @@ final class TaskActions {
       DrillReport report =
           new RepositoryDrill(repository, workDirectory, Optional.empty(), rows -> {})
               .withEtcd(plan.etcdBinary())
+              .comparingWith(new SourceKeyReader(connection, repository, plan.flush().hashes()))
               .run(newest)
               .report();
       if (!report.proved()) {
@@ -302,6 +304,7 @@ final class TaskActions {
           .addKeyValue("cluster", plan.name())
           .addKeyValue("revision", report.transfer().revision())
           .addKeyValue("hash", Integer.toUnsignedLong(report.hash().hash()))
+          .addKeyValue("comparedWithSource", report.agreesWithSource())
           .log("a restore was proved");
       predict(repository, newest);
     }
@@ -327,7 +330,7 @@ final class TaskActions {
       LOG.atInfo()
           .addKeyValue("cluster", plan.name())
           .addKeyValue("reason", FailureText.reason(e))
-          .log("drilling without the source's hash");
+          .log("comparing the drill with the source's keys instead of its hash");
     } catch (LodestoneException e) {
       LOG.atWarn()
           .setCause(e)

@@ -7,6 +7,7 @@ import io.lodestone.api.etcdserverpb.Member;
 import io.lodestone.backup.AgentListener;
 import io.lodestone.backup.Backup;
 import io.lodestone.backup.BackupReport;
+import io.lodestone.backup.SourceKeyReader;
 import io.lodestone.backup.config.AgentConfig;
 import io.lodestone.backup.config.AgentConfigFile;
 import io.lodestone.backup.config.ClusterSettings;
@@ -431,6 +432,7 @@ public final class BackupSetup {
       DrillReport drill =
           new RepositoryDrill(opened, config.spoolDirectory(), Optional.empty(), progress)
               .withEtcd(settings.etcdBinary())
+              .comparingWith(new SourceKeyReader(connection, opened, settings.flush().hashes()))
               .run(backup.lineage())
               .report();
       if (!drill.violations().isEmpty()) {
@@ -446,7 +448,8 @@ public final class BackupSetup {
       steps.accept(
           "restored it in a drill"
               + drill.etcdVersion().map(version -> " with etcd " + version).orElse("")
-              + (drill.captured().isPresent() ? ", and its hash equals the cluster's" : ""));
+              + (drill.captured().isPresent() ? ", and its hash equals the cluster's" : "")
+              + (drill.sourceKeysEqual() ? ", and its keys equal the cluster's" : ""));
       return new Result(settings, keys, backup.lineage(), drill.transfer().revision());
     }
   }

@@ -69,7 +69,7 @@ public final class BackupRunCommand implements Callable<Integer> {
       converter = Converters.MebibytesAtMost.class,
       description =
           "skip HashKV on members with more than this many MiB in use; hashing blocks"
-              + " writes for about two seconds per GiB; default: 256")
+              + " writes for about two seconds per GiB; default: 16")
   private long hashMaxSize = SourceHashPolicy.DEFAULT.maxBytes();
 
   @Option(

@@ -3,7 +3,6 @@ package io.lodestone.cli.inspect;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.backup.SourceHashPolicy;
 import io.lodestone.cli.hint.Hints;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.Converters;
@@ -16,6 +15,7 @@ import io.lodestone.cli.process.Program;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.inspect.AlarmInspection;
+import io.lodestone.inspect.ClusterInspections;
 import io.lodestone.inspect.ConsistencyInspection;
 import io.lodestone.inspect.HealthInspection;
 import io.lodestone.inspect.Inspection;
@@ -174,9 +174,7 @@ public final class InspectCommand implements Callable<Integer> {
           new ConsistencyInspection(
               options,
               work.path(),
-              wanted.contains("consistency")
-                  ? Long.MAX_VALUE
-                  : SourceHashPolicy.DEFAULT.maxBytes()));
+              wanted.contains("consistency") ? Long.MAX_VALUE : ClusterInspections.MAX_HASH_BYTES));
       KeyRange range = prefix.map(KeyRange::prefix).orElse(KeyRange.all());
       runIfWanted(
           findings, new LeaseInspection(connection, range, scanTime, wanted.contains("leases")));

@@ -93,6 +93,11 @@ public final class RestoreDrillCommand implements Callable<Integer> {
               .withEtcd(etcdBinary)
               .warningIfReadOnly(RepositoryOption.warningsOf(command));
       Outcome outcome = drill.run(source);
+      if (outcome.report().proved() && !outcome.report().agreesWithSource()) {
+        RepositoryOption.warningsOf(command)
+            .accept(
+                "the restored data were not compared with the cluster's, since the backup has no HashKV of it for this point; an agent's scheduled drills compare them at any size");
+      }
       output.print(describe(source, outcome));
       return outcome.report().proved() ? ExitCodes.DONE : ExitCodes.DAMAGE;
     } finally {

@@ -2,7 +2,6 @@ package io.lodestone.console.action;
 
 import io.lodestone.api.KeyRange;
 import io.lodestone.api.LodestoneException;
-import io.lodestone.backup.SourceHashPolicy;
 import io.lodestone.console.monitor.BackupHealth;
 import io.lodestone.console.monitor.Cluster;
 import io.lodestone.console.monitor.MemberHealth;
@@ -41,7 +40,7 @@ record InspectAction(Cluster cluster) implements Action {
     long inUse = cluster.health().fullest().map(MemberHealth::inUseBytes).orElse(0L);
     return ActionPlan.of(
             "Checks the members' health and alarms. Changes nothing.",
-            isRestricted() || inUse > SourceHashPolicy.DEFAULT.maxBytes()
+            isRestricted() || inUse > ClusterInspections.MAX_HASH_BYTES
                 ? "Does not compare the members' data. That requires the root role, and would block writes for too long above 256 MiB."
                 : "Compares the members' hashes. Each member reads "
                     + Formats.bytes((double) inUse)
@@ -60,7 +59,7 @@ record InspectAction(Cluster cluster) implements Action {
     ClusterInspections inspections =
         isRestricted()
             ? ClusterInspections.restrictedTo(KeyRange.prefix(cluster.config().rootPrefix()), quota)
-            : ClusterInspections.withConsistency(quota, SourceHashPolicy.DEFAULT.maxBytes());
+            : ClusterInspections.withConsistency(quota, ClusterInspections.MAX_HASH_BYTES);
     InspectionRun run = inspections.run(cluster.config().source(), cluster.clock());
     cluster.inspected(run);
     return "Found "

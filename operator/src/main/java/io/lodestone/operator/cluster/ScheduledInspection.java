@@ -1,6 +1,5 @@
 package io.lodestone.operator.cluster;
 
-import io.lodestone.backup.SourceHashPolicy;
 import io.lodestone.backup.config.Schedule;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.inspect.ClusterInspections;
@@ -37,7 +36,7 @@ record ScheduledInspection(Schedule schedule, boolean consistency, long quotaByt
   LastInspection run(ClientOptions options) throws InterruptedException {
     ClusterInspections inspections =
         consistency
-            ? ClusterInspections.withConsistency(quotaBytes, SourceHashPolicy.DEFAULT.maxBytes())
+            ? ClusterInspections.withConsistency(quotaBytes, ClusterInspections.MAX_HASH_BYTES)
             : ClusterInspections.healthAndAlarms(quotaBytes);
     InspectionRun run = inspections.run(options, Clock.systemUTC());
     return new LastInspection(

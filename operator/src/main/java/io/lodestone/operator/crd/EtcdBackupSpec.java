@@ -44,7 +44,7 @@ public record EtcdBackupSpec(
                 + " Default: 1h.")
         Optional<String> hashInterval,
     @JsonPropertyDescription(
-            "Members with more data than this are not asked for their hash. Default: 256 MiB.")
+            "Members with more data than this are not asked for their hash. Default: 16 MiB.")
         Optional<String> hashMaxSize,
     @JsonPropertyDescription(
             "The members' --quota-backend-bytes, for schedules.inspect. Default: 2 GiB.")

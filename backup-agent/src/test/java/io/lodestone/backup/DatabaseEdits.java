@@ -1,0 +1,31 @@
+package io.lodestone.backup;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.awaitility.Awaitility.await;
+
+import io.lodestone.sandbox.EtcdCluster;
+import io.lodestone.sandbox.EtcdMember;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.jspecify.annotations.NullMarked;
+
+/** Makes a member of stock etcd diverge. */
+@NullMarked
+public final class DatabaseEdits {
+  private DatabaseEdits() {}
+
+  /** Restarts a member with a text in its database file replaced by one of the same length. */
+  public static void replace(EtcdCluster etcd, int index, String from, String to) throws Exception {
+    EtcdMember member = etcd.member(index);
+    Path database = member.dataDir().resolve("member/snap/db");
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> Files.readString(database, ISO_8859_1).contains(from));
+    member.close();
+    Files.writeString(
+        database, Files.readString(database, ISO_8859_1).replace(from, to), ISO_8859_1);
+    member.start();
+    etcd.awaitReady();
+  }
+}
