@@ -126,6 +126,7 @@ public final class ClassArchiveTraining {
 
   private static void help(CommandLine command, List<String> names) {
     run(Stream.concat(names.stream(), Stream.of("--help")).toArray(String[]::new));
+    run(Stream.concat(names.stream(), Stream.of("--help-all")).toArray(String[]::new));
     command
         .getSubcommands()
         .forEach(

@@ -204,6 +204,7 @@ final class Commands {
    */
   private CommandLine completeCommand(Object command, Class<?> type, List<String> following) {
     CommandLine line = new CommandLine(command);
+    ShortHelp.addFullHelpOption(line.getCommandSpec());
     if (!WITH_ETCD_FLAGS.contains(type)) {
       SettingsDefaults.addOptions(line.getCommandSpec());
     }

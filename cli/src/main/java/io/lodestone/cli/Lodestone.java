@@ -47,9 +47,8 @@ import picocli.CommandLine.RunLast;
       "  lodestone console",
       "  lodestone store --data-dir /var/lib/lodestone",
       "  lodestone backup run --endpoints 10.0.0.1:2379 --repository s3://backups/prod",
-      "  lodestone backup describe --repository s3://backups/prod",
       "  lodestone recover --repository s3://backups/prod --at 'before the last mass deletion'",
-      "  lodestone restore --repository s3://backups/prod --to-time 2026-11-01T12:00:00Z \\",
+      "  lodestone restore --repository s3://backups/prod --at 2026-11-01T12:00:00Z \\",
       "      --initial-cluster m1=http://10.0.0.1:2380 --data-dir /var/lib/etcd-new",
       "  lodestone replica --endpoints 10.0.0.1:2379 --data-dir /var/lib/replica",
       "  lodestone migrate run --config migration.yaml",
@@ -219,6 +218,9 @@ public final class Lodestone implements Program {
   }
 
   private static int runAndPrint(ParseResult parsed, PrintWriter out, PrintWriter err) {
+    if (ShortHelp.isRequested(parsed)) {
+      ShortHelp.applyTo(parsed.commandSpec().commandLine());
+    }
     try {
       int code = new RunLast().execute(parsed);
       out.flush();

@@ -37,6 +37,7 @@ final class UsageErrorMessages implements IParameterExceptionHandler {
     if (!group) {
       err.println("hint:  " + hint(misuse, name));
     } else if (!suggested) {
+      ShortHelp.applyTo(command);
       command.usage(err); // a short list of its commands
     }
     return CommandLine.ExitCode.USAGE;

@@ -27,7 +27,7 @@ final class CommandReference {
     }
   }
 
-  private static final List<String> UNLISTED = List.of("--help", "--version");
+  private static final List<String> UNLISTED = List.of("--help", "--help-all", "--version");
   private static final int SHARED_BY = 4;
   private static final String EXPLANATIONS = "| argument | meaning |\n|---|---|\n";
 

@@ -78,6 +78,15 @@ final class GuidesTest {
         .allSatisfy(line -> assertThatCode(() -> parse(line)).doesNotThrowAnyException());
   }
 
+  @Test
+  void acceptsExamplesOfShortHelp() {
+    for (String page : ShortHelp.pages().values()) {
+      assertThat(new ManualPage.Block("", page.split("Examples:", 2)[1].stripIndent()).commands())
+          .hasSizeBetween(2, 3)
+          .allSatisfy(line -> assertThatCode(() -> parse(line)).doesNotThrowAnyException());
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {

@@ -24,6 +24,12 @@ final class AbbreviationTest {
     }
   }
 
+  @Test
+  void listsGlobalFlagsOnlyInFullHelp() throws Exception {
+    assertThat(RunningCtl.run(home, ENDPOINTS, "ge --help")).doesNotContain("--cacert");
+    assertThat(RunningCtl.run(home, ENDPOINTS, "ge --help-all")).contains("--prefix", "--cacert");
+  }
+
   @ParameterizedTest
   @CsvSource({"get --help, ge --help", "--debug put -h, help put", "--user get del -h, help del"})
   void aCommandIsTheSameAmongAllOthers(String alone, String amongAll) throws Exception {

@@ -14,7 +14,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
 /**
- * Formats the output of {@code --help}. The usage line names only the options that a command cannot
+ * Formats the full help of a command. The usage line names only the options that a command cannot
  * do without. The first line of a command's description is a sentence of its own, since lists of
  * commands show only that line. All further lines are joined and wrapped to the terminal's width.
  */

@@ -133,7 +133,7 @@ public final class SettingsDefaults {
   }
 
   private List<String> defaults(CommandSpec command, Map<String, String> given, PrintWriter err) {
-    if (Stream.of("--help", "--version", "--serve").anyMatch(given::containsKey)) {
+    if (Stream.of("--help", "--help-all", "--version", "--serve").anyMatch(given::containsKey)) {
       return List.of();
     }
     try {

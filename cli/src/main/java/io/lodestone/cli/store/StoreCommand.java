@@ -51,7 +51,7 @@ public final class StoreCommand implements Callable<Integer> {
   @ParentCommand private Program program;
 
   @Option(
-      names = {"-h", "--help"},
+      names = {"-h", "--help", "--help-all"},
       description = "show this help and every flag")
   private boolean help;
 

@@ -23,7 +23,7 @@ public record CommandRunner(
     CommandPath path = find(words);
     ParsedArguments arguments = path.parse();
     if (path.command().reach() == CommandNode.Reach.NOTHING
-        || arguments.flags().isOn(GlobalFlags.HELP)) {
+        || HelpText.isRequested(arguments.flags())) {
       return invocation(path, arguments, arguments.flags());
     }
     CtlOutput err = new CtlOutput(host.err(), Presentation.RAW);
@@ -70,7 +70,7 @@ public record CommandRunner(
   /** Runs the command. A group prints its help. */
   public static void run(Invocation call) throws IOException, InterruptedException {
     CommandNode command = call.path().command();
-    if (command.action().isEmpty() || call.flags().isOn(GlobalFlags.HELP)) {
+    if (command.action().isEmpty() || HelpText.isRequested(call.flags())) {
       HelpText.print(call.path(), call);
       return;
     }

@@ -72,6 +72,7 @@ public final class GlobalFlags {
           DEBUG);
 
   public static final CtlFlag HELP = CtlFlag.toggle("help", "print this help").withLetter("h");
+  static final CtlFlag HELP_ALL = CtlFlag.toggle("help-all", "print it with all global flags");
   public static final CtlFlag REPOSITORY =
       CtlFlag.text("repository", "where the cluster's backups are kept, for --at");
   public static final CtlFlag AT =
@@ -99,7 +100,7 @@ public final class GlobalFlags {
 
   /** Those that have no variable. */
   static final List<CtlFlag> OURS =
-      List.of(REPOSITORY, AT, KEYSET, LINEAGE, RAW, SHOW_SECRETS, ENCRYPTION, ETCD_PREFIX, HELP);
+      List.of(REPOSITORY, AT, KEYSET, LINEAGE, RAW, SHOW_SECRETS, ENCRYPTION, ETCD_PREFIX, HELP, HELP_ALL);
 
   private GlobalFlags() {}
 

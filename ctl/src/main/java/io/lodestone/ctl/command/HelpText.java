@@ -3,6 +3,7 @@ package io.lodestone.ctl.command;
 import com.google.common.base.Strings;
 import io.lodestone.ctl.syntax.Argument;
 import io.lodestone.ctl.syntax.CtlFlag;
+import io.lodestone.ctl.syntax.CtlFlags;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -30,6 +31,10 @@ public final class HelpText {
         call);
   }
 
+  static boolean isRequested(CtlFlags flags) {
+    return flags.isOn(GlobalFlags.HELP) || flags.isOn(GlobalFlags.HELP_ALL);
+  }
+
   public static void print(CommandPath path, Invocation call) {
     CommandNode command = path.command();
     String program = call.style().isForPeople() ? "" : "lodestone ctl ";
@@ -39,13 +44,14 @@ public final class HelpText {
     lines.add(command.summary());
     section(lines, "Commands:", command.children(), CommandNode::name, CommandNode::summary);
     boolean isRoot = path.name().isEmpty();
+    boolean showsAll = isRoot || call.flags().isOn(GlobalFlags.HELP_ALL);
     List<CtlFlag> flags =
-        path.flags().stream().filter(flag -> isRoot || !GlobalFlags.all().contains(flag)).toList();
+        path.flags().stream().filter(flag -> showsAll || !GlobalFlags.all().contains(flag)).toList();
     section(lines, "Flags:", flags, HelpText::label, HelpText::meaning);
     lines.add("");
-    if (!isRoot) {
+    if (!showsAll) {
       lines.add("'" + program + "help' lists the flags that all commands have.");
-    } else if (!program.isEmpty()) {
+    } else if (isRoot && !program.isEmpty()) {
       lines.add("Examples:");
       EXAMPLES.forEach(example -> lines.add("  " + example));
     }
