@@ -100,7 +100,7 @@ final class KubeadmSequenceTest {
             .lines()
             .toList();
     assertThat(cp1.followGuide("lodestone status").lines())
-        .filteredOn(line -> line.contains("earlier lineage"))
+        .filteredOn(line -> line.matches(" *(earlier backup|backup before the .* UTC): .*"))
         .hasSize(lineages.size() - 1);
   }
 

@@ -62,7 +62,10 @@ final class RestoreKeysCommandTest {
       assertThat(plan.path("differences").get(0).path("key").asText()).isEqualTo("/app/a");
       assertThat(cluster.etcdctl("get", "--prefix", "/")).isEqualTo("/app/b\nnewer\n");
 
-      Cli.report(restore);
+      assertThat(Cli.run(with(restore, "--dry-run", "--overwrite")).succeeded().out())
+          .contains("/app/a  would be created\n", "/app/b  would be overwritten\n");
+      assertThat(Cli.run(restore).succeeded().out())
+          .contains("/app/a  created\n", "/app/b  kept: it has another value");
       assertThat(cluster.etcdctl("get", "--prefix", "/"))
           .isEqualTo("/app/a\nsecond\n/app/b\nnewer\n");
       Cli.report(with(restore, "--overwrite", "--rename", "/app/=/old/"));

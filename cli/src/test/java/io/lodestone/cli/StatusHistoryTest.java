@@ -57,7 +57,7 @@ final class StatusHistoryTest {
     baseDaysAgo(0);
 
     assertThat(run("status").succeeded().out())
-        .contains("with 1 gap back to 2 days ago", "gap: revisions 3 to 4");
+        .contains("can be restored as it was ", "with 1 gap back to 2 days ago", "gap: revisions 3 to 4");
     assertThat(status().at("/gaps/0/cause").asText()).isEqualTo("not_captured");
     assertThat(status().get("ranges")).hasSize(2);
   }
@@ -70,8 +70,9 @@ final class StatusHistoryTest {
     basesDaysAgo(10, 0);
     assertThat(run("status").succeeded().out())
         .contains(
-            "earlier lineage " + old + ": can be restored from 13 days ago",
-            "--cluster shop --predecessors --keep");
+            "  backup before the restore of ", " UTC: can be restored from 13 days ago",
+            "--cluster shop --predecessors --keep").doesNotContain("lineage", old.toString());
+    assertThat(status().at("/predecessors/0/lineage").asText()).isEqualTo(old.toString());
     long size = status().at("/predecessors/0/storedBytes").asLong();
 
     run("backup expire --predecessors --keep", "any point for 20 d").succeeded();
@@ -143,8 +144,8 @@ final class StatusHistoryTest {
     baseDaysAgo(0);
 
     assertThat(run("status").succeeded().out())
-        .contains("awaits its first drill; the backup before it was proved")
-        .doesNotContain("Never proved", "no drill has proved");
+        .contains("awaits its first test restore; the backup before it passed one")
+        .doesNotContain("No test restore has passed", "no drill has proved");
     assertThat(status().has("provedAt")).isFalse();
     BackupStatus later =
         BackupStatus.of(
@@ -157,12 +158,12 @@ final class StatusHistoryTest {
   void givesNewLineageOneDayForItsFirstDrill() throws Exception {
     etcd.etcdctl("put", "unchanged", "saved");
     baseDaysAgo(0);
-    assertThat(run("status").out()).contains("Never proved", "no drill has proved");
+    assertThat(run("status").out()).contains("No test restore has passed", "no drill has proved");
     restoreUnderNewId();
     baseDaysAgo(0);
 
     assertThat(run("status").succeeded().out())
-        .contains("awaits its first drill. Takes")
+        .contains("awaits its first test restore. Takes")
         .doesNotContain("no drill has proved");
   }
 

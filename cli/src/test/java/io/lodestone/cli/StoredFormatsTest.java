@@ -196,7 +196,7 @@ final class StoredFormatsTest {
 
     assertThat(newestValue(stored).succeeded().out()).contains("fourth-end");
     assertThat(status(stored).out().lines())
-        .filteredOn(line -> line.strip().startsWith("earlier lineage"))
+        .filteredOn(line -> line.strip().startsWith("earlier backup: "))
         .hasSize(3);
   }
 

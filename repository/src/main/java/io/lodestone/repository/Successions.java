@@ -10,8 +10,10 @@ import io.lodestone.repository.notes.Origins;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -230,6 +232,20 @@ public final class Successions {
     return repository.lineages().size() < 2
         ? List.of()
         : history(current).before(current).stream().map(LineageOutline::lineage).toList();
+  }
+
+  /** Returns the succession that has ended each lineage of a history, where one is recorded. */
+  public Map<Lineage, Succession> endings(Lineage current) throws IOException {
+    ClusterHistory history = history(current);
+    Map<Lineage, Succession> endings = new HashMap<>();
+    for (Succession one : history.successions()) {
+      if (history.isInEffect(one)) {
+        // A rollback puts an ended lineage back into service.
+        endings.remove(one.successor().parsedLineage());
+        one.replaced().forEach(old -> endings.put(old.parsedLineage(), one));
+      }
+    }
+    return endings;
   }
 
   /**

@@ -18,6 +18,7 @@ import io.lodestone.repository.RehearsalRecord;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryDescription.LineageDescription;
 import io.lodestone.repository.RepositoryDescription.Range;
+import io.lodestone.repository.Succession;
 import io.lodestone.repository.deletions.DeletionReports;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStores;
@@ -76,9 +77,10 @@ public record BackupStatus(
    * A predecessor of the current lineage.
    *
    * @param keptBecause why retention must not thin it; empty if it may
+   * @param endedBy what has replaced its cluster, if that is recorded
    */
   public record Earlier(
-      Coverage coverage, Optional<BackupVerdict.Proof> proved, Optional<String> keptBecause) {}
+      Coverage coverage, Optional<BackupVerdict.Proof> proved, Optional<String> keptBecause, Optional<Succession> endedBy) {}
 
   /** Something that needs a person, and what to do. */
   public record Remark(String text, String hint, List<Remedy> remedies) {}
@@ -244,11 +246,14 @@ public record BackupStatus(
   private static List<Earlier> earlier(Repository repository, Lineage current, Clock clock)
       throws IOException {
     List<Earlier> earlier = new ArrayList<>();
-    for (PredecessorRetention.Predecessor one : repository.predecessors(current).list()) {
+    List<PredecessorRetention.Predecessor> predecessors = repository.predecessors(current).list();
+    Map<Lineage, Succession> endings = predecessors.isEmpty() ? Map.of() : repository.successions().endings(current);
+    for (PredecessorRetention.Predecessor one : predecessors) {
       BackupVerdict verdict = repository.audit(one.lineage(), clock).run();
       Coverage coverage =
           Coverage.of(repository.describe(one.lineage()), repository.restorable(verdict));
-      earlier.add(0, new Earlier(coverage, verdict.proved(), one.keptBecause()));
+      Optional<Succession> endedBy = Optional.ofNullable(endings.get(one.lineage()));
+      earlier.add(0, new Earlier(coverage, verdict.proved(), one.keptBecause(), endedBy));
     }
     return earlier;
   }

@@ -162,7 +162,7 @@ public final class BackupHistoryCommand implements Callable<Integer> {
           case UNDER_WAY -> "  (the deletion is under way)";
         };
     if (printed++ == 0 && output.isTable()) {
-      output.println(row("REVISION", "TIME", "CHANGE", "VERSION", "CREATED AT", "SIZE"));
+      output.println(row("REVISION", "TIME", "CHANGE", "VERSION", "CREATE REVISION", "SIZE"));
     }
     if (output.isYaml() && object.isPresent()) {
       output.printYaml(
@@ -191,12 +191,12 @@ public final class BackupHistoryCommand implements Callable<Integer> {
         // Exact, so that the time selects this version when it is passed to --at.
         version.at().map(Instant::toString).orElse("unknown"),
         version.deleted() ? "deleted" : "put",
-        version.version(),
-        version.createRevision(),
-        new Report.Size(version.valueBytes()));
+        version.deleted() ? "-" : version.version(),
+        version.deleted() ? "-" : version.createRevision(),
+        version.deleted() ? "-" : new Report.Size(version.valueBytes()));
   }
 
   private static String row(Object... cells) {
-    return String.format(Locale.ROOT, "%12s  %-30s  %-7s  %9s  %12s  %10s", cells);
+    return String.format(Locale.ROOT, "%12s  %-30s  %-7s  %7s  %15s  %10s", cells);
   }
 }

@@ -171,8 +171,8 @@ final class BackupOptions {
   private void print(BackupReport report) {
     output.print(
         new Report()
-            .fact("lineage", report.lineage())
-            .fact("resumedAt", report.resumedAt())
+            .detail("lineage", report.lineage())
+            .count("resumedAt", report.resumedAt())
             .fact("durableRevision", report.durable())
             .fact("records", report.records())
             .fact("bytes", new Report.Size(report.bytes()))

@@ -95,9 +95,9 @@ public final class MigrateStatusCommand implements Callable<Integer> {
 
   private static Report report(MigrationReport told, boolean running) {
     MigrationState state = told.state();
-    Report report = new Report().fact("source", state.source().orElse("-"));
+    Report report = new Report().detail("source", state.source().orElse("-"));
     report.fact("phase", state.phase().map(Enum::name).orElse("-"));
-    report.fact("outcome", state.outcome().map(Enum::name).orElse("-"));
+    state.outcome().ifPresentOrElse(outcome -> report.fact("outcome", outcome.name()), () -> report.detail("outcome", "-"));
     report.fact("sourceIsFenced", state.fenced());
     state.seeded().ifPresent(revision -> report.fact("seededRevision", revision));
     state.finalRevision().ifPresent(revision -> report.fact("finalRevision", revision));

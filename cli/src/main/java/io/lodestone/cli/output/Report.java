@@ -7,9 +7,11 @@ import com.google.protobuf.ByteString;
 import io.lodestone.api.Quantities;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The result of a command, which can be printed as JSON or as text for people. It consists of
@@ -22,6 +24,7 @@ import java.util.Map;
 public final class Report {
   private final Map<String, Object> facts = new LinkedHashMap<>();
   private final Map<String, List<Map<String, Object>>> lists = new LinkedHashMap<>();
+  private final Set<String> omittedFromText = new HashSet<>();
 
   /** A number of bytes: a plain number in JSON, with a unit for people. */
   public record Size(long bytes) {
@@ -34,6 +37,17 @@ public final class Report {
   public Report fact(String name, Object value) {
     facts.put(name, value);
     return this;
+  }
+
+  /** Adds a fact that only programs need, such as an internal id. The text leaves it out. */
+  public Report detail(String name, Object value) {
+    omittedFromText.add(name);
+    return fact(name, value);
+  }
+
+  /** Adds a count, which the text leaves out if it is zero. */
+  public Report count(String name, long count) {
+    return count == 0 ? detail(name, count) : fact(name, count);
   }
 
   /**
@@ -89,6 +103,8 @@ public final class Report {
 
   /** Returns the text for people, with ages as of {@code now} and tables of {@code width}. */
   String text(Instant now, int width) {
-    return new ReportText(now, width).of(facts, lists);
+    Map<String, Object> shown = new LinkedHashMap<>(facts);
+    shown.keySet().removeAll(omittedFromText);
+    return new ReportText(now, width).of(shown, lists);
   }
 }

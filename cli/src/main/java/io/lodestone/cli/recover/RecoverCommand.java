@@ -403,7 +403,7 @@ public final class RecoverCommand implements Callable<Integer> {
 
   private static Report describe(RecoveryPlan plan, RecoveryPlan.Point point) {
     Report report = new Report();
-    point.lineage().ifPresent(name -> report.fact("lineage", name));
+    point.lineage().ifPresent(name -> report.detail("lineage", name));
     return report
         .fact("restoredRevision", point.revision())
         .fact("stateOf", point.stateAt())

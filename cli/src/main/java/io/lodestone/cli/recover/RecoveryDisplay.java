@@ -110,7 +110,6 @@ final class RecoveryDisplay extends RestoreDisplay implements RecoveryListener {
         + point.revision()
         + " of "
         + point.source()
-        + point.lineage().map(name -> ", lineage " + name).orElse("")
         + ", the state at "
         + time(point.stateAt());
   }

@@ -65,7 +65,7 @@ final class RehearsalOptions {
     Report report =
         new Report()
             .fact("passed", outcome.passed())
-            .fact("lineage", outcome.lineage())
+            .detail("lineage", outcome.lineage())
             .fact("revision", outcome.revision())
             .fact("seconds", outcome.elapsed().toMillis() / 1000.0);
     for (RehearsalCheck check : outcome.checks()) {

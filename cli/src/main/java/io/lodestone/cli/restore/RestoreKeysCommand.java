@@ -147,8 +147,12 @@ public final class RestoreKeysCommand implements Callable<Integer> {
             .reportingTo(display)
             .keys(new KeySelection(keys, prefixes, renames))
             .into(cluster.toClientOptions())
-            .withRules(new KeyRestoreRules(overwrite, deleteExtra, withLeases));
+            .withRules(rules());
     return spoolDirectory.map(restore::spoolingTo).orElse(restore);
+  }
+
+  private KeyRestoreRules rules() {
+    return new KeyRestoreRules(overwrite, deleteExtra, withLeases);
   }
 
   /** Shows the rows that are read, then the keys that are compared. Collects the differences. */
@@ -203,17 +207,21 @@ public final class RestoreKeysCommand implements Callable<Integer> {
             .fact("revision", result.revision())
             .fact("stateOf", result.stateOf())
             .fact("selected", done.selected())
-            .fact("same", done.same())
+            .count("same", done.same())
             .fact("created", done.created())
-            .fact("overwritten", done.overwritten())
-            .fact("deleted", done.deleted())
-            .fact("keptNewer", done.kept())
-            .fact("keptExtra", done.extra())
-            .fact("leftOutForLease", done.leased())
-            .fact("changedMeanwhile", done.raced())
-            .fact("leases", done.leases())
+            .count("overwritten", done.overwritten())
+            .count("deleted", done.deleted())
+            .count("keptNewer", done.kept())
+            .count("keptExtra", done.extra())
+            .count("leftOutForLease", done.leased())
+            .count("changedMeanwhile", done.raced())
+            .count("leases", done.leases())
             .list("differences");
     for (KeyDifference difference : differences) {
+      if (output.isTable()) {
+        report.row("differences", "key", difference.key(), "result", result(difference.kind(), done));
+        continue;
+      }
       report.row(
           "differences",
           "kind",
@@ -226,5 +234,21 @@ public final class RestoreKeysCommand implements Callable<Integer> {
           difference.liveRevision());
     }
     return report;
+  }
+
+  private String result(KeyDifference.Kind kind, KeyRestoreReport done) {
+    boolean allowed = rules().allow(kind);
+    String result =
+        switch (kind) {
+          case MISSING -> "created";
+          case CHANGED -> allowed ? "overwritten" : "kept: it has another value (see --overwrite)";
+          case EXTRA -> allowed ? "deleted" : "kept: it is not in the backup";
+          case LEASED -> "skipped: it had a lease (see --with-leases)";
+        };
+    if (dryRun) {
+      return "would be " + result;
+    }
+    // The restore counts the writes that lost a race, but does not name their keys.
+    return allowed && done.raced() > 0 ? result + ", unless it changed meanwhile" : result;
   }
 }

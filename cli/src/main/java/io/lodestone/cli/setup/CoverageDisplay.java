@@ -22,7 +22,9 @@ record CoverageDisplay(Coverage coverage, Instant now) {
       return "cannot be restored";
     }
     Range newest = ranges.get(ranges.size() - 1);
-    String unbroken = "can be restored from " + age(newest.from()) + " to " + age(newest.to());
+    String from = age(newest.from());
+    String to = age(newest.to());
+    String unbroken = "can be restored " + (from.equals(to) ? "as it was " + to : "from " + from + " to " + to);
     return ranges.size() == 1
         ? unbroken
         : unbroken

@@ -379,7 +379,7 @@ public final class InitCommand implements Callable<Integer> {
             .fact("repository", result.settings().repository().address())
             .fact("keyset", result.keyset().orElse("none"))
             .fact("keep", result.settings().keep().orElseThrow().text())
-            .fact("lineage", result.lineage())
+            .detail("lineage", result.lineage())
             .fact("provedRevision", result.provedRevision())
             .fact("service", service));
     remindOfKeyset(result);

@@ -91,9 +91,9 @@ public final class StatusCommand implements Callable<Integer> {
 
   private String thinning(NamedCluster cluster) {
     if (cluster.expiresPredecessors()) {
-      return "The agent thins earlier lineages; 'lodestone backup drop' deletes the rest of one.";
+      return "The agent thins earlier backups; 'lodestone backup drop' deletes the rest of one.";
     }
-    return "To thin earlier lineages, set 'expire-predecessors: true', or run: lodestone backup expire"
+    return "To thin earlier backups, set 'expire-predecessors: true', or run: lodestone backup expire"
         + config.map(file -> " --config " + ShellWords.quote(file.toString())).orElse("")
         + " --cluster "
         + cluster.name()

@@ -116,8 +116,7 @@ final class StatusDisplay {
     earlier.proved().ifPresent(proof -> addProof(json, proof));
     earlier.keptBecause().ifPresent(reason -> json.put("keptBecause", reason));
     lines.add(
-        "  earlier lineage "
-            + coverage.lineage()
+        "  " + EarlierBackupName.of(earlier.endedBy(), now)
             + ": "
             + summary(coverage, describe(earlier.proved(), now), now)
             + earlier.keptBecause().map(reason -> ". Nothing expires, since " + reason).orElse("")
@@ -156,18 +155,18 @@ final class StatusDisplay {
 
   private static String describe(Optional<BackupVerdict.Proof> proved, Instant now) {
     return proved
-        .map(proof -> "Proved " + Quantities.age(proof.at(), now) + " " + proof.drillKind())
-        .orElse("Never proved");
+        .map(proof -> "Test restore passed " + Quantities.age(proof.at(), now) + " " + proof.drillKind())
+        .orElse("No test restore has passed");
   }
 
   private static String describeProof(BackupStatus status, Instant now) {
     if (!status.awaitsFirstDrill(now)) {
       return describe(status.verdict().proved(), now);
     }
-    return "This lineage is new, and awaits its first drill"
+    return "It is new, and awaits its first test restore"
         + status
             .earlierProof()
-            .map(proof -> "; the backup before it was proved " + Quantities.age(proof.at(), now))
+            .map(proof -> "; the backup before it passed one " + Quantities.age(proof.at(), now))
             .orElse("");
   }
 

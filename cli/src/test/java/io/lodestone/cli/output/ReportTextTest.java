@@ -32,6 +32,14 @@ final class ReportTextTest {
               HINT);
 
   @Test
+  void omitsDetailsAndZeroCountsOnlyFromText() {
+    Report report = new Report().detail("lineage", "7-1").count("created", 2).count("deleted", 0);
+
+    assertThat(report.text(NOW, 80)).isEqualTo("created  2\n");
+    assertThat(report.tree()).hasToString("{\"lineage\":\"7-1\",\"created\":2,\"deleted\":0}");
+  }
+
+  @Test
   void factsHaveUnitsAndAges() {
     assertThat(facts.text(NOW, 80))
         .isEqualTo(

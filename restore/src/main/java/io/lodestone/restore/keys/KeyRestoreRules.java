@@ -16,7 +16,8 @@ public record KeyRestoreRules(boolean overwrite, boolean deleteExtra, boolean gr
   /** Creates the keys that are missing and had no lease, and changes no other. */
   public static final KeyRestoreRules MISSING_ONLY = new KeyRestoreRules(false, false, false);
 
-  boolean allow(Kind kind) {
+  /** Whether a restore writes a key that differs in this way. */
+  public boolean allow(Kind kind) {
     return switch (kind) {
       case MISSING -> true;
       case CHANGED -> overwrite;
