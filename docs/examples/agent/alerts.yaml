@@ -44,7 +44,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The backup of {{ $labels.cluster }} is damaged: {{ $labels.kind }}"
-          description: "'lodestone backup describe' shows what can still be restored."
+          description: "'lodestone status' shows what can still be restored."
       - alert: EtcdDataLost
         expr: max by (cluster) (lodestone_agent_backup_finding{kind="data_lost"}) > 0
         labels: {severity: critical}

@@ -83,7 +83,7 @@ final class BadDayTest {
 
       Cli.Outcome refused = restore();
       assertThat(refused.exitCode()).isEqualTo(ExitCodes.DAMAGE);
-      assertThat(refused.err()).contains("can be restored is 3", "--to-revision 3");
+      assertThat(refused.err()).contains("can be restored is 3", "--at 3");
       assertThat(restore("--at", "3").succeeded().json().path("revision").asLong()).isEqualTo(3);
       assertThat(run("restore drill").exitCode()).isEqualTo(ExitCodes.DAMAGE);
       assertThat(describe().path("fine").asBoolean()).isFalse();

@@ -177,7 +177,7 @@ final class GardenerRestoreTest {
     assertRestored(middle, "--to-time", received(middle.revision()).toString());
     assertThat(refused("--to-time", received(1_000).toString()))
         .contains("the chain has no timestamps between 2023-11-14T22:15:20Z")
-        .contains("revision " + leased, "--to-revision");
+        .contains("revision " + leased, "--at");
   }
 
   private void assertRestored(Sample expected, String option, String point) throws Exception {

@@ -146,7 +146,7 @@ final class BackupLossTest {
             .isFalse();
         assertThat(api.get("/api/v1/clusters/prod/restore").body())
             .contains("has lost data")
-            .doesNotContain("--to-revision");
+            .doesNotContain("--at");
         assertThat(api.json("/clusters/prod/restore?at=" + before).path("lineage").asText())
             .endsWith("-1");
         assertThat(api.get("/clusters/prod/keys?at=" + before).body())

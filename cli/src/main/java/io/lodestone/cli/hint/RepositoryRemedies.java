@@ -48,7 +48,7 @@ final class RepositoryRemedies {
         + ShellWords.quote(remedy.location())
         + " --lineage "
         + remedy.lineage()
-        + " --to-revision "
+        + " --at "
         + remedy.revision()
         + " ...";
   }

@@ -16,7 +16,7 @@ final class RestoreRemedies {
       case READ_MEMBER_DIRECTORY -> "--from-member-dir";
       case WRITE_ALL_MEMBERS -> "omit --name to write all of them";
       case SKIP_LEASED_KEYS -> "omit --with-leases";
-      case CHOOSE_POINT -> "--to-revision or --to-time";
+      case CHOOSE_POINT -> "choose it with --at";
       case NAME_AGE_IDENTITY -> "--age-identity or LODESTONE_AGE_IDENTITY";
       case CHOOSE_UNPACK_DIRECTORY -> "--unpack-dir";
       case IMPORT_SNAPSHOTS -> "lodestone backup import SNAPSHOT --repository URI";

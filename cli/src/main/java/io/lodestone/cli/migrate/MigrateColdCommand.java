@@ -45,7 +45,7 @@ import picocli.CommandLine.Spec;
     footerHeading = "%nExamples:%n",
     footer = {
       "  lodestone migrate cold --from-snapshot-file last.db --endpoints 10.0.1.1:2379,10.0.1.2:2379",
-      "  lodestone migrate cold --repository s3://backups/prod --to-revision 12345 --endpoints 10.0.1.1:2379"
+      "  lodestone migrate cold --repository s3://backups/prod --at 12345 --endpoints 10.0.1.1:2379"
     })
 public final class MigrateColdCommand implements Callable<Integer> {
   @Spec private CommandSpec command;

@@ -12,20 +12,20 @@ public final class RestorePointOptions {
       names = "--to-revision",
       paramLabel = "R",
       converter = Converters.Positive.class,
-      description = "the state at this revision; default: the newest")
+      description = "the same as --at with a revision")
   private Optional<Long> revision = Optional.empty();
 
   @Option(
       names = "--to-time",
       paramLabel = "T",
       description =
-          "the state at this time, for example 2026-11-01T12:00:00Z; only for repositories and Gardener's backups")
+          "the same as --at with a time; only for repositories and Gardener's backups")
   private Optional<Instant> time = Optional.empty();
 
   @Option(
       names = "--at",
       paramLabel = "REV|TIME",
-      description = "a revision, a time, 'before the last mass deletion' or 'before the last loss'")
+      description = "a revision, a time, 'before the last mass deletion' or 'before the last loss'; default: the newest")
   private Optional<PointInTime> at = Optional.empty();
 
   @Option(names = "--latest", description = "the newest state; this is the default")

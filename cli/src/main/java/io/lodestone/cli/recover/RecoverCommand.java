@@ -69,7 +69,7 @@ import picocli.CommandLine.Spec;
       "  lodestone recover --repository s3://backups/prod --hosts root@cp4 --copy-program --map cp1=cp4,10.0.0.1=10.0.0.4",
       "  # from a snapshot, or from the surviving member",
       "  lodestone recover --from-snapshot-file last-night.zip",
-      "  lodestone recover --hosts root@cp1,root@cp2,root@cp3",
+      "  lodestone recover --from-survivor --hosts root@cp1,root@cp2,root@cp3",
       "  # only this machine is left; it becomes a cluster of one",
       "  lodestone recover --hosts root@cp1",
       "  lodestone recover --undo"

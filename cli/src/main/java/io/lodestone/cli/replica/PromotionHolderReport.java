@@ -44,7 +44,7 @@ record PromotionHolderReport(long revision, Optional<HolderChanges> changes) {
       return;
     }
     err.println("warning: leased keys may have changed their holder after revision " + revision);
-    err.println("hint:  'restore plan --to-revision " + revision + "' lists them; " + remedy);
+    err.println("hint:  'restore plan --at " + revision + "' lists them; " + remedy);
     err.flush();
   }
 }

@@ -56,7 +56,7 @@ import picocli.CommandLine.Spec;
       "  # the members recorded in last night's snapshot, each in /srv/<name>",
       "  lodestone restore --from-snapshot-file etcd-snapshot-node1-1793534400.zip --data-dir /srv",
       "  # one member, as it was at noon",
-      "  lodestone restore --repository file:/backups/prod --to-time 2026-11-01T12:00:00Z --name m1 \\",
+      "  lodestone restore --repository file:/backups/prod --at 2026-11-01T12:00:00Z --name m1 \\",
       "      --initial-cluster m1=http://10.0.0.1:2380 --data-dir /var/lib/etcd",
       "  # a store, to be served by: lodestone store --data-dir /var/lib/lodestone",
       "  lodestone restore --repository s3://backups/prod --store-dir /var/lib/lodestone",
@@ -65,9 +65,9 @@ import picocli.CommandLine.Spec;
       "  # the same, if the member kept its WAL on another disk",
       "  lodestone restore --from-member-dir /mnt/old/etcd --from-wal-dir /mnt/log/wal --store-dir /srv/store",
       "  # a snapshot for talosctl, as of ten minutes ago",
-      "  lodestone restore --repository s3://backups/prod --to-time '10 minutes ago' --for talos --output-dir out",
+      "  lodestone restore --repository s3://backups/prod --at '10 minutes ago' --for talos --output-dir out",
       "  # a snapshot file at revision 12345",
-      "  lodestone restore --repository file:/backups/prod --to-revision 12345 --output-file snapshot.db"
+      "  lodestone restore --repository file:/backups/prod --at 12345 --output-file snapshot.db"
     })
 public final class RestoreCommand implements Callable<Integer> {
   @Spec private CommandSpec command;

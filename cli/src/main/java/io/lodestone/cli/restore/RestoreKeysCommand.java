@@ -49,10 +49,10 @@ import picocli.CommandLine.Spec;
     footerHeading = "%nExamples:%n",
     footer = {
       "  # preview restoring keys that were deleted at noon",
-      "  lodestone restore keys --repository s3://backups/prod --to-time 2026-11-01T12:00:00Z \\",
+      "  lodestone restore keys --repository s3://backups/prod --at 2026-11-01T12:00:00Z \\",
       "      --prefix /config/ --endpoints 10.0.0.1:2379 --dry-run",
       "  # restore next to the current keys, to compare",
-      "  lodestone restore keys --repository file:/backups/prod --to-revision 12345 --prefix /app/ \\",
+      "  lodestone restore keys --repository file:/backups/prod --at 12345 --prefix /app/ \\",
       "      --rename /app/=/app-of-noon/ --endpoints 10.0.0.1:2379",
       "  # exactly as it was, from a snapshot file",
       "  lodestone restore keys --from-snapshot-file snapshot.db --prefix /app/ --overwrite --delete-extra"

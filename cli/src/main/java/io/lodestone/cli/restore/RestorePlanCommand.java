@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
     },
     footerHeading = "%nExample:%n",
     footer =
-        "  lodestone restore plan --repository s3://backups/prod --to-time 2026-11-01T12:00:00Z --output json")
+        "  lodestone restore plan --repository s3://backups/prod --at 2026-11-01T12:00:00Z --output json")
 public final class RestorePlanCommand implements Callable<Integer> {
   @Spec private CommandSpec command;
 

@@ -132,7 +132,7 @@ public final class RestoreSourceOptions {
               + RepositoryCopySettings.MAX_PARALLEL);
     }
     if (point.isTime() && repository.isEmpty() && gardener.isEmpty()) {
-      return Optional.of("--to-time requires --repository or --from-gardener");
+      return Optional.of("restoring to a time requires --repository or --from-gardener");
     }
     return asOf.misuse(repository).or(point::misuse);
   }

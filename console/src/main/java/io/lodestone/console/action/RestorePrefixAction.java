@@ -104,7 +104,7 @@ final class RestorePrefixAction implements Action {
   private ShellCommand command() {
     ShellCommand line =
         CommandLines.onRepository("restore keys", cluster, moment.lineage())
-            .option("--to-revision", moment.revision())
+            .option("--at", moment.revision())
             .option("--prefix", KeyText.of(prefix));
     if (rules.overwrite()) {
       line.words("--overwrite");

@@ -118,7 +118,7 @@ public record RestorePage(
   private static ShellCommand restoreCommand(Cluster cluster, Moment moment, boolean bump) {
     ShellCommand command =
         CommandLines.onRepository("restore", cluster, moment.lineage())
-            .option("--to-revision", moment.revision());
+            .option("--at", moment.revision());
     return bump ? command.words("--bump-revision", "auto") : command;
   }
 
