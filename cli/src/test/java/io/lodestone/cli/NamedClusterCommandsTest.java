@@ -134,7 +134,8 @@ final class NamedClusterCommandsTest {
           .hasSize(30);
       assertThat(run("status").succeeded().out())
           .startsWith("prod: can be restored ")
-          .contains("Test restore passed ", "warning: many keys were deleted", "revision 32 has them");
+          .contains(
+              "Test restore passed ", "warning: many keys were deleted", "revision 32 has them");
       assertThat(run("status --quiet").succeeded().out()).isEmpty();
       assertThat(run("backup snapshot -o json").succeeded().json().get("durableRevision").asLong())
           .as("the agent takes the base")

@@ -57,7 +57,8 @@ final class StatusHistoryTest {
     baseDaysAgo(0);
 
     assertThat(run("status").succeeded().out())
-        .contains("can be restored as it was ", "with 1 gap back to 2 days ago", "gap: revisions 3 to 4");
+        .contains(
+            "can be restored as it was ", "with 1 gap back to 2 days ago", "gap: revisions 3 to 4");
     assertThat(status().at("/gaps/0/cause").asText()).isEqualTo("not_captured");
     assertThat(status().get("ranges")).hasSize(2);
   }
@@ -70,8 +71,9 @@ final class StatusHistoryTest {
     basesDaysAgo(10, 0);
     assertThat(run("status").succeeded().out())
         .contains(
-            "  backup before the restore of ", " UTC: can be restored from 13 days ago",
-            "--cluster shop --predecessors --keep").doesNotContain("lineage", old.toString());
+            "  earlier backup: can be restored from 13 days ago",
+            "--cluster shop --predecessors --keep")
+        .doesNotContain("lineage", old.toString());
     assertThat(status().at("/predecessors/0/lineage").asText()).isEqualTo(old.toString());
     long size = status().at("/predecessors/0/storedBytes").asLong();
 
@@ -84,6 +86,16 @@ final class StatusHistoryTest {
     assertThat(oldestOfPredecessor()).isEqualTo(4);
     assertThat(status().at("/predecessors/0/storedBytes").asLong()).isLessThan(size);
     assertThat(run("backup get day11 --lineage " + old).succeeded().out()).contains("saved");
+  }
+
+  @Test
+  void namesPredecessorAfterRecordedRestore() throws Exception {
+    baseDaysAgo(3);
+    restoreUnderNewId("--bump-revision=auto");
+    baseDaysAgo(0);
+
+    assertThat(run("status").succeeded().out())
+        .containsPattern("  backup before the restore of .* UTC: can be restored as it was 3 days");
   }
 
   @Test
@@ -167,12 +179,14 @@ final class StatusHistoryTest {
         .doesNotContain("no drill has proved");
   }
 
-  private void restoreUnderNewId() throws Exception {
+  private void restoreUnderNewId(String... options) throws Exception {
     wipe();
-    run("restore --name m1 --initial-cluster-token restored --data-dir "
-            + plan.dataDir("m1")
-            + " --initial-cluster m1="
-            + plan.peerUrls().get("m1"))
+    run(
+            "restore --name m1 --initial-cluster-token restored --data-dir "
+                + plan.dataDir("m1")
+                + " --initial-cluster m1="
+                + plan.peerUrls().get("m1"),
+            options)
         .succeeded();
     etcd = plan.start();
   }

@@ -62,6 +62,20 @@ final class SuccessionsTest {
   }
 
   @Test
+  void attributesEndOfLineageOnlyToSuccessorThatEnteredService() throws Exception {
+    record(Succession.Cause.RECOVERY, 2);
+    record(Succession.Cause.RESTORE, 3);
+    assertThat(repository.successions().endings(first)).isEmpty();
+
+    Lineage recovered = backUp(original.restored(2, 10), 3);
+
+    assertThat(repository.successions().endings(recovered))
+        .containsOnlyKeys(first)
+        .extractingByKey(first)
+        .returns(Succession.Cause.RECOVERY, Succession::cause);
+  }
+
+  @Test
   void reportsReplacedClusterThatWasWrittenAgainUntilOneIsChosen() throws Exception {
     record(Succession.Cause.RECOVERY, 2);
     Lineage recovered = backUp(original.restored(2, 10), 3);

@@ -80,7 +80,10 @@ public record BackupStatus(
    * @param endedBy what has replaced its cluster, if that is recorded
    */
   public record Earlier(
-      Coverage coverage, Optional<BackupVerdict.Proof> proved, Optional<String> keptBecause, Optional<Succession> endedBy) {}
+      Coverage coverage,
+      Optional<BackupVerdict.Proof> proved,
+      Optional<String> keptBecause,
+      Optional<Succession> endedBy) {}
 
   /** Something that needs a person, and what to do. */
   public record Remark(String text, String hint, List<Remedy> remedies) {}
@@ -247,7 +250,8 @@ public record BackupStatus(
       throws IOException {
     List<Earlier> earlier = new ArrayList<>();
     List<PredecessorRetention.Predecessor> predecessors = repository.predecessors(current).list();
-    Map<Lineage, Succession> endings = predecessors.isEmpty() ? Map.of() : repository.successions().endings(current);
+    Map<Lineage, Succession> endings =
+        predecessors.isEmpty() ? Map.of() : repository.successions().endings(current);
     for (PredecessorRetention.Predecessor one : predecessors) {
       BackupVerdict verdict = repository.audit(one.lineage(), clock).run();
       Coverage coverage =

@@ -88,16 +88,19 @@ public final class MigrateStatusCommand implements Callable<Integer> {
         .remediedBy(found.remedies().toArray(Remedy[]::new));
   }
 
-  /** The part of the report that comes from a journal. */
+  /** The report of the other commands, whose text leaves the table of phases to this one. */
   static Report report(MigrationReport told) {
-    return report(told, false);
+    return report(told, false).omitFromText("phases");
   }
 
   private static Report report(MigrationReport told, boolean running) {
     MigrationState state = told.state();
     Report report = new Report().detail("source", state.source().orElse("-"));
     report.fact("phase", state.phase().map(Enum::name).orElse("-"));
-    state.outcome().ifPresentOrElse(outcome -> report.fact("outcome", outcome.name()), () -> report.detail("outcome", "-"));
+    state
+        .outcome()
+        .ifPresentOrElse(
+            outcome -> report.fact("outcome", outcome.name()), () -> report.detail("outcome", "-"));
     report.fact("sourceIsFenced", state.fenced());
     state.seeded().ifPresent(revision -> report.fact("seededRevision", revision));
     state.finalRevision().ifPresent(revision -> report.fact("finalRevision", revision));

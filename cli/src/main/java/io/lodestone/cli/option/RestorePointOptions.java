@@ -18,14 +18,14 @@ public final class RestorePointOptions {
   @Option(
       names = "--to-time",
       paramLabel = "T",
-      description =
-          "the same as --at with a time; only for repositories and Gardener's backups")
+      description = "the same as --at with a time; only for repositories and Gardener's backups")
   private Optional<Instant> time = Optional.empty();
 
   @Option(
       names = "--at",
       paramLabel = "REV|TIME",
-      description = "a revision, a time, 'before the last mass deletion' or 'before the last loss'; default: the newest")
+      description =
+          "a revision, a time, 'before the last mass deletion' or 'before the last loss'; default: the newest")
   private Optional<PointInTime> at = Optional.empty();
 
   @Option(names = "--latest", description = "the newest state; this is the default")

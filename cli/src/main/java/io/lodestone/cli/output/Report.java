@@ -41,8 +41,13 @@ public final class Report {
 
   /** Adds a fact that only programs need, such as an internal id. The text leaves it out. */
   public Report detail(String name, Object value) {
+    return fact(name, value).omitFromText(name);
+  }
+
+  /** Keeps the fact or list {@code name} only for JSON and YAML. */
+  public Report omitFromText(String name) {
     omittedFromText.add(name);
-    return fact(name, value);
+    return this;
   }
 
   /** Adds a count, which the text leaves out if it is zero. */
@@ -103,8 +108,12 @@ public final class Report {
 
   /** Returns the text for people, with ages as of {@code now} and tables of {@code width}. */
   String text(Instant now, int width) {
-    Map<String, Object> shown = new LinkedHashMap<>(facts);
+    return new ReportText(now, width).of(shown(facts), shown(lists));
+  }
+
+  private <V> Map<String, V> shown(Map<String, V> all) {
+    Map<String, V> shown = new LinkedHashMap<>(all);
     shown.keySet().removeAll(omittedFromText);
-    return new ReportText(now, width).of(shown, lists);
+    return shown;
   }
 }

@@ -219,7 +219,8 @@ public final class RestoreKeysCommand implements Callable<Integer> {
             .list("differences");
     for (KeyDifference difference : differences) {
       if (output.isTable()) {
-        report.row("differences", "key", difference.key(), "result", result(difference.kind(), done));
+        report.row(
+            "differences", "key", difference.key(), "result", result(difference.kind(), done));
         continue;
       }
       report.row(

@@ -24,7 +24,8 @@ record CoverageDisplay(Coverage coverage, Instant now) {
     Range newest = ranges.get(ranges.size() - 1);
     String from = age(newest.from());
     String to = age(newest.to());
-    String unbroken = "can be restored " + (from.equals(to) ? "as it was " + to : "from " + from + " to " + to);
+    String unbroken =
+        "can be restored " + (from.equals(to) ? "as it was " + to : "from " + from + " to " + to);
     return ranges.size() == 1
         ? unbroken
         : unbroken

@@ -116,7 +116,8 @@ final class StatusDisplay {
     earlier.proved().ifPresent(proof -> addProof(json, proof));
     earlier.keptBecause().ifPresent(reason -> json.put("keptBecause", reason));
     lines.add(
-        "  " + EarlierBackupName.of(earlier.endedBy(), now)
+        "  "
+            + EarlierBackupName.of(earlier.endedBy(), now)
             + ": "
             + summary(coverage, describe(earlier.proved(), now), now)
             + earlier.keptBecause().map(reason -> ". Nothing expires, since " + reason).orElse("")
@@ -155,7 +156,9 @@ final class StatusDisplay {
 
   private static String describe(Optional<BackupVerdict.Proof> proved, Instant now) {
     return proved
-        .map(proof -> "Test restore passed " + Quantities.age(proof.at(), now) + " " + proof.drillKind())
+        .map(
+            proof ->
+                "Test restore passed " + Quantities.age(proof.at(), now) + " " + proof.drillKind())
         .orElse("No test restore has passed");
   }
 

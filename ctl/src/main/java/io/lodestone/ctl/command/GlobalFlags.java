@@ -100,7 +100,17 @@ public final class GlobalFlags {
 
   /** Those that have no variable. */
   static final List<CtlFlag> OURS =
-      List.of(REPOSITORY, AT, KEYSET, LINEAGE, RAW, SHOW_SECRETS, ENCRYPTION, ETCD_PREFIX, HELP, HELP_ALL);
+      List.of(
+          REPOSITORY,
+          AT,
+          KEYSET,
+          LINEAGE,
+          RAW,
+          SHOW_SECRETS,
+          ENCRYPTION,
+          ETCD_PREFIX,
+          HELP,
+          HELP_ALL);
 
   private GlobalFlags() {}
 

@@ -46,7 +46,9 @@ public final class HelpText {
     boolean isRoot = path.name().isEmpty();
     boolean showsAll = isRoot || call.flags().isOn(GlobalFlags.HELP_ALL);
     List<CtlFlag> flags =
-        path.flags().stream().filter(flag -> showsAll || !GlobalFlags.all().contains(flag)).toList();
+        path.flags().stream()
+            .filter(flag -> showsAll || !GlobalFlags.all().contains(flag))
+            .toList();
     section(lines, "Flags:", flags, HelpText::label, HelpText::meaning);
     lines.add("");
     if (!showsAll) {
