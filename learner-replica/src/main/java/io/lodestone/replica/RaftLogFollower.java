@@ -118,7 +118,7 @@ final class RaftLogFollower implements SourceFollower {
 
   @Override
   public void run() throws IOException, InterruptedException {
-    try {
+    try (fsync) {
       requireMember(engine.members().removed());
       membership.members().forEach(this::present);
       network.start();
@@ -126,7 +126,6 @@ final class RaftLogFollower implements SourceFollower {
         follow();
       }
     } finally {
-      fsync.close();
       if (!served) {
         engine.close();
       }

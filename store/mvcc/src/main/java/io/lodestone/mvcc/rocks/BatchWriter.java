@@ -31,6 +31,9 @@ final class BatchWriter implements AutoCloseable {
   /** A sequence number that a batch in RocksDB's log has reached. */
   private final AtomicLong loggedSequence = new AtomicLong();
 
+  /** Whether a write has failed since a sync last found the log usable. */
+  private volatile boolean writeFailed;
+
   @GuardedBy("this")
   private Optional<RedoLog> redo = Optional.empty();
 
@@ -114,6 +117,7 @@ final class BatchWriter implements AutoCloseable {
     try (WriteBatch rows = new WriteBatch(batch.bytes())) {
       db.write(options, rows);
     } catch (RocksDBException e) {
+      writeFailed = true;
       throw RocksFailures.checked("writing " + batch.bytes().length + " bytes", e);
     }
   }
@@ -121,11 +125,25 @@ final class BatchWriter implements AutoCloseable {
   /** Syncs RocksDB's log. Writes continue meanwhile. */
   void sync() throws IOException {
     try {
+      requireUsableLog();
       long logged = loggedSequence.get();
       db.syncWal();
       syncedSequence.advance(logged);
     } catch (RocksDBException e) {
       throw RocksFailures.checked("syncing the log", e);
+    }
+  }
+
+  /**
+   * Syncing a log after a failed write replaces RocksDB's error, such as a full disk, with "Writer
+   * has previous error". An empty write fails with the original error until RocksDB has recovered.
+   */
+  private void requireUsableLog() throws RocksDBException {
+    if (writeFailed) {
+      try (WriteBatch empty = new WriteBatch()) {
+        db.write(unsynced, empty);
+      }
+      writeFailed = false;
     }
   }
 
