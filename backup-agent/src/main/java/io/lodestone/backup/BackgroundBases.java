@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.Futures;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.api.FailureText;
 import io.lodestone.backup.BaseQueue.Job;
+import io.lodestone.concurrent.HeapShares;
 import io.lodestone.concurrent.Interrupts;
 import io.lodestone.repository.BaseDraft;
 import io.lodestone.repository.RepositoryWriter;
@@ -12,6 +13,7 @@ import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem.Reason;
 import io.lodestone.revisions.files.BulkWork;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -126,7 +128,7 @@ final class BackgroundBases implements AutoCloseable {
         try (RevisionStream snapshot = source.orElseThrow().openAtBase(job.reason())) {
           draft.fill(snapshot);
         }
-      } else if (!draft.synthesize(job.synthesisDirectory().get())) {
+      } else if (!synthesize(draft, job.synthesisDirectory().get())) {
         settled.set(true);
         job.result().complete(false);
         return false;
@@ -139,6 +141,14 @@ final class BackgroundBases implements AutoCloseable {
         failed(job, e);
       }
       return false;
+    }
+  }
+
+  private static boolean synthesize(BaseDraft draft, Path directory)
+      throws IOException, InterruptedException {
+    HeapShares.Claim memory = HeapShares.PROCESS.awaitTaskTurn();
+    try (memory) {
+      return draft.synthesize(directory);
     }
   }
 

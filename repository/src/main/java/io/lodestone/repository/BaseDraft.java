@@ -97,7 +97,8 @@ public final class BaseDraft implements AutoCloseable {
     this.seq = end.seq();
     this.store = new PacedStore(log.store(), bytesPerSecond);
     this.uploader = new PartUploader(store, settings.uploads());
-    this.rows = new EntryBuilder(log.names(), set.id(), settings, log.cipher(), uploader);
+    this.rows =
+        new EntryBuilder(log.names(), set.id(), settings.withinHeapShare(), log.cipher(), uploader);
     rows.reserveFirstPart();
     uploader.retryWith(BaseDraft::awaitRetry);
   }

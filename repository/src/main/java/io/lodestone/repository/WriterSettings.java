@@ -1,5 +1,6 @@
 package io.lodestone.repository;
 
+import io.lodestone.concurrent.HeapShares;
 import io.lodestone.repository.format.CompressedFrames;
 import java.time.Clock;
 import java.time.Duration;
@@ -51,6 +52,18 @@ public record WriterSettings(
     if (heartbeatEvery.toMillis() < 1) {
       throw new IllegalArgumentException("a heartbeat every " + heartbeatEvery);
     }
+  }
+
+  /** The same settings with parts and frames that fit this backup's present share of the heap. */
+  WriterSettings withinHeapShare() {
+    long buffer = HeapShares.PROCESS.bufferBytes();
+    return new WriterSettings(
+        Math.min(partBytes, buffer),
+        (int) Math.min(frameBytes, buffer / 4),
+        compressionLevel,
+        uploads,
+        heartbeatEvery,
+        clock);
   }
 
   /** The same settings with another level of compression, 1 to 19. */

@@ -5,8 +5,10 @@ import io.lodestone.backup.Backup;
 import io.lodestone.backup.config.ClusterSettings;
 import io.lodestone.backup.config.ScheduledTask;
 import io.lodestone.backup.metrics.ClusterMetrics;
+import io.lodestone.concurrent.HeapShares;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Runs the scheduled tasks of one cluster, one after another, and only while this agent is the one
@@ -14,6 +16,10 @@ import java.util.Optional;
  * Thread-safe.
  */
 final class ClusterTaskQueue implements AutoCloseable {
+  /** A synthesis waits for the heap on its own thread. An expiry must not: a log may need it. */
+  private static final Set<ScheduledTask> READ_PARTS =
+      Set.of(ScheduledTask.COMPACT, ScheduledTask.VERIFY, ScheduledTask.DRILL, ScheduledTask.COPY);
+
   /** An expiry may read much of the backup, so a repository that stays full gets one an hour. */
   private final RateLimiter earlyExpiries = RateLimiter.create(1.0 / 3_600);
 
@@ -41,7 +47,9 @@ final class ClusterTaskQueue implements AutoCloseable {
 
   /** Queues a task that is due. Returns at once. */
   void announce(ScheduledTask task) {
-    executor.submit(task, () -> performIfWriting(task));
+    executor.submit(
+        task,
+        () -> READ_PARTS.contains(task) ? performWhenHeapAllows(task) : performIfWriting(task));
   }
 
   /**
@@ -55,6 +63,14 @@ final class ClusterTaskQueue implements AutoCloseable {
             work.expire(clusterId);
             return true;
           });
+    }
+  }
+
+  private boolean performWhenHeapAllows(ScheduledTask task)
+      throws IOException, InterruptedException {
+    HeapShares.Claim memory = HeapShares.PROCESS.awaitTaskTurn();
+    try (memory) {
+      return performIfWriting(task);
     }
   }
 

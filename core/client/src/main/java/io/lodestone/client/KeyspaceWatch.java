@@ -17,6 +17,7 @@ import io.lodestone.api.etcdserverpb.WatchGrpc;
 import io.lodestone.api.etcdserverpb.WatchProgressRequest;
 import io.lodestone.api.etcdserverpb.WatchRequest;
 import io.lodestone.api.etcdserverpb.WatchResponse;
+import io.lodestone.concurrent.HeapShares;
 import io.netty.util.internal.PlatformDependent;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,6 +39,8 @@ public final class KeyspaceWatch implements AutoCloseable {
    * single large events.
    */
   private static final int PREFETCH = 8;
+
+  private static final int FRAGMENT_BYTES = 2 << 20;
 
   /**
    * The greatest unfragmented response. It is buffered outside the heap until it is complete, then
@@ -122,8 +125,12 @@ public final class KeyspaceWatch implements AutoCloseable {
                 .newCall(
                     watch.toBuilder(watch.getRequestMarshaller(), new Bytes()).build(),
                     CallOptions.DEFAULT.withMaxInboundMessageSize(
-                        fragments ? Integer.MAX_VALUE : LARGEST_UNFRAGMENTED)),
-            fragments ? PREFETCH : UNFRAGMENTED_PREFETCH,
+                        fragments
+                            ? Integer.MAX_VALUE
+                            : HeapShares.PROCESS.divide(LARGEST_UNFRAGMENTED, 2 * FRAGMENT_BYTES))),
+            fragments
+                ? HeapShares.PROCESS.fitting(PREFETCH, FRAGMENT_BYTES)
+                : UNFRAGMENTED_PREFETCH,
             ByteString::size);
     WatchCreateRequest.Builder create =
         WatchCreateRequest.newBuilder()

@@ -6,6 +6,7 @@ import io.grpc.ClientCall;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.TruncatedDataException;
 import io.lodestone.api.etcdserverpb.SnapshotRequest;
+import io.lodestone.concurrent.HeapShares;
 import io.lodestone.revisions.files.BulkFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -32,6 +33,8 @@ final class SnapshotDownload {
 
   /** The number of messages that may wait: 4 MiB, with 32 KiB each. */
   private static final int PREFETCH = 128;
+
+  private static final int MESSAGE_BYTES = 32 << 10;
 
   /**
    * The number of bytes that are written at once. Message by message, the file system takes half as
@@ -104,7 +107,8 @@ final class SnapshotDownload {
     ClientCall<SnapshotRequest, SnapshotMessage> call =
         connection.channel(endpoint).newCall(SnapshotMessage.METHOD, CallOptions.DEFAULT);
     StreamingResponses<SnapshotRequest, SnapshotMessage> in =
-        StreamingResponses.start("Snapshot on " + endpoint, call, PREFETCH);
+        StreamingResponses.start(
+            "Snapshot on " + endpoint, call, HeapShares.PROCESS.fitting(PREFETCH, MESSAGE_BYTES));
     in.send(SnapshotRequest.getDefaultInstance());
     in.halfClose();
     return in;

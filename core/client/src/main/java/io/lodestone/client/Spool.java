@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LeaseId;
 import io.lodestone.api.Revision;
+import io.lodestone.concurrent.HeapShares;
 import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Compaction;
@@ -98,7 +99,8 @@ final class Spool implements AutoCloseable {
     long size = sizeOf(entry);
     synchronized (lock) {
       boolean spilling = onDiskAppended > onDiskRead;
-      if (spilling || memoryBytes + size > memoryLimit) {
+      if (spilling
+          || memoryBytes + size > Math.min(memoryLimit, HeapShares.PROCESS.bufferBytes())) {
         onDiskAppended++;
         return false;
       }

@@ -1,6 +1,7 @@
 package io.lodestone.repository.chain;
 
 import com.google.common.primitives.Longs;
+import io.lodestone.concurrent.HeapShares;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.OpenedObject;
@@ -114,8 +115,9 @@ public final class ReadAhead<T> {
       pending.add(new Pending<>(next, start(request, next)));
     }
     T result = await(pending.remove().result());
+    long windowBytes = Math.min(WINDOW_BYTES, HeapShares.PROCESS.bufferBytes());
     window =
-        Math.max(1, Longs.min(2 * window, WIDEST, WINDOW_BYTES / sizeBytes.applyAsLong(result)));
+        Math.max(1, Longs.min(2 * window, WIDEST, windowBytes / sizeBytes.applyAsLong(result)));
     return result;
   }
 

@@ -1,8 +1,10 @@
 package io.lodestone.repository.write;
 
 import com.google.common.base.Suppliers;
+import io.lodestone.concurrent.HeapShares;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.StoreRetry;
+import io.lodestone.repository.WriterSettings;
 import io.lodestone.repository.chain.IdempotentCreate;
 import io.lodestone.repository.format.PartMemory;
 import io.lodestone.repository.format.SealedObject;
@@ -76,7 +78,9 @@ public final class PartUploader implements AutoCloseable {
   }
 
   private boolean isFull() {
-    return !underWay.isEmpty() && underWay.size() >= uploads.get();
+    return !underWay.isEmpty()
+        && underWay.size()
+            >= HeapShares.PROCESS.fitting(uploads.get(), WriterSettings.DEFAULT.partBytes());
   }
 
   private Stored create(String name, SealedObject part) throws IOException {
