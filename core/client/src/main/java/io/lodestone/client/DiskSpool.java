@@ -3,6 +3,7 @@ package io.lodestone.client;
 import io.lodestone.api.CorruptDataException;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.api.Quantities;
+import io.lodestone.revisions.files.BulkWork;
 import io.lodestone.revisions.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,14 +22,16 @@ import java.util.zip.CRC32C;
  * as soon as it has been read.
  *
  * <p>Each file is a sequence of frames: length of the body (4 bytes), its CRC-32C (4 bytes), the
- * body. Files are never synced, since they do not outlive the process.
+ * body. Files do not outlive the process. Beside etcd they are still synced, to bound dirty data,
+ * but without the pauses of bulk work.
  */
 final class DiskSpool implements AutoCloseable {
   static final String DAMAGE_HINT = "the spool's disk is faulty: move the spool to another disk";
 
   private static final int HEADER = 2 * Integer.BYTES;
   private static final int BUFFER_BYTES = 256 << 10;
-  private static final long FILE_BYTES = 32L << 20;
+  private static final long FILE_BYTES = 16L << 20;
+  private static final long SYNC_BYTES = 1 << 20;
 
   private final Path directory;
   private final long limitBytes;
@@ -45,6 +48,7 @@ final class DiskSpool implements AutoCloseable {
   private final ByteBuffer unwritten = ByteBuffer.allocate(BUFFER_BYTES);
   private long publishedBytes;
   private int nextFile;
+  private long unsyncedBytes;
 
   /** Used by the reader: the first file, and its bytes that were read ahead. */
   private volatile Segment head;
@@ -134,7 +138,13 @@ final class DiskSpool implements AutoCloseable {
 
   private void writeFully(ByteBuffer part) throws IOException {
     while (part.hasRemaining()) {
-      lastSegment.channel.write(part);
+      unsyncedBytes += lastSegment.channel.write(part);
+    }
+    if (unsyncedBytes >= SYNC_BYTES) {
+      unsyncedBytes = 0;
+      if (BulkWork.isPaced()) {
+        lastSegment.channel.force(false);
+      }
     }
   }
 
