@@ -10,7 +10,7 @@ metadata:
 data:
   agent.yaml: |
     listen: 127.0.0.1:9379
-    spool-directory: /tmp
+    spool-directory: /spool
     clusters:
       kubernetes:
         source:
@@ -63,6 +63,7 @@ spec:
             - {name: settings, mountPath: /etc/lodestone, readOnly: true}
             - {name: pki, mountPath: /pki, readOnly: true}
             - {name: tmp, mountPath: /tmp}
+            - {name: spool, mountPath: /spool}
       volumes:
         - name: settings
           configMap: {name: lodestone-agent}
@@ -70,3 +71,5 @@ spec:
           hostPath: {path: /etc/kubernetes/pki/etcd, type: Directory}
         - name: tmp
           emptyDir: {}
+        - name: spool # changes that wait for the repository outlive the pod
+          hostPath: {path: /var/lib/lodestone-spool, type: DirectoryOrCreate}

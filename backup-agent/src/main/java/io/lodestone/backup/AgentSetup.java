@@ -1,6 +1,7 @@
 package io.lodestone.backup;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.api.LeaseId;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.ConfiguredCluster;
@@ -37,6 +38,7 @@ record AgentSetup(
    * @param snapshots takes bases while the log continues; empty if they interrupt the log
    * @param overlapped stores the only snapshot of a run while that is downloading
    * @param ofMembers reads only some members; empty if diverged ones cannot be avoided
+   * @param ignoredLease left out of all these
    */
   record Source(
       EtcdConnection connection,
@@ -44,7 +46,8 @@ record AgentSetup(
       RevisionSource changes,
       Optional<RevisionSource> snapshots,
       Optional<SnapshotOpener> overlapped,
-      Optional<Function<EtcdConnection, RevisionSource>> ofMembers) {}
+      Optional<Function<EtcdConnection, RevisionSource>> ofMembers,
+      Optional<LeaseId> ignoredLease) {}
 
   /** Opens a snapshot that may give its first rows to the writer directly. */
   interface SnapshotOpener {
@@ -85,9 +88,13 @@ record AgentSetup(
    *     compare none
    * @param servesRequests whether it takes the bases that other processes ask for
    * @param spoolsDuringOutages whether it waits out every failure of the store once it writes
+   * @param backlog keeps waiting changes across restarts; empty to keep none
    */
   record Duties(
-      Optional<Path> comparisonDirectory, boolean servesRequests, boolean spoolsDuringOutages) {
-    static final Duties NONE = new Duties(Optional.empty(), false, false);
+      Optional<Path> comparisonDirectory,
+      boolean servesRequests,
+      boolean spoolsDuringOutages,
+      Optional<Backlog> backlog) {
+    static final Duties NONE = new Duties(Optional.empty(), false, false, Optional.empty());
   }
 }

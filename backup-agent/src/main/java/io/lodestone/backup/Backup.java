@@ -8,12 +8,11 @@ import io.lodestone.backup.files.FileSelection;
 import io.lodestone.client.ClientOptions;
 import io.lodestone.client.ClusterSnapshotSource;
 import io.lodestone.client.Endpoint;
-import io.lodestone.client.EtcdClusterSource;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.FollowOptions;
 import io.lodestone.client.KineSource;
 import io.lodestone.client.PrefixSnapshotSource;
-import io.lodestone.client.PrefixSource;
+import io.lodestone.concurrent.HeapShares;
 import io.lodestone.concurrent.Interrupts;
 import io.lodestone.concurrent.RunningJob;
 import io.lodestone.etcdfile.db.SnapshotFileSource;
@@ -85,6 +84,7 @@ public final class Backup {
   private double baseBytesPerSecond = Double.POSITIVE_INFINITY;
   private boolean comparesSnapshots = true;
   private FileSelection files = FileSelection.NONE;
+  private Optional<Backlog> sharedBacklog = Optional.empty();
 
   private volatile Optional<BackupAgent> agent = Optional.empty();
   private volatile boolean stopped;
@@ -285,6 +285,13 @@ public final class Backup {
     return this;
   }
 
+  /** For a service that records changes between its runs. The caller closes {@code backlog}. */
+  @CanIgnoreReturnValue
+  public Backup sharingBacklog(Backlog backlog) {
+    sharedBacklog = Optional.of(backlog);
+    return this;
+  }
+
   /** Limits the average upload rate of the bases that are made while the log continues. */
   @CanIgnoreReturnValue
   public Backup baseUploadRate(double bytesPerSecond) {
@@ -350,7 +357,8 @@ public final class Backup {
     if (agent.isPresent()) {
       throw new IllegalStateException("this backup has run already");
     }
-    try {
+    HeapShares.Claim share = HeapShares.PROCESS.join();
+    try (share) {
       return openAndRun();
     } catch (IOException | RuntimeException e) {
       Interrupts.throwIfInterrupted(e);
@@ -442,6 +450,18 @@ public final class Backup {
 
   private BackupReport run(EtcdConnection cluster, Repository repository)
       throws IOException, InterruptedException {
+    if (sharedBacklog.isPresent()) {
+      return run(cluster, repository, sharedBacklog.get());
+    }
+    String owner = name.orElse(configured.orElse(cluster.endpoints()).toString());
+    try (Backlog own =
+        new Backlog(owner, prefix, repository.location(), repository.cipher(), follow, clock)) {
+      return run(cluster, repository, own);
+    }
+  }
+
+  private BackupReport run(EtcdConnection cluster, Repository repository, Backlog backlog)
+      throws IOException, InterruptedException {
     BackupAgent wired =
         new BackupAgent(
             new AgentSetup(
@@ -459,7 +479,8 @@ public final class Backup {
                     Optional.of(follow.spoolDirectory())
                         .filter(any -> comparesSnapshots && prefix.isEmpty()),
                     servesRequests && stopCondition == StopCondition.FOLLOW,
-                    spoolsDuringOutages),
+                    spoolsDuringOutages,
+                    Optional.of(backlog)),
                 listener));
     agent = Optional.of(wired);
     if (stopped) {
@@ -482,7 +503,8 @@ public final class Backup {
         stopCondition == StopCondition.BASE && prefix.isEmpty() && ignoredLease.isEmpty()
             ? Optional.of(overlapped)
             : Optional.empty(),
-        Optional.of(this::filteredSource));
+        Optional.of(this::filteredSource),
+        ignoredLease);
   }
 
   private RevisionSource filteredSource(EtcdConnection cluster) {
@@ -494,22 +516,15 @@ public final class Backup {
   }
 
   private RevisionSource source(EtcdConnection cluster) {
-    if (prefix.isPresent()) {
-      return stopCondition == StopCondition.BASE
-          ? snapshots(cluster)
-          : new PrefixSource(cluster, prefix.get(), follow, clock);
-    }
-    if (cluster.isKine()) {
-      return stopCondition == StopCondition.BASE
-          ? KineSource.snapshots(cluster, follow, clock)
-          : KineSource.following(cluster, follow, clock);
-    }
-    EtcdClusterSource changes =
-        new EtcdClusterSource(cluster, SnapshotFileSource::new, follow, clock);
     return switch (stopCondition) {
-      case BASE -> snapshots(cluster);
-      case CATCH_UP -> changes;
-      case FOLLOW -> changes.reportingAuthChangesTo(() -> begun().authChanged());
+      case BASE ->
+          prefix.isEmpty() && cluster.isKine()
+              ? KineSource.snapshots(cluster, follow, clock)
+              : snapshots(cluster);
+      case CATCH_UP -> ChangeSources.of(cluster, prefix, follow, clock, Optional.empty());
+      case FOLLOW ->
+          ChangeSources.of(
+              cluster, prefix, follow, clock, Optional.of(() -> begun().authChanged()));
     };
   }
 

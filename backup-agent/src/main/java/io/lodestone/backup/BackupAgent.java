@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.lodestone.api.FailureText;
 import io.lodestone.backup.RetrySupervisor.Restarts;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.repository.FencedException;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositoryWriter;
 import io.lodestone.repository.TakeoverTimeout;
@@ -26,10 +27,10 @@ import org.slf4j.LoggerFactory;
  * revision.
  *
  * <p>The agent keeps its progress only in the repository. So the next run continues from there,
- * however the last one ended. If the object store is unavailable, the agent retries, and continues
- * after the last entry of the backup log. The agent ends for good if its {@link StopCondition} is
- * met, if it is stopped, if another agent has taken over the repository, or if a failure needs a
- * person.
+ * however the last one ended, and begins with its {@link Backlog}. If the object store is
+ * unavailable, the agent retries, and continues after the last entry of the backup log. The agent
+ * ends for good if its {@link StopCondition} is met, if it is stopped, if another agent has taken
+ * over the repository, or if a failure needs a person.
  *
  * <p>An {@link AgentSetup} says what to do, a {@link RetrySupervisor} decides about retries, and a
  * {@link WriterTerm} does the work of each attempt. Its {@link BackupMonitor} checks that the
@@ -103,7 +104,13 @@ public final class BackupAgent {
     this(
         new AgentSetup(
             new AgentSetup.Source(
-                connection, prefix, cluster, Optional.empty(), Optional.empty(), Optional.empty()),
+                connection,
+                prefix,
+                cluster,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty()),
             new AgentSetup.Owner(Optional.empty(), connection.endpoints(), /* confirmed= */ false),
             new AgentSetup.Target(
                 repository,
@@ -153,15 +160,30 @@ public final class BackupAgent {
   private void attempt(StopCondition stopCondition, Restarts restarts, BackupProgress progress)
       throws IOException, InterruptedException {
     long durableBefore = progress.durable();
+    resumeBacklog();
     try (RepositoryWriter writer = openWriter(stopCondition);
         WriterTerm next =
             new WriterTerm(setup, requests, supervisor, stopCondition, progress, writer)) {
       term = Optional.of(next);
       next.run(restarts);
+    } catch (FencedException e) {
+      setup.duties().backlog().ifPresent(Backlog::discard);
+      throw e;
     } finally {
       if (progress.durable() > durableBefore) {
         supervisor.progressed();
       }
+    }
+  }
+
+  private void resumeBacklog() throws IOException, InterruptedException {
+    if (setup.duties().backlog().isPresent()) {
+      Backlog backlog = setup.duties().backlog().get();
+      EtcdConnection cluster = setup.source().connection();
+      AgentSetup.Target target = setup.target();
+      backlog.resume(cluster.options(), lineage -> setup.source().ignoredLease());
+      backlog.uploadIfClusterIsGone(
+          cluster, target.repository(), target.holder(), target.writing(), supervisor::isStopped);
     }
   }
 

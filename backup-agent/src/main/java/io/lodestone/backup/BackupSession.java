@@ -1,6 +1,8 @@
 package io.lodestone.backup;
 
 import com.google.common.collect.Comparators;
+import io.lodestone.backup.journal.JournaledStream;
+import io.lodestone.concurrent.HeapShares;
 import io.lodestone.repository.RepositoryWriter;
 import io.lodestone.repository.ResumePosition;
 import io.lodestone.revisions.RevisionRecord;
@@ -55,6 +57,9 @@ final class BackupSession {
 
   /** The size of the values in complete revisions that wait for a flush. */
   private long unflushedBytes;
+
+  /** The stream keeps each item until the flush. */
+  private long unflushedItems;
 
   private long baseRevision;
   private long completeRevision;
@@ -129,7 +134,7 @@ final class BackupSession {
     this.flushStartNanos = nanoClock.getAsLong();
     this.flushEndNanos = flushStartNanos;
     this.completeRevision = progress.durable();
-    this.latest = writer.resumeFrom().end().map(ResumePosition.End::at).orElse(Instant.MIN);
+    this.latest = writer.end().map(ResumePosition.End::at).orElse(Instant.MIN);
     this.completeAt = latest;
   }
 
@@ -226,6 +231,7 @@ final class BackupSession {
 
   private void take(StreamItem item) throws IOException, InterruptedException {
     writer.accept(item);
+    unflushedItems++;
     if (item instanceof Complete mark) {
       completed(mark);
       return;
@@ -298,7 +304,10 @@ final class BackupSession {
   }
 
   private boolean cannotWait() {
-    return unflushed == Unflushed.BASE || unflushedBytes >= policy.sizeBytes();
+    return unflushed == Unflushed.BASE
+        || unflushedBytes >= policy.sizeBytes()
+        || unflushedBytes + unflushedItems * JournaledStream.ITEM_OVERHEAD_BYTES
+            >= HeapShares.PROCESS.bufferBytes();
   }
 
   private boolean hasPassedSince(long nanos) {
@@ -314,6 +323,7 @@ final class BackupSession {
     long begun = nanoClock.getAsLong();
     progress.storing();
     long durable = writer.commit();
+    stream.acknowledge();
     progress.lineage(writer.lineage());
     progress.durable(durable, completeAt, stream.waitingBytes());
     hashScheduler.durable(writer.lineage(), durable, unflushed == Unflushed.BASE);
@@ -324,6 +334,7 @@ final class BackupSession {
     flushStartNanos = begun;
     flushEndNanos = nanoClock.getAsLong();
     unflushedBytes = 0;
+    unflushedItems = 0;
     unflushed = Unflushed.NOTHING;
   }
 }

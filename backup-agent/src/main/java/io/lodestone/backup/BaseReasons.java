@@ -86,17 +86,23 @@ record BaseReasons(EtcdConnection connection, Repository repository, Optional<By
     if (prefix.isPresent() || revision == 0) {
       return false;
     }
-    Optional<RevisionRecord> last;
+    return lastChange(repository, lineage, revision)
+        .filter(new DivergenceProbe(connection)::contradicts)
+        .isPresent();
+  }
+
+  /** The last row of a revision in the log; empty if it cannot be read. */
+  static Optional<RevisionRecord> lastChange(
+      Repository repository, Lineage lineage, long revision) {
     try {
-      last = repository.lastChange(lineage, revision);
+      return repository.lastChange(lineage, revision);
     } catch (IOException | LodestoneException e) {
       // A damaged log must not keep the agent from taking the base that heals it.
       LOG.atWarn()
           .addKeyValue("reason", FailureText.reason(e))
           .log("cannot compare the log's last change with the cluster");
-      return false;
+      return Optional.empty();
     }
-    return last.filter(new DivergenceProbe(connection)::contradicts).isPresent();
   }
 
   /**

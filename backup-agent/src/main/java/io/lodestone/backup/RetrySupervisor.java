@@ -121,7 +121,8 @@ public final class RetrySupervisor {
    * @param waitedOut {@link Restarts#ALL} for every failure, {@link Restarts#NONE} for none, and
    *     else for an unreachable repository
    */
-  StoreRetry inPlace(Restarts waitedOut, BooleanSupplier mustEnd, Consumer<Exception> onFailure) {
+  public StoreRetry inPlace(
+      Restarts waitedOut, BooleanSupplier mustEnd, Consumer<Exception> onFailure) {
     return (failure, attempt) -> {
       boolean waits =
           waitedOut == Restarts.ALL

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.RetrySupervisor.Restarts;
+import io.lodestone.backup.journal.Checkpoint;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.OptionalWrites;
@@ -12,6 +13,7 @@ import io.lodestone.repository.RepositoryWriter;
 import io.lodestone.repository.ResumePosition;
 import io.lodestone.repository.SourceHash;
 import io.lodestone.repository.chain.Damage;
+import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionSource;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem.Reason;
@@ -207,6 +209,9 @@ final class WriterTerm implements AutoCloseable {
           .log("appending to the log");
       progress.resume(writer.lineage(), revision);
       end.ifPresent(known -> monitor.watch(writer.lineage()));
+      if (!uploadBacklog()) {
+        return;
+      }
       BackupSession session;
       Start start = start();
       readsAllMembers = start.members().equals(connection);
@@ -218,9 +223,10 @@ final class WriterTerm implements AutoCloseable {
               : Long.MAX_VALUE;
       try (RevisionStream stream =
           firstBase.isPresent()
-              ? openFirstBase(start.members(), firstBase.get())
-              : sourceOf(start.members())
-                  .openAfter(revision, end.orElseThrow().leases().keySet())) {
+              ? replaceBacklog(
+                  openFirstBase(start.members(), firstBase.get()),
+                  Checkpoint.beforeBase(start.members().endpoints()))
+              : openAfterLog(start.members())) {
         session = session(stream, hashScheduler, bases);
         (firstBase.isPresent() ? session.awaitBase() : session).run(stopCondition, target);
       }
@@ -267,7 +273,7 @@ final class WriterTerm implements AutoCloseable {
   }
 
   private Optional<Reason> firstBase(EtcdConnection from) throws IOException, InterruptedException {
-    Optional<Long> end = writer.resumeFrom().end().map(ResumePosition.End::revision);
+    Optional<Long> end = writer.end().map(ResumePosition.End::revision);
     if (end.isEmpty()) {
       return Optional.of(Reason.INITIAL);
     }
@@ -292,7 +298,40 @@ final class WriterTerm implements AutoCloseable {
         guard.isRepairing()
             ? reasons(trusted).ofRepair(revision)
             : reasons(trusted).ofRequested(lineage, revision);
-    return sourceOf(trusted).openAtBase(reason == Reason.REQUESTED ? wanted : reason);
+    return replaceBacklog(
+        sourceOf(trusted).openAtBase(reason == Reason.REQUESTED ? wanted : reason),
+        Checkpoint.beforeBase(trusted.endpoints()));
+  }
+
+  private RevisionStream openAfterLog(EtcdConnection members)
+      throws IOException, InterruptedException {
+    ResumePosition.End end = writer.end().orElseThrow();
+    Optional<RevisionRecord> last =
+        stopCondition == StopCondition.FOLLOW
+            ? BaseReasons.lastChange(repository, writer.lineage(), end.revision())
+            : Optional.empty();
+    return replaceBacklog(
+        sourceOf(members).openAfter(end.revision(), end.leases().keySet()),
+        Checkpoint.after(members.endpoints(), end, last));
+  }
+
+  /** Returns false if the term has to end, and leave the rest of the backlog to the next one. */
+  private boolean uploadBacklog() throws IOException, InterruptedException {
+    Optional<Backlog> waiting = setup.duties().backlog().filter(Backlog::isWaiting);
+    if (waiting.isEmpty()) {
+      return true;
+    }
+    waiting.get().upload(repository, writer, progress, this::mustEnd);
+    return !mustEnd();
+  }
+
+  /** Drops the backlog of earlier streams. A continuous backup keeps that of the new one. */
+  private RevisionStream replaceBacklog(RevisionStream stream, Checkpoint start) {
+    Optional<Backlog> backlog = setup.duties().backlog();
+    backlog.ifPresent(Backlog::discard);
+    return backlog.isPresent() && stopCondition == StopCondition.FOLLOW
+        ? backlog.get().protect(stream, start, writer)
+        : stream;
   }
 
   private RevisionSource sourceOf(EtcdConnection members) {

@@ -252,6 +252,11 @@ public final class Repository implements AutoCloseable {
     return store.location();
   }
 
+  /** What encrypts the contents, for copies of them that are kept elsewhere. */
+  public ContentCipher cipher() {
+    return cipher;
+  }
+
   /** All lineages, by cluster and timeline. Costs one request for each. */
   public List<Lineage> lineages() throws IOException {
     return Lineage.listIn(store);

@@ -196,6 +196,11 @@ public final class RepositoryWriter implements RevisionSink {
     return resumeFrom;
   }
 
+  /** The end of the log, directly after a commit; empty if it has no base. */
+  public Optional<ResumePosition.End> end() {
+    return ResumePositionFinder.of(logWriter, leases).end();
+  }
+
   /** The lineage to which newly accepted items belong. */
   public Lineage lineage() {
     return lineage;
@@ -475,7 +480,11 @@ public final class RepositoryWriter implements RevisionSink {
   private EntryBuilder newEntry() {
     String set = LineageObjectNames.set(nextSeq, random.nextLong());
     return new EntryBuilder(
-        new LineageObjectNames(lineage.toString()), set, settings, cipher, uploader);
+        new LineageObjectNames(lineage.toString()),
+        set,
+        settings.withinHeapShare(),
+        cipher,
+        uploader);
   }
 
   @Override

@@ -37,8 +37,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class AgentDaemon implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AgentDaemon.class);
-  private static final long SPOOL_MEMORY_BYTES = 16L << 20;
-  private static final long SPOOL_DISK_BYTES = 8L << 30;
 
   private static final Duration KEY_RETRY = Duration.ofSeconds(5);
 
@@ -240,10 +238,7 @@ public final class AgentDaemon implements AutoCloseable {
 
   @GuardedBy("lock")
   private void add(ClusterSettings plan) {
-    long share = SPOOL_MEMORY_BYTES / config.clusters().size();
-    FollowOptions follow =
-        FollowOptions.in(config.spoolDirectory())
-            .withSpool(Math.max(share, 1 << 20), SPOOL_DISK_BYTES);
+    FollowOptions follow = FollowOptions.in(config.spoolDirectory());
     ClusterWorker worker =
         new ClusterWorker(
             plan,

@@ -111,7 +111,7 @@ final class AgentLease implements AutoCloseable {
   }
 
   /** Computes the lease id: 63 bits of a hash, but never 0, for which etcd would choose an id. */
-  private static LeaseId id(String repository, long history) {
+  static LeaseId id(String repository, long history) {
     String named = "lodestone backup\n" + repository + "\n" + Long.toHexString(history);
     try {
       byte[] hash =

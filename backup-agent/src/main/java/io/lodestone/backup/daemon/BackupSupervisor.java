@@ -22,8 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * same name do not overlap.
  */
 public final class BackupSupervisor implements AutoCloseable {
-  private static final long SPOOL_MEMORY_BYTES = 1L << 20;
-  private static final long SPOOL_DISK_BYTES = 8L << 30;
+
   private static final Duration HANDOVER = Duration.ofSeconds(1);
   private static final Duration SHUTDOWN = Duration.ofSeconds(20);
 
@@ -36,7 +35,7 @@ public final class BackupSupervisor implements AutoCloseable {
   private BackupSupervisor(
       String agentId, Path spoolDirectory, AgentMetrics metrics, Schedules schedules) {
     this.identity = WriterIdentity.here(agentId);
-    this.follow = FollowOptions.in(spoolDirectory).withSpool(SPOOL_MEMORY_BYTES, SPOOL_DISK_BYTES);
+    this.follow = FollowOptions.in(spoolDirectory);
     this.metrics = metrics;
     this.schedules = schedules;
   }

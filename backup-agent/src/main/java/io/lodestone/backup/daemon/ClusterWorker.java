@@ -3,6 +3,7 @@ package io.lodestone.backup.daemon;
 import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.backup.AgentListener;
+import io.lodestone.backup.Backlog;
 import io.lodestone.backup.Backup;
 import io.lodestone.backup.RetrySupervisor;
 import io.lodestone.backup.config.ClusterSettings;
@@ -85,6 +86,9 @@ final class ClusterWorker {
   private final Optional<MoveWatcher> move;
   private final RetrySupervisor supervisor = new RetrySupervisor(LONGEST_PAUSE);
   private volatile Optional<Backup> current = Optional.empty();
+
+  /** Made once the repository's location is known. */
+  private Optional<Backlog> backlog = Optional.empty();
 
   ClusterWorker(
       ClusterSettings plan,
@@ -196,6 +200,7 @@ final class ClusterWorker {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
+      backlog.ifPresent(Backlog::close);
       keeping.ifPresent(ScheduledExecutorService::shutdownNow);
       certificates.shutdownNow();
     }
@@ -243,13 +248,47 @@ final class ClusterWorker {
 
   private void takePart() throws IOException, InterruptedException {
     try (ObjectStore store = door.openForLog()) {
+      resumeBacklog(store);
       Repository repository = door.repositoryIn(store);
       takePart(repository, members.resolve(repository));
     }
   }
 
+  /**
+   * Keeps recording changes if some wait already. It then asks the repository every second, so that
+   * this agent is back before one that lacks these changes.
+   */
+  private void resumeBacklog(ObjectStore store) throws IOException {
+    String location = store.location();
+    if (backlog.isEmpty()) {
+      backlog =
+          Optional.of(
+              new Backlog(
+                  plan.name(), plan.prefix(), location, plan.repository().cipher(), follow, clock));
+    }
+    backlog
+        .get()
+        .resume(
+            members.source(), lineage -> Optional.of(AgentLease.id(location, lineage.clusterId())));
+    if (backlog.get().isWaiting()) {
+      supervisor
+          .inPlace(
+              RetrySupervisor.Restarts.TRANSIENT,
+              this::isStopped,
+              failure -> metrics.failed(FailureText.reason(failure)))
+          .run(() -> door.repositoryIn(store));
+    }
+  }
+
   private void takePart(Repository repository, ClientOptions source)
       throws IOException, InterruptedException {
+    if (backlog.orElseThrow().isWaiting()) {
+      try (EtcdConnection cluster = EtcdConnection.open(source)) {
+        backlog
+            .get()
+            .uploadIfClusterIsGone(cluster, repository, holder, plan.writer(), this::isStopped);
+      }
+    }
     Duration quick = min(source.callTimeout(), LEASE_TIMEOUT);
     try (EtcdConnection connection = EtcdConnection.open(source);
         EtcdConnection forLease = EtcdConnection.open(source.withTimeouts(quick, quick));
@@ -262,7 +301,7 @@ final class ClusterWorker {
                 () -> current.ifPresent(Backup::requestWriterCheck))) {
 
       Optional<TakeoverTimeout> takeover =
-          awaitTurn(lease, new StandbyCheck(plan, connection, repository));
+          awaitTurn(lease, repository, new StandbyCheck(plan, connection, repository));
       if (takeover.isPresent()) {
         long history = Lineage.history(connection.clusterId(), plan.prefix());
         reportFreshStart(repository, history);
@@ -323,7 +362,8 @@ final class ClusterWorker {
    * Waits until this agent may write, and returns how to take over the backup log; empty if the
    * worker was stopped before.
    */
-  private Optional<TakeoverTimeout> awaitTurn(AgentLease lease, StandbyCheck standby)
+  private Optional<TakeoverTimeout> awaitTurn(
+      AgentLease lease, Repository repository, StandbyCheck standby)
       throws IOException, InterruptedException {
     TakeoverTimeout takeover = TakeoverTimeout.WHEN_SILENT;
     while (!isStopped()) {
@@ -347,6 +387,7 @@ final class ClusterWorker {
           }
           takeover = TakeoverTimeout.FORCED;
           metrics.standby("another agent has the lease");
+          backlog.orElseThrow().discardIfOvertaken(repository);
           supervisor.progressed();
           supervisor.pause(LEASE_POLL);
         }
@@ -377,6 +418,7 @@ final class ClusterWorker {
               .ignoreLease(lease.id())
               .serveBaseRequests()
               .spoolDuringOutages()
+              .sharingBacklog(backlog.orElseThrow())
               .withoutRetries();
       plan.prefix().ifPresent(backup::prefix);
       plan.baseUploadBytesPerSecond()
@@ -401,6 +443,7 @@ final class ClusterWorker {
         }
         waitingFor = e.holder().toString();
         metrics.standby(waitingFor);
+        backlog.orElseThrow().discardIfOvertaken(repository);
         supervisor.pause(ASK_EVERY);
       } catch (FencedException e) {
         lease.abandon();

@@ -57,6 +57,12 @@ public interface RevisionStream extends AutoCloseable {
    */
   default void trackLeases(Collection<LeaseId> leases) {}
 
+  /**
+   * Reports that the reader has stored everything up to the last {@link StreamItem.Complete} that
+   * it has read. A stream that keeps items until then can drop them. Other streams ignore this.
+   */
+  default void acknowledge() throws IOException {}
+
   @Override
   void close() throws IOException;
 }

@@ -1,0 +1,257 @@
+package io.lodestone.backup;
+
+import com.google.protobuf.ByteString;
+import io.lodestone.api.FailureText;
+import io.lodestone.api.LeaseId;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.backup.journal.Checkpoint;
+import io.lodestone.backup.journal.Journal;
+import io.lodestone.backup.journal.JournalFolder;
+import io.lodestone.backup.journal.JournalRecorder;
+import io.lodestone.backup.journal.JournaledStream;
+import io.lodestone.client.ClientOptions;
+import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.FollowOptions;
+import io.lodestone.concurrent.HeapShares;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Repository;
+import io.lodestone.repository.RepositoryWriter;
+import io.lodestone.repository.ResumePosition;
+import io.lodestone.repository.WriterSettings;
+import io.lodestone.repository.WriterSilence;
+import io.lodestone.repository.format.ContentCipher;
+import io.lodestone.repository.format.WriterIdentity;
+import io.lodestone.repository.objects.RefusedStoreException;
+import io.lodestone.repository.objects.UnreachableStoreException;
+import io.lodestone.revisions.BrokenStreamException;
+import io.lodestone.revisions.RevisionSource;
+import io.lodestone.revisions.RevisionStream;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Owns one backup's journal of changes that wait for the repository, and decides when it is
+ * continued, uploaded and deleted. A {@link Backup} has one of its own, unless a service shares one
+ * between its runs. Confined to the backup's thread.
+ */
+@NullMarked
+public final class Backlog implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Backlog.class);
+
+  /** Longer than a healthy upload, and with room for the largest flush and one more revision. */
+  private static final JournaledStream.Limits LIMITS =
+      new JournaledStream.Limits(
+          Duration.ofSeconds(2), () -> HeapShares.PROCESS.bufferBytes() + (2 << 20));
+
+  private final JournalFolder folder;
+  private final Optional<ByteString> prefix;
+  private final FollowOptions follow;
+  private final Clock clock;
+
+  /** The journal that an earlier stream has left. */
+  private Optional<Journal> journal = Optional.empty();
+
+  private Optional<JournalRecorder> recorder = Optional.empty();
+
+  /** The last time in the log when this agent began to wait for its turn. */
+  private Optional<Instant> logTimeAtStandby = Optional.empty();
+
+  /**
+   * Touches no file yet.
+   *
+   * @param cluster its name, or else its endpoints
+   * @param repository its location
+   */
+  public Backlog(
+      String cluster,
+      Optional<ByteString> prefix,
+      String repository,
+      ContentCipher cipher,
+      FollowOptions follow,
+      Clock clock) {
+    String backup =
+        String.join(
+            "\n",
+            cluster,
+            repository,
+            HexFormat.of().formatHex(prefix.orElse(ByteString.EMPTY).toByteArray()));
+    this.folder =
+        new JournalFolder(
+            JournalFolder.locate(follow.spoolDirectory(), backup, System.getenv()),
+            cipher,
+            follow.diskBytes());
+    this.prefix = prefix;
+    this.follow = follow;
+    this.clock = clock;
+  }
+
+  /**
+   * If there is a journal, adds the cluster's changes to it until the backup reads them itself.
+   *
+   * @param ignoredLease gives the lease that does not belong in the backup of a lineage
+   */
+  public void resume(ClientOptions cluster, Function<Lineage, Optional<LeaseId>> ignoredLease) {
+    if (isWaiting()) {
+      return;
+    }
+    try {
+      journal = Journal.open(folder);
+    } catch (IOException | LodestoneException e) {
+      warn(e, "cannot read the journal; its changes must come from the cluster");
+    }
+    if (journal.isPresent()) {
+      LOG.atInfo()
+          .addKeyValue("journal", folder.path())
+          .addKeyValue("revision", journal.get().revision())
+          .log("found changes that wait for the repository");
+      Optional<LeaseId> ignored = ignoredLease.apply(journal.get().lineage());
+      recorder =
+          Optional.of(
+              new JournalRecorder(
+                  journal.get(), cluster, prefix, members -> changes(members, ignored)));
+      recorder.get().start();
+    }
+  }
+
+  /** The backup compares users and roles with its base when it continues. */
+  private RevisionSource changes(EtcdConnection members, Optional<LeaseId> ignored) {
+    RevisionSource all = ChangeSources.of(members, prefix, follow, clock, Optional.of(() -> {}));
+    return ignored.isPresent() ? new LeaseFilteringSource(all, ignored.get()) : all;
+  }
+
+  /** Whether {@link #resume} has found a journal that is still needed. */
+  public boolean isWaiting() {
+    return journal.isPresent();
+  }
+
+  /**
+   * Uploads the journal if its cluster is down or was replaced. No backup would open its lineage
+   * then, and it may be the only copy of the last changes.
+   */
+  public void uploadIfClusterIsGone(
+      EtcdConnection cluster,
+      Repository repository,
+      WriterIdentity holder,
+      WriterSettings writing,
+      BooleanSupplier mustEnd)
+      throws IOException, InterruptedException {
+    if (journal.isEmpty() || answersFor(journal.get().lineage(), cluster, repository)) {
+      return;
+    }
+    logTimeAtStandby = Optional.empty();
+    BackupProgress unreported = new BackupProgress(AgentListener.SILENT, lineage -> {});
+    // The id of a lineage includes its prefix already.
+    WriterOpener opener =
+        new WriterOpener(
+            repository,
+            journal.get().lineage().clusterId(),
+            Optional.empty(),
+            holder,
+            writing,
+            new WriterSilence());
+    try {
+      new JournalUpload(journal.get(), repository, unreported, mustEnd).run(opener);
+    } catch (UnreachableStoreException | RefusedStoreException e) {
+      throw e;
+    } catch (LodestoneException e) {
+      warn(e, "cannot store the journal of a cluster that is gone");
+    } catch (IOException e) {
+      close(); // The next attempt checks the files again.
+      throw e;
+    }
+  }
+
+  private boolean answersFor(Lineage lineage, EtcdConnection cluster, Repository repository) {
+    try {
+      long unused = new BaseReasons(cluster, repository, prefix).head();
+      return Lineage.history(cluster.clusterId(), prefix) == lineage.clusterId();
+    } catch (LodestoneException e) {
+      LOG.atDebug().setCause(e).log("the cluster of the journal does not answer");
+      return false;
+    }
+  }
+
+  /** Appends what the log lacks. The journal stays until the backup has opened its own stream. */
+  void upload(
+      Repository repository,
+      RepositoryWriter writer,
+      BackupProgress progress,
+      BooleanSupplier mustEnd)
+      throws IOException, InterruptedException {
+    logTimeAtStandby = Optional.empty();
+    try {
+      new JournalUpload(journal.orElseThrow(), repository, progress, mustEnd).run(writer);
+    } catch (BrokenStreamException e) {
+      discard(); // Otherwise every attempt would fail in the same way.
+      throw e;
+    } catch (IOException e) {
+      close(); // The next attempt checks the files again.
+      throw e;
+    }
+  }
+
+  /** Keeps the unstored changes of {@code stream} from now on. */
+  RevisionStream protect(RevisionStream stream, Checkpoint start, RepositoryWriter writer) {
+    return JournaledStream.start(stream, start, writer::lineage, folder, LIMITS);
+  }
+
+  /** For an agent that waits for its turn: drops the journal once another one extends the log. */
+  public void discardIfOvertaken(Repository repository) throws IOException {
+    if (journal.isEmpty()) {
+      return;
+    }
+    Optional<Lineage> newest = repository.newest(journal.get().lineage().clusterId());
+    Optional<ResumePosition> position =
+        newest.isPresent() ? repository.lastPosition(newest.get()) : Optional.empty();
+    Optional<Instant> time = position.flatMap(ResumePosition::end).map(ResumePosition.End::at);
+    if (logTimeAtStandby.isEmpty()) {
+      logTimeAtStandby = time;
+    } else if (!time.equals(logTimeAtStandby)) {
+      LOG.atInfo()
+          .addKeyValue("journal", folder.path())
+          .log("dropping the journal: another agent has continued the backup");
+      discard();
+    }
+  }
+
+  void discard() {
+    close();
+    try {
+      folder.clear();
+    } catch (IOException e) {
+      warn(e, "cannot delete the journal");
+    }
+  }
+
+  private void warn(Exception failure, String message) {
+    LOG.atWarn()
+        .addKeyValue("journal", folder.path())
+        .addKeyValue("reason", FailureText.reason(failure))
+        .log(message);
+  }
+
+  /** Stops recording, and keeps the journal for the next {@link #resume}. */
+  @Override
+  public void close() {
+    recorder.ifPresent(JournalRecorder::close);
+    recorder = Optional.empty();
+    logTimeAtStandby = Optional.empty();
+    try {
+      if (journal.isPresent()) {
+        journal.get().close();
+      }
+    } catch (IOException e) {
+      warn(e, "cannot unlock the journal");
+    }
+    journal = Optional.empty();
+  }
+}
