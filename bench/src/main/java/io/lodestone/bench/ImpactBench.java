@@ -9,7 +9,9 @@ import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
 import io.lodestone.api.etcdserverpb.SnapshotRequest;
 import io.lodestone.api.etcdserverpb.SnapshotResponse;
 import io.lodestone.api.etcdserverpb.StatusRequest;
+import io.lodestone.bench.migrate.MigrationSteps;
 import io.lodestone.sandbox.ChildProcess;
+import io.lodestone.sandbox.FreePorts;
 import io.lodestone.sandbox.ProgramRunner;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -26,8 +28,8 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Measures how much routine backup work on etcd's own disk delays etcd's clients. Arguments: a new
- * folder, the keys of 1 KiB, and the puts a second.
+ * Measures how much routine work on etcd's own disk delays etcd's clients. Arguments: a new folder,
+ * the keys of 1 KiB, and the puts a second.
  *
  * <p>The floor is a bare client that downloads a snapshot at 50 MiB/s and syncs each MiB.
  */
@@ -36,10 +38,16 @@ public final class ImpactBench {
   private static final int MIB = 1 << 20;
   private static final long IDLE_SECONDS = 8;
   private static final long LONGEST_SECONDS = 900;
+  private static final Duration SAMPLE = Duration.ofMillis(300);
 
   private final BucketSetup setup;
   private final PacedWriter writer;
   private final Path snapshot;
+
+  /** The greatest age of a put that the agent had not stored yet, since the last row. */
+  private double secondsAtRisk;
+
+  private double floorMillis;
 
   private interface Work {
     void run() throws Exception;
@@ -68,13 +76,14 @@ public final class ImpactBench {
 
   private void measureAll() throws Exception {
     System.out.println(
-        "| during | seconds | p99 of the puts, ms | slowest put, ms | etcd grew by, MiB |");
+        "| during | seconds | p99, ms | times the floor | slowest put, ms | at risk, s | etcd grew by, MiB |");
     try (ChildProcess agent = setup.start("backup", "agent")) {
       setup.awaitMetric(agent, "durable_revision", 1);
       setup.awaitMetric(agent, "durable_revision", (double) writer.lastRevision());
-      TimeUnit.SECONDS.sleep(IDLE_SECONDS); // The puts' client and the agent warm up.
-      measure("the agent following", () -> TimeUnit.SECONDS.sleep(IDLE_SECONDS));
+      TimeUnit.SECONDS.sleep(2 * IDLE_SECONDS); // The puts' client and the agent warm up.
+      downloadAtFloorRate(); // A cold client would raise the floor.
       measure("the floor", this::downloadAtFloorRate);
+      measure("the agent following", () -> TimeUnit.SECONDS.sleep(IDLE_SECONDS));
       measure(
           "`etcdctl snapshot save`",
           () -> setup.etcd.etcdctl("snapshot", "save", snapshot.toString()));
@@ -84,25 +93,45 @@ public final class ImpactBench {
       measure("`verify`", () -> run("backup", "verify"));
     }
     measure("`synthesize`", () -> run("backup", "synthesize"));
+    Path lodestone = Path.of("lodestone").toAbsolutePath();
+    ReplicaBulkBench replica = new ReplicaBulkBench(lodestone, setup.folder, 0, System.out);
+    measure(
+        "a replica's bootstrap",
+        () ->
+            replica.serve(
+                setup.etcd, "watch", FreePorts.take(), "", Duration.ofSeconds(IDLE_SECONDS)));
+    try (MigrationSteps migration =
+        new MigrationSteps(lodestone, setup.folder.resolve("move"), setup.etcd)) {
+      measure("a migration's seed", migration::seed);
+      migration.catchUp();
+      measure("its proof", migration::prove);
+    }
   }
 
+  /** The first row is the floor. */
   private void measure(String what, Work work) throws Exception {
     Files.deleteIfExists(snapshot);
     ProgramRunner.run(List.of("sync"));
-    TimeUnit.SECONDS.sleep(1);
+    // A virtual machine can stall a little later, when it returns freed memory to its host.
+    TimeUnit.SECONDS.sleep(4);
     long sizeBefore = databaseBytes();
     Histogram unused = writer.takeLatencies();
     Stopwatch time = Stopwatch.createStarted();
+    secondsAtRisk = 0;
     work.run();
     double seconds = time.elapsed().toMillis() / 1e3;
     Histogram latencies = writer.takeLatencies();
+    double millis = latencies.getValueAtPercentile(99) / 1e6;
+    floorMillis = floorMillis == 0 ? millis : floorMillis;
     System.out.printf(
         Locale.ROOT,
-        "| %s | %.0f | %.1f | %.0f | %d |%n",
+        "| %s | %.0f | %.1f | %.1f | %.0f | %s | %d |%n",
         what,
         seconds,
-        latencies.getValueAtPercentile(99) / 1e6,
+        millis,
+        millis / floorMillis,
         latencies.getMaxValue() / 1e6,
+        secondsAtRisk == 0 ? "" : String.format(Locale.ROOT, "%.1f", secondsAtRisk),
         (databaseBytes() - sizeBefore) / MIB);
   }
 
@@ -114,15 +143,26 @@ public final class ImpactBench {
 
   private void run(String... arguments) throws IOException, InterruptedException {
     try (ChildProcess command = setup.start(arguments)) {
-      Preconditions.checkState(command.waitFor(LONGEST_SECONDS) == 0, "%s", command.output());
+      Stopwatch waited = Stopwatch.createStarted();
+      while (!command.endsWithin(SAMPLE) && waited.elapsed().toSeconds() < LONGEST_SECONDS) {
+        sampleRisk();
+      }
+      Preconditions.checkState(command.waitFor(1) == 0, "%s", command.output());
+    }
+  }
+
+  private void sampleRisk() throws IOException, InterruptedException {
+    long durable = (long) setup.metric("durable_revision");
+    if (durable > 0) {
+      secondsAtRisk = Math.max(secondsAtRisk, writer.secondsSinceNext(durable));
     }
   }
 
   private void awaitComparison(ChildProcess agent) throws IOException, InterruptedException {
     Stopwatch waited = Stopwatch.createStarted();
     while (!agent.output().contains("compared the backup with the new snapshot")) {
-      if (agent.endsWithin(Duration.ofMillis(200))
-          || waited.elapsed().toSeconds() > LONGEST_SECONDS) {
+      sampleRisk();
+      if (agent.endsWithin(SAMPLE) || waited.elapsed().toSeconds() > LONGEST_SECONDS) {
         throw new IOException("the base was not compared:\n" + agent.output());
       }
     }

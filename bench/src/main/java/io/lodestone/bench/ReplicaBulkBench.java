@@ -140,6 +140,12 @@ public final class ReplicaBulkBench {
   /** Starts a replica and stops it once it has what the source had; the time is until then. */
   MeasuredProcess serve(EtcdCluster source, String mode, int port, String peer)
       throws IOException, InterruptedException {
+    return serve(source, mode, port, peer, Duration.ZERO);
+  }
+
+  /** The same, but the replica runs on for {@code linger}, as it merges the files of its import. */
+  MeasuredProcess serve(EtcdCluster source, String mode, int port, String peer, Duration linger)
+      throws IOException, InterruptedException {
     ManagedChannel channel =
         NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
     long head = revision(source.channel(0), false);
@@ -158,6 +164,7 @@ public final class ReplicaBulkBench {
         channel.resetConnectBackoff();
       }
       Duration took = Duration.ofNanos(System.nanoTime() - began);
+      TimeUnit.MILLISECONDS.sleep(linger.toMillis());
       return new MeasuredProcess(took, MeasuredProcess.highWaterMark(replica.pid()));
     } finally {
       channel.shutdownNow();

@@ -128,6 +128,14 @@ final class MoveRun implements AutoCloseable {
                     entry -> Phase.valueOf(entry.facts().get("phase")).compareTo(phase) >= 0));
   }
 
+  void awaitEvent(Event event) throws IOException, InterruptedException {
+    await(() -> entries().stream().anyMatch(entry -> entry.event() == event));
+  }
+
+  void requestCutover() throws IOException {
+    directory.ask(MigrationRequest.CUTOVER);
+  }
+
   /** Waits until the destination is not far behind. */
   void awaitClose() throws IOException, InterruptedException {
     awaitPhase(Phase.STEADY);
