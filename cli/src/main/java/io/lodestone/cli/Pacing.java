@@ -22,11 +22,21 @@ final class Pacing {
   /** {@code always} or {@code never} overrides the search for etcd. */
   static final String VARIABLE = "LODESTONE_PACE";
 
-  /** An agent runs unattended, and in a container it would not see etcd's process. */
-  private static final List<String> SERVICES = List.of("backup agent");
+  /** These run unattended, and in a container they would not see etcd's process. */
+  private static final List<String> SERVICES = List.of("backup agent", "operator");
 
   private static final List<String> ROUTINE_COMMANDS =
-      List.of("backup", "init", "restore drill", "replica", "migrate run", "migrate verify");
+      List.of(
+          "backup",
+          "init",
+          "restore drill",
+          "replica",
+          "migrate run",
+          "migrate verify",
+          "operator");
+
+  private static final List<String> URGENT_SUBCOMMANDS =
+      List.of("replica promote", "operator worker");
 
   /** These follow no cluster and serve no client, so all their threads are bulk threads. */
   private static final List<String> BULK_COMMANDS =
@@ -58,7 +68,7 @@ final class Pacing {
   }
 
   static boolean isRoutine(List<String> arguments) {
-    return (isOneOf(ROUTINE_COMMANDS, arguments) && !isOneOf(List.of("replica promote"), arguments))
+    return (isOneOf(ROUTINE_COMMANDS, arguments) && !isOneOf(URGENT_SUBCOMMANDS, arguments))
         || isRehearsal(arguments);
   }
 

@@ -25,6 +25,8 @@ final class PacingTest {
     "replica --mode raft, etcd, , true",
     "replica --mode raft, sshd, , false",
     "replica promote, etcd, always, false",
+    "operator --namespace prod, sshd, , true",
+    "operator worker restore, etcd, always, false",
     "migrate run, etcd, , true",
     "migrate cold, etcd, always, false",
     "migrate rollback, etcd, always, false",

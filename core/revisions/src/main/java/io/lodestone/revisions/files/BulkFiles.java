@@ -23,6 +23,9 @@ import org.slf4j.LoggerFactory;
  */
 @NullMarked
 public final class BulkFiles {
+  /** The most bytes that a paced file has written and not yet synced. */
+  public static final int STEP_BYTES = DiskPace.WRITE_STEP_BYTES;
+
   private static final Logger LOG = LoggerFactory.getLogger(BulkFiles.class);
   private static final DiskPace PACE = new DiskPace(Scheduler.system(), BulkWork::isPaced);
 
@@ -33,6 +36,19 @@ public final class BulkFiles {
     FileChannel channel = PrivateFiles.open(file, options);
     boolean temporary = Arrays.asList(options).contains(StandardOpenOption.DELETE_ON_CLOSE);
     return BulkWork.isPaced() ? new PacedChannel(channel, PACE, temporary) : channel;
+  }
+
+  /**
+   * Paces a file that a native library writes. To be called after each {@link #STEP_BYTES} that the
+   * library was given.
+   */
+  public static void paceNativeWrite(Path file) throws IOException {
+    if (BulkWork.isPaced()) {
+      try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+        PACE.run(() -> channel.force(false));
+      }
+      BulkWork.advance(STEP_BYTES);
+    }
   }
 
   /** Deletes a file or an empty directory, if it exists. Nobody may still be reading the file. */

@@ -1,6 +1,8 @@
 package io.lodestone.mvcc.rocks;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.lodestone.revisions.files.BulkFiles;
+import io.lodestone.revisions.files.BulkWork;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -104,8 +106,12 @@ final class RocksOptions {
     // Write buffers are charged to the cache, so that one number bounds both.
     WriteBufferManager buffers =
         natives.add(new WriteBufferManager(settings.cacheBytes() / 2, cache));
+    // Unsynced, each merged file of 64 MiB would stall an etcd on the same disk. 0 is no limit.
+    long unsyncedBytes = BulkWork.isPaced() ? BulkFiles.STEP_BYTES : 0;
     return natives
         .add(new DBOptions())
+        .setBytesPerSync(unsyncedBytes)
+        .setWalBytesPerSync(unsyncedBytes)
         .setCreateIfMissing(true)
         .setCreateMissingColumnFamilies(true)
         .setParanoidChecks(true)

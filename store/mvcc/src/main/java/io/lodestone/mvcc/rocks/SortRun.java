@@ -1,6 +1,7 @@
 package io.lodestone.mvcc.rocks;
 
 import com.google.protobuf.ByteString;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.BitSet;
 import org.rocksdb.RocksDBException;
@@ -76,14 +77,14 @@ final class SortRun {
   }
 
   /** Writes all rows, whose keys are in ascending order. */
-  void write(SstFile file) throws RocksDBException {
+  void write(SstFile file) throws RocksDBException, IOException {
     for (int row = 0; row < rows; row++) {
       write(row, file);
     }
   }
 
   /** Writes the last row of each key, in the order of the keys. */
-  void writeSorted(SstFile file) throws RocksDBException {
+  void writeSorted(SstFile file) throws RocksDBException, IOException {
     KeyOrder order = new KeyOrder(bytes, starts, keyEnds, rows);
     for (int place = 0; place < order.size(); place++) {
       if (!order.sameKeyFollows(place)) {
@@ -92,7 +93,7 @@ final class SortRun {
     }
   }
 
-  private void write(int row, SstFile file) throws RocksDBException {
+  private void write(int row, SstFile file) throws RocksDBException, IOException {
     if (deletions.get(row)) {
       file.delete(Arrays.copyOfRange(bytes, starts[row], keyEnds[row]));
     } else {

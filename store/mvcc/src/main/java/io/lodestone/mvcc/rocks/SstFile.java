@@ -1,6 +1,7 @@
 package io.lodestone.mvcc.rocks;
 
-import io.lodestone.revisions.files.BulkWork;
+import io.lodestone.revisions.files.BulkFiles;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
 import org.rocksdb.EnvOptions;
@@ -21,8 +22,11 @@ final class SstFile implements AutoCloseable {
   private final NativeResources natives = new NativeResources();
   private final RowBuffers buffers;
   private final SstFileWriter writer;
+  private final Path file;
+  private long unpacedBytes;
 
   SstFile(Path file, RowBuffers buffers) throws RocksDBException {
+    this.file = file;
     this.buffers = buffers;
     EnvOptions environment = natives.add(new EnvOptions()).setBytesPerSync(SYNCED_PIECE_BYTES);
     writer = natives.add(new SstFileWriter(environment, RocksOptions.tableFiles(natives)));
@@ -43,9 +47,14 @@ final class SstFile implements AutoCloseable {
   }
 
   /** Adds a row from an array that contains the key and, directly after it, the value. */
-  void put(byte[] bytes, int keyStart, int keyEnd, int valueEnd) throws RocksDBException {
+  void put(byte[] bytes, int keyStart, int keyEnd, int valueEnd)
+      throws RocksDBException, IOException {
     buffers.put(bytes, keyStart, keyEnd, valueEnd, writer);
-    BulkWork.advance(valueEnd - keyStart);
+    unpacedBytes += valueEnd - keyStart;
+    if (unpacedBytes >= BulkFiles.STEP_BYTES) {
+      unpacedBytes = 0;
+      BulkFiles.paceNativeWrite(file);
+    }
   }
 
   void delete(byte[] key) throws RocksDBException {

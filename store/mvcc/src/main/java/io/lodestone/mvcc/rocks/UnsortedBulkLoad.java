@@ -68,7 +68,7 @@ public final class UnsortedBulkLoad implements AutoCloseable {
       try {
         sortRun.writeSorted(table);
         return table;
-      } catch (RocksDBException | RuntimeException e) {
+      } catch (RocksDBException | IOException | RuntimeException e) {
         table.close();
         throw e;
       }
