@@ -1,5 +1,7 @@
 package io.lodestone.repository;
 
+import io.lodestone.repository.format.ContentCipher;
+import io.lodestone.repository.notes.Origins;
 import com.google.protobuf.ByteString;
 import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.format.Sha256;
@@ -63,17 +65,14 @@ public record Lineage(long clusterId, int timeline) implements Comparable<Lineag
   /** All lineages in a store, by cluster and timeline. Costs one request for each. */
   static List<Lineage> listIn(ObjectStore store) throws IOException {
     List<Lineage> lineages = new ArrayList<>();
-    String behind = "";
-    while (true) {
-      Iterator<StoredObject> next = store.list(LineageObjectNames.ROOT, behind);
-      if (!next.hasNext()) {
-        return lineages.stream().sorted().toList();
-      }
-      String name = next.next().name().substring(LineageObjectNames.ROOT.length());
-      String first = name.contains("/") ? name.substring(0, name.indexOf('/')) : name;
-      parse(first).ifPresent(lineages::add);
-      behind = LineageObjectNames.ROOT + first + "/~";
-    }
+    Origins origins = new Origins(store, ContentCipher.NONE);
+for (String folder : store.listFolder(LineageObjectNames.ROOT).folders()) {
+  String name = folder.substring(LineageObjectNames.ROOT.length(), folder.length() - 1);
+  if (origins.exists(name)) {
+    lineages.add(parse(name).orElseThrow());
+  }
+}
+return lineages.stream().sorted().toList();
   }
 
   public Lineage previousTimeline() {

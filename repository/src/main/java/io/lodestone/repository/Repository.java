@@ -146,7 +146,7 @@ public final class Repository implements AutoCloseable {
   /** Whether the store holds a repository, however damaged. */
   public static boolean exists(ObjectStore store) throws IOException {
     return store.size(RepositoryRoot.NAME).isPresent()
-        || store.list(LineageObjectNames.ROOT, "").hasNext();
+        || !Lineage.listIn(store).isEmpty();
   }
 
   /** Once one writer has chosen ballots, all use them, whatever their address says. */

@@ -290,7 +290,7 @@ final class RepositoryRoot implements TakeoverNotices.Rule {
   }
 
   private boolean hasLineages() throws IOException {
-    return store.list(LineageObjectNames.ROOT, "").hasNext();
+    return !Lineage.listIn(store).isEmpty();
   }
 
   private ByteString read() throws IOException {

@@ -1,5 +1,6 @@
 package io.lodestone.repository;
 
+import io.lodestone.repository.objects.FolderListing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -85,6 +86,12 @@ final class RoundTripsTest {
     }
 
     @Override
+public FolderListing listFolder(String folder) throws IOException {
+travel();
+return super.listFolder(folder);
+}
+
+@Override
     public void delete(String name) throws IOException {
       travel();
       super.delete(name);

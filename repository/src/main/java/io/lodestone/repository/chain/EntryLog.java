@@ -187,12 +187,8 @@ public sealed class EntryLog permits MirroredLog, PatchedLog {
     allSpans().stream()
         .filter(span -> span.overlaps(from, to))
         .forEach(span -> present.add(Math.max(span.firstSeq(), from)));
-    Iterator<Long> seqs = seqsAfter(names.entry(from - 1));
-    for (long seq = from - 1; seq < to && seqs.hasNext(); ) {
-      seq = seqs.next();
-      present.add(seq);
-    }
-    return present.headSet(to, true);
+    UnspannedEntries.visit(this, from, to, (seq, size) -> present.add(seq));
+return present;
   }
 
   private interface Reading<T> {
@@ -219,7 +215,7 @@ public sealed class EntryLog permits MirroredLog, PatchedLog {
     }
   }
 
-  private Spans spans() throws IOException {
+  Spans spans() throws IOException {
     Optional<Spans> known = spans;
     return known.isPresent() ? known.get() : relist();
   }
@@ -373,21 +369,26 @@ public sealed class EntryLog permits MirroredLog, PatchedLog {
    * an entry is missing. Only a copy in progress may end with a span.
    */
   public OptionalLong lastSeq() throws IOException {
-    return lastSeq(this::checkSpanned);
+    return lastSeq(notedSeq(), this::checkSpanned);
   }
 
   /** Like {@link #lastSeq}, but the entry may be missing, and so may others before it. */
   public OptionalLong lastKnownSeq() throws IOException {
-    return lastSeq((from, to) -> {});
-  }
+    long noted = notedSeq();
+long spanned = noted > 0 ? 0 : spans().end();
+return lastSeq(spanned > 0 && hasEntryAfter(spanned) ? spanned + 1 : noted, (from, to) -> {});
+}
+
+private long notedSeq() throws IOException {
+return note().map(WriterStatus::lastSeq).orElse(0L);
+}
 
   /** Receives the numbers {@code [from, to)}, which have no entry. */
   private interface Hole {
     void found(long from, long to) throws IOException;
   }
 
-  private OptionalLong lastSeq(Hole hole) throws IOException {
-    long known = note().map(WriterStatus::lastSeq).orElse(0L);
+  private OptionalLong lastSeq(long known, Hole hole) throws IOException {
     String startAfter = known > 0 ? names.entry(known - 1) : "";
     Iterator<Long> seqs = seqsAfter(startAfter);
     if (known == 0 && !seqs.hasNext()) {

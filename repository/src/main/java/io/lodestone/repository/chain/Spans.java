@@ -54,7 +54,17 @@ final class Spans {
         .filter(span -> span.covers(seq));
   }
 
-  /** All spans, ascending, leftovers included. */
+  /** The first span that begins after {@code seq}, without leftovers. */
+Optional<SpanName> after(long seq) {
+ return Optional.ofNullable(byFirst.higherEntry(seq)).map(Map.Entry::getValue);
+}
+
+/** The last entry that any span replaces; 0 if there is no span. */
+long end() {
+ return byFirst.isEmpty() ? 0 : byFirst.lastEntry().getValue().lastSeq();
+}
+
+/** All spans, ascending, leftovers included. */
   List<SpanName> all() {
     return all;
   }

@@ -1,5 +1,6 @@
 package io.lodestone.repository.detour;
 
+import io.lodestone.repository.chain.UnspannedEntries;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.RestorePlan;
 import io.lodestone.repository.chain.EntryLog;
@@ -73,7 +74,7 @@ public final class RestorePlanner {
   private void countChanges(long after, long last) throws IOException {
     LineageObjectNames names = log.names();
     List<SpanName> spans = log.allSpans();
-    count(log.store().list(names.entries(), names.entry(after)), names.entries(), last);
+    UnspannedEntries.visit(log, after + 1, last, (seq, size) -> add(size));
     List<SpanName> read =
         spans.stream()
             .filter(span -> !span.expired() && span.firstSeq() > after && span.firstSeq() <= last)
@@ -85,18 +86,14 @@ public final class RestorePlanner {
   }
 
   /** Counts the objects below {@code directory} whose numbers go up to {@code last}. */
-  private void count(Iterator<StoredObject> listed, String directory, long last)
-      throws IOException {
-    while (listed.hasNext()) {
+  private void count(Iterator<StoredObject> listed, String directory, long last) {
+while (listed.hasNext()) {
       StoredObject next = listed.next();
       OptionalLong seq = log.names().numberOf(directory, next.name());
       if (seq.isEmpty() || seq.getAsLong() > last) {
         return;
       }
-      boolean isEntry = directory.equals(log.names().entries());
-      if (!isEntry || log.spanOver(seq.getAsLong()).isEmpty()) {
-        add(next.sizeBytes());
-      }
+      add(next.sizeBytes());
     }
   }
 }

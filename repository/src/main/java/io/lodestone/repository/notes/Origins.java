@@ -134,7 +134,7 @@ public final class Origins {
     }
     LineageObjectNames names = new LineageObjectNames(lineage);
     for (String prefix :
-        List.of(names.entries(), names.spans(), names.parts(), names.origin(), names.writer())) {
+        List.of(names.origin(), names.writer(), names.spans(), names.parts(), names.entries())) {
       if (store.list(prefix, "").hasNext()) {
         return true;
       }
@@ -142,9 +142,11 @@ public final class Origins {
     return false;
   }
 
-  public boolean exists(String lineage) throws IOException {
-    return Lineage.parse(lineage).isPresent()
-        && store.list(new LineageObjectNames(lineage).root(), "").hasNext();
+  /** Whether a lineage has any object. The listing comes last, since it passes delete markers. */
+public boolean exists(String lineage) throws IOException {
+LineageObjectNames names = new LineageObjectNames(lineage);
+return Lineage.parse(lineage).isPresent()
+ && (store.size(names.writer()).isPresent() || store.size(names.origin()).isPresent() || store.list(names.root(), "").hasNext());
   }
 
   public void recordRestore(Lineage lineage, long revision, Instant at) throws IOException {

@@ -52,6 +52,12 @@ public abstract class ForwardingStore implements ObjectStore {
   }
 
   @Override
+  public FolderListing listFolder(String folder) throws IOException {
+return store.listFolder(folder);
+}
+
+
+@Override
   public void delete(String name) throws IOException {
     store.delete(name);
   }

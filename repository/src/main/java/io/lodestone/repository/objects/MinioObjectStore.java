@@ -1,5 +1,6 @@
 package io.lodestone.repository.objects;
 
+import java.util.ArrayList;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.concurrent.Backoff;
@@ -271,6 +272,20 @@ public final class MinioObjectStore implements ObjectStore {
   }
 
   @Override
+  public FolderListing listFolder(String folder) throws IOException {
+ListObjectsArgs request = ListObjectsArgs.builder().bucket(address.bucket()).prefix(address.prefix() + folder).delimiter("/").maxKeys(pageKeys).build();
+return attempt("list " + folder, () -> {
+  List<StoredObject> listed = new ArrayList<>();
+  for (Result<Item> result : connection.client().listObjects(request)) {
+    Item item = result.get();
+    listed.add(new StoredObject(item.objectName().substring(address.prefix().length()), item.size()));
+  }
+  return FolderListing.of(folder, listed);
+});
+}
+
+
+@Override
   public void delete(String name) throws IOException {
     attempt(
         "delete " + name,

@@ -53,6 +53,14 @@ public interface ObjectStore extends AutoCloseable {
    */
   Iterator<StoredObject> list(String prefix, String startAfter) throws IOException;
 
+  /**
+   * Lists one level of a small folder, whose name ends with a slash. A bucket does this without
+   * passing the objects and delete markers in the subfolders.
+   */
+  default FolderListing listFolder(String folder) throws IOException {
+    return FolderListing.bySkipping(this, folder);
+  }
+
   /** Deletes the object; deleting an object that does not exist is no failure. */
   void delete(String name) throws IOException;
 

@@ -152,7 +152,8 @@ public final class ObjectStores {
 
   private static ObjectStore past(
       BucketAddress bucket, Optional<ObjectStoreCredentials> credentials) {
-    return new ResumingStore(new PastBucket(bucket, credentials, PAGE_KEYS));
+    // The past does not change, and each listing of it has to pass all later versions.
+return ReadCachingStore.forReport(new ResumingStore(new PastBucket(bucket, credentials, PAGE_KEYS)));
   }
 
   private static ObjectStore completed(BucketAddress bucket, ObjectStore client) {

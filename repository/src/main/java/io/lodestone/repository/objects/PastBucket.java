@@ -1,5 +1,8 @@
 package io.lodestone.repository.objects;
 
+import java.util.ArrayList;
+import java.util.List;
+import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Iterators;
@@ -58,16 +61,32 @@ final class PastBucket implements ObjectStore {
 
   @Override
   public Iterator<StoredObject> list(String prefix, String startAfter) {
-    Iterator<StoredObject> objects =
-        Iterators.transform(
-            Iterators.filter(versions(prefix, startAfter), version -> !version.isMarker()),
-            version -> {
-              known.put(version.key(), version);
-              return new StoredObject(
-                  version.key().substring(address.prefix().length()), version.sizeBytes());
-            });
-    return new OrderedListing(objects, location(), startAfter);
-  }
+    return new OrderedListing(objects(versions(prefix, startAfter)), location(), startAfter);
+}
+
+/** The subfolders are those of any time. */
+@Override
+public FolderListing listFolder(String folder) {
+  List<StoredObject> listed = new ArrayList<>();
+  Iterator<Version> versions = new VersionListing(
+     request -> {
+       ListObjectVersionsResponse page = send(folder, request);
+       page.commonPrefixes().forEach(common -> listed.add(bucket.stored(common.prefix(), 0)));
+       return page;
+     },
+     request(folder).delimiter("/").build(), time);
+  objects(versions).forEachRemaining(listed::add);
+  return FolderListing.of(folder, listed);
+}
+
+private Iterator<StoredObject> objects(Iterator<Version> versions) {
+  return Iterators.transform(
+     Iterators.filter(versions, version -> !version.isMarker()),
+     version -> {
+       known.put(version.key(), version);
+       return bucket.stored(version.key(), version.sizeBytes());
+     });
+}
 
   /** A name is the first of all that begin with it. */
   private Optional<Version> find(String name) {
@@ -81,20 +100,18 @@ final class PastBucket implements ObjectStore {
   }
 
   private Iterator<Version> versions(String prefix, String startAfter) {
-    requireVersions();
-    ListObjectVersionsRequest first =
-        ListObjectVersionsRequest.builder()
-            .bucket(address.bucket())
-            .prefix(address.prefix() + prefix)
-            .keyMarker(startAfter.isEmpty() ? null : address.prefix() + startAfter)
-            .maxKeys(pageKeys)
-            .build();
-    return new VersionListing(
-        request ->
-            bucket.call("list the versions of " + prefix, s3 -> s3.listObjectVersions(request)),
-        first,
-        time);
-  }
+    ListObjectVersionsRequest first = request(prefix).keyMarker(startAfter.isEmpty() ? null : address.prefix() + startAfter).build();
+return new VersionListing(request -> send(prefix, request), first, time);
+}
+
+private ListObjectVersionsRequest.Builder request(String prefix) {
+  requireVersions();
+  return ListObjectVersionsRequest.builder().bucket(address.bucket()).prefix(address.prefix() + prefix).maxKeys(pageKeys);
+}
+
+private ListObjectVersionsResponse send(String prefix, ListObjectVersionsRequest request) {
+  return bucket.call("list the versions of " + prefix, s3 -> s3.listObjectVersions(request));
+}
 
   /** Without versions, the listing would show a part of the present and pass for the past. */
   private void requireVersions() {

@@ -1,5 +1,7 @@
 package io.lodestone.repository.objects;
 
+import java.util.Comparator;
+import java.util.Map;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Comparators;
@@ -37,7 +39,7 @@ public final class ReadCachingStore extends ForwardingStore {
   private static final int LISTED_OBJECTS = 10_000;
   private static final Pattern CONTENT = Pattern.compile("/(log|spans|parts)/");
 
-  /** Readers list these directories from several names on. */
+  /** The directories that change as the log grows. */
   private static final Pattern LOG_DIRECTORY = Pattern.compile("/(log|spans)/$");
 
   private final Predicate<String> isStable;
@@ -54,11 +56,16 @@ public final class ReadCachingStore extends ForwardingStore {
           .weigher((List<String> query, Page page) -> 1 + page.objects.size())
           .build();
   private final Set<String> missing = ConcurrentHashMap.newKeySet();
+private final Map<String, FolderListing> folders = new ConcurrentHashMap<>();
 
   /** The first objects of a listing, and whether they are all. */
-  private record Page(List<StoredObject> objects, boolean complete) {}
+  private record Page(List<StoredObject> objects, boolean complete) {
+boolean reachesBeyond(String name) {
+ return complete || Iterables.getLast(objects).name().compareTo(name) > 0;
+}
+}
 
-  /** The first bytes of an object, and whether they are all. */
+/** The first bytes of an object, and whether they are all. */
   private record ObjectHead(ByteString bytes, boolean complete) {}
 
   /**
@@ -124,7 +131,11 @@ public final class ReadCachingStore extends ForwardingStore {
 
   @Override
   public OptionalLong size(String name) throws IOException {
-    OptionalLong size = super.size(name);
+    ObjectHead known = heads.getIfPresent(name);
+if (known != null && known.complete && isStable.test(name) && !CONTENT.matcher(name).find()) {
+ return OptionalLong.of(known.bytes.size());
+}
+OptionalLong size = super.size(name);
     if (size.isEmpty() && CONTENT.matcher(name).find()) {
       forget();
     }
@@ -134,12 +145,14 @@ public final class ReadCachingStore extends ForwardingStore {
   private void changed(String name) {
     heads.invalidate(name);
     missing.remove(name);
+folders.keySet().removeIf(name::startsWith);
     listings.asMap().keySet().removeIf(query -> name.startsWith(query.get(0)));
   }
 
   private void forget() {
     heads.invalidateAll();
     listings.invalidateAll();
+folders.clear();
   }
 
   private InputStream remember(String name, InputStream in, long length) throws IOException {
@@ -158,7 +171,7 @@ public final class ReadCachingStore extends ForwardingStore {
     if (!isStable.test(prefix)) {
       return super.list(prefix, startAfter);
     }
-    Page page = page(prefix, LOG_DIRECTORY.matcher(prefix).find() ? "" : startAfter);
+    Page page = page(prefix, startAfter);
     Iterator<StoredObject> known =
         Iterators.filter(
             page.objects.iterator(), object -> object.name().compareTo(startAfter) > 0);
@@ -181,8 +194,30 @@ public final class ReadCachingStore extends ForwardingStore {
     }
   }
 
-  private Page page(String prefix, String startAfter) throws IOException {
-    Page page = listings.getIfPresent(List.of(prefix, startAfter));
+  @Override
+public FolderListing listFolder(String folder) throws IOException {
+  FolderListing listing = folders.get(folder);
+  if (listing == null) {
+    listing = super.listFolder(folder);
+    if (isStable.test(folder)) {
+      folders.put(folder, listing);
+    }
+  }
+  return listing;
+}
+
+/**
+ * Reuses a page that began earlier, but never requests one: in a versioned bucket, the earlier
+ * names may be millions of delete markers.
+ */
+private Page page(String prefix, String startAfter) throws IOException {
+  Page page = listings.asMap().entrySet().stream()
+     .filter(known -> known.getKey().get(0).equals(prefix))
+     .filter(known -> known.getKey().get(1).compareTo(startAfter) <= 0)
+     .filter(known -> known.getValue().reachesBeyond(startAfter))
+     .max(Comparator.comparing(known -> known.getKey().get(1)))
+     .map(Map.Entry::getValue)
+     .orElse(null);
     if (page == null) {
       Iterator<StoredObject> listed = super.list(prefix, startAfter);
       List<StoredObject> first = ImmutableList.copyOf(Iterators.limit(listed, LONGEST_LISTING));

@@ -129,6 +129,12 @@ final class ReconnectingStore implements ObjectStore {
   }
 
   @Override
+  public FolderListing listFolder(String folder) throws IOException {
+return send(folder, 0, client -> client.listFolder(folder));
+}
+
+
+@Override
   public void delete(String name) throws IOException {
     current.delete(name);
   }

@@ -1,5 +1,6 @@
 package io.lodestone.repository.objects;
 
+import java.util.ArrayList;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.tls.ReloadingTrustManager;
@@ -307,8 +308,7 @@ public final class S3ObjectStore implements ObjectStore {
           @Override
           public StoredObject next() {
             var object = call("list " + prefix, s3 -> objects.next());
-            return new StoredObject(
-                object.key().substring(address.prefix().length()), object.size());
+            return stored(object.key(), object.size());
           }
         };
     return new OrderedListing(listed, location(), startAfter);
@@ -331,6 +331,25 @@ public final class S3ObjectStore implements ObjectStore {
   }
 
   @Override
+  public FolderListing listFolder(String folder) {
+return FolderListing.of(folder, call("list " + folder, s3 -> children(s3, folder)));
+}
+
+
+private List<StoredObject> children(S3Client s3, String folder) {
+  List<StoredObject> listed = new ArrayList<>();
+  for (var page : s3.listObjectsV2Paginator(r -> r.bucket(address.bucket()).prefix(address.prefix() + folder).delimiter("/").maxKeys(pageKeys))) {
+    page.contents().forEach(object -> listed.add(stored(object.key(), object.size())));
+    page.commonPrefixes().forEach(common -> listed.add(stored(common.prefix(), 0)));
+  }
+  return listed;
+}
+
+StoredObject stored(String key, long sizeBytes) {
+  return new StoredObject(key.substring(address.prefix().length()), sizeBytes);
+}
+
+@Override
   public void delete(String name) {
     try {
       inItsRegion(s3 -> s3.deleteObject(r -> r.bucket(address.bucket()).key(key(name))));

@@ -1,5 +1,6 @@
 package io.lodestone.repository.point;
 
+import io.lodestone.repository.chain.UnspannedEntries;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.lodestone.api.LodestoneException;
@@ -31,7 +32,10 @@ final class RecoveryPointScan {
   private final List<RecoverableRange> newestFirst = new ArrayList<>();
   private final List<Damage> damage = new ArrayList<>();
 
-  private long firstSeq;
+  private long lastSeq;
+
+/** 0 until it is needed. */
+private long firstSeq;
   private final Map<Long, EntryHeader> fetched = new HashMap<>();
   private boolean hasFetched;
 
@@ -47,11 +51,9 @@ final class RecoveryPointScan {
 
   /** Leaves out the ranges before the first that is enough. */
   RecoveryPointIndex read(Predicate<RecoverableRange> isEnough) throws IOException {
-    long lastSeq = log.lastKnownSeq().orElse(0);
-    firstSeq = lastSeq == 0 ? 1 : Math.min(log.firstSeq().orElse(lastSeq), lastSeq);
-    long seq = lastSeq;
-    while (seq >= firstSeq
-        && (newestFirst.isEmpty() || !isEnough.test(Iterables.getLast(newestFirst)))) {
+    lastSeq = log.lastKnownSeq().orElse(0);
+long seq = lastSeq;
+while (seq > 0 && (newestFirst.isEmpty() || !isEnough.test(Iterables.getLast(newestFirst))) && (seq == lastSeq || seq >= firstSeq())) {
       if (!newestFirst.isEmpty() && !hasFetched && ReadAhead.isRemote(log)) {
         fetchAroundExpired(seq);
       }
@@ -59,6 +61,15 @@ final class RecoveryPointScan {
     }
     return new RecoveryPointIndex(log, Lists.reverse(newestFirst), lastSeq, damage);
   }
+
+/** The oldest entry that no span replaces. No base lies before it. */
+private long firstSeq() throws IOException {
+ if (firstSeq == 0) {
+  firstSeq = lastSeq;
+  UnspannedEntries.visitFirst(log, 1, lastSeq, 1, (seq, size) -> firstSeq = seq);
+ }
+ return firstSeq;
+}
 
   /**
    * Each header names only the next one to read. But the names of expired spans show where the
@@ -90,7 +101,7 @@ final class RecoveryPointScan {
     } catch (LodestoneException e) {
       damage.add(Damage.orRethrow(e));
       cutBy = baseless.isPresent() ? cutBy : Optional.of(Iterables.getLast(damage));
-      return log.lastReadable(log.firstCovered(firstSeq), seq - 1).map(EntryHeader::seq).orElse(0L);
+      return log.lastReadable(log.firstCovered(firstSeq()), seq - 1).map(EntryHeader::seq).orElse(0L);
     }
     if (end.kind() == Kind.EXPIRED) {
       return passExpired(end);
@@ -115,7 +126,7 @@ final class RecoveryPointScan {
     } catch (LodestoneException e) {
       Damage damaged = Damage.orRethrow(e);
       // Entries that are missing at the beginning look as if retention had deleted them.
-      if (newestFirst.isEmpty() || baseSeq >= log.firstCovered(firstSeq)) {
+      if (newestFirst.isEmpty() || baseSeq >= log.firstCovered(firstSeq())) {
         damage.add(damaged);
       }
       baseless = baseless.or(() -> Optional.of(end));

@@ -1,5 +1,6 @@
 package io.lodestone.repository.verify;
 
+import io.lodestone.repository.chain.UnspannedEntries;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.lodestone.api.LodestoneException;
@@ -121,18 +122,8 @@ public final class PresenceCheck {
   private static List<Listed> list(EntryLog log, long from, long to) throws IOException {
     LineageObjectNames names = log.names();
     List<Listed> listed = new ArrayList<>();
-    Iterator<StoredObject> entries = log.store().list(names.entries(), names.entry(from - 1));
-    while (listed.size() < WINDOW && entries.hasNext()) {
-      StoredObject entry = entries.next();
-      long seq = names.seqOf(entry.name()).orElse(0);
-      if (seq > to) {
-        break;
-      }
-      if (seq > 0 && log.spanOver(seq).isEmpty()) {
-        listed.add(new Listed(entry.name(), seq, seq, entry.sizeBytes()));
-      }
-    }
-    long end = listed.size() < WINDOW ? to : Iterables.getLast(listed).lastSeq();
+    UnspannedEntries.visitFirst(log, from, to, WINDOW, (seq, size) -> listed.add(new Listed(names.entry(seq), seq, seq, size)));
+long end = listed.size() < WINDOW ? to : Iterables.getLast(listed).lastSeq();
     // Spans are listed second: one that replaces an entry exists before the entry is deleted.
     Iterator<StoredObject> spans = log.store().list(names.spans(), "");
     while (spans.hasNext()) {

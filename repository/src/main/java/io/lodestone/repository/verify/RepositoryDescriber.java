@@ -1,5 +1,11 @@
 package io.lodestone.repository.verify;
 
+import io.lodestone.repository.objects.FolderListing;
+import io.lodestone.repository.chain.LineageObjectNames;
+import java.util.LongSummaryStatistics;
+import io.lodestone.repository.chain.ReadAhead;
+import com.google.common.collect.Streams;
+import io.lodestone.repository.chain.UnspannedEntries;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LogTail;
 import io.lodestone.repository.RepositoryDescription.BaseDescription;
@@ -27,7 +33,7 @@ import java.util.Optional;
 
 /**
  * Summarizes the backup of one lineage: what can be restored, what is missing, and who writes.
- * Reads only headers and one listing of objects.
+ * Reads only headers and listings.
  */
 public final class RepositoryDescriber {
   private RepositoryDescriber() {}
@@ -39,13 +45,7 @@ public final class RepositoryDescriber {
         recoveryPoints.lastSeq() == 0
             ? Optional.empty()
             : log.readableHeader(recoveryPoints.lastSeq()).flatMap(EntryHeader::successor);
-    long objects = 0;
-    long bytes = 0;
-    Iterator<StoredObject> all = store.list(log.names().root(), "");
-    while (all.hasNext()) {
-      objects++;
-      bytes += all.next().sizeBytes();
-    }
+    LongSummaryStatistics sizes = sizes(log);
     return new LineageDescription(
         lineage,
         recoveryPoints
@@ -59,9 +59,31 @@ public final class RepositoryDescriber {
         log.writer(),
         successor,
         recoveryPoints.lastSeq(),
-        objects,
-        bytes);
+        sizes.getCount(), sizes.getSum());
+}
+
+/**
+ * The sizes of a lineage's objects. In a bucket, this leaves out the notices of compactions and
+ * the entries that are left over below a span, since both lie among delete markers.
+ */
+private static LongSummaryStatistics sizes(EntryLog log) throws IOException {
+  LineageObjectNames names = log.names();
+  if (!ReadAhead.isRemote(log)) {
+    return sizesBelow(log, names.root());
   }
+  LongSummaryStatistics sizes = new LongSummaryStatistics();
+  FolderListing root = log.store().listFolder(names.root());
+  root.objects().forEach(object -> sizes.accept(object.sizeBytes()));
+  List<String> folders = new ArrayList<>(root.folders());
+  folders.removeAll(List.of(names.entries(), names.compactions()));
+  ReadAhead.all(log, folders, folder -> sizesBelow(log, folder)).forEach(sizes::combine);
+  UnspannedEntries.visit(log, 1, Long.MAX_VALUE, (seq, size) -> sizes.accept(size));
+  return sizes;
+}
+
+private static LongSummaryStatistics sizesBelow(EntryLog log, String folder) throws IOException {
+  return Streams.stream(log.store().list(folder, "")).mapToLong(StoredObject::sizeBytes).summaryStatistics();
+}
 
   public static Optional<LogTail> tail(EntryLog log) throws IOException {
     long last = log.lastKnownSeq().orElse(0);

@@ -1,5 +1,6 @@
 package io.lodestone.repository.verify;
 
+import io.lodestone.repository.chain.UnspannedEntries;
 import com.google.common.collect.RangeSet;
 import io.lodestone.api.Remedy;
 import io.lodestone.repository.BackupVerdict;
@@ -108,6 +109,7 @@ public final class VerdictReader {
         .map(names::check)
         .forEach(notes::add);
     Notes.prefetch(log, notes);
+UnspannedEntries.prefetchNewest(log);
   }
 
   private Optional<Point> judgeDamage(RecoveryPointIndex index, List<Damage> damage)

@@ -1,5 +1,8 @@
 package io.lodestone.repository.objects;
 
+import java.util.stream.IntStream;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Repository;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -126,11 +129,30 @@ final class VersionedBucketTest {
           .toIterable()
           .map(StoredObject::name)
           .containsExactlyElementsOf(state.tailMap("log/2", false).keySet());
-      assertThatThrownBy(() -> past.delete("log/1")).hasMessageContaining("cannot be changed");
+      assertThat(past.listFolder("log/").objects()).map(StoredObject::name).containsExactlyElementsOf(state.keySet());
+assertThatThrownBy(() -> past.delete("log/1")).hasMessageContaining("cannot be changed");
     }
   }
 
-  @Test
+  @ParameterizedTest
+@ValueSource(strings = {"s3", "minio"})
+void listsOnlyLineagesThatHaveObjects(String client) throws Exception {
+ owner.createBucket(r -> r.bucket(bucket).objectLockEnabledForBucket(true));
+ List<Lineage> all = IntStream.rangeClosed(1, 5).mapToObj(i -> new Lineage(7, i)).toList();
+ try (ObjectStore store = open(client, "")) {
+   for (Lineage lineage : all) {
+     store.overwrite("lineages/" + lineage + "/log/1", ByteString.EMPTY);
+   }
+   store.delete("lineages/" + all.get(0) + "/log/1");
+   assertThat(Repository.open(store).lineages()).isEqualTo(all.subList(1, 5));
+ }
+ BucketAddress now = BucketAddress.ofS3(ObjectStores.asOf(address("s3"), Instant.now()));
+ try (Repository past = Repository.open(new PastBucket(now, Optional.of(keys), 2))) {
+   assertThat(past.lineages()).isEqualTo(all.subList(1, 5));
+ }
+}
+
+@Test
   void aPastThatCannotBeKnownIsRefused() {
     owner.createBucket(r -> r.bucket(bucket));
     try (ObjectStore past = open("minio", "&as-of=2020-01-01T00:00:00Z")) {

@@ -1,0 +1,113 @@
+package io.lodestone.repository;
+
+import java.util.ArrayList;
+import com.google.protobuf.ByteString;
+import java.time.Clock;
+import io.lodestone.repository.format.ContentCipher;
+import java.time.Duration;
+import io.lodestone.repository.chain.EntryLog;
+import com.google.common.collect.ImmutableList;
+import io.lodestone.repository.chain.LineageObjectNames;
+import java.util.List;
+import io.lodestone.repository.objects.MemoryObjectStore;
+import org.jspecify.annotations.NullMarked;
+import io.lodestone.repository.objects.ObjectStore;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.lodestone.repository.chain.SpanName;
+import io.lodestone.repository.objects.StoredObject;
+import org.junit.jupiter.api.Test;
+import io.lodestone.repository.chain.UnspannedEntries;
+import org.junit.jupiter.params.provider.ValueSource;
+import static org.assertj.core.api.Assertions.assertThat;
+/** Readers of a versioned bucket find everything without listing the log's delete markers. */
+@NullMarked
+final class DeleteMarkersTest {
+  private static final Lineage LINEAGE = Histories.LINEAGE;
+  private static final LineageObjectNames NAMES = new LineageObjectNames(LINEAGE.toString());
+  private static final Clock CLOCK = Clock.systemUTC();
+
+  private final ObjectStore plain = new MemoryObjectStore();
+  private final MarkerCountingBucket bucket = new MarkerCountingBucket(plain);
+
+  @ParameterizedTest
+  @ValueSource(strings = {"nothing", "repository.json", "writer.json"})
+  void readsStatusAndRestoresWithoutPassingMarkers(String lost) throws Exception {
+    writeCompactedHistory();
+    plain.delete(lost);
+    plain.delete(NAMES.root() + lost);
+    Repository expected = Repository.open(plain);
+
+    for (Repository repository : List.of(Repository.open(bucket), Repository.open(bucket).forReport())) {
+      assertThat(repository.resolver(CLOCK).current()).isEqualTo(LINEAGE);
+      BackupVerdict verdict = repository.audit(LINEAGE, CLOCK).run();
+      assertThat(verdict.findings()).isEmpty();
+      assertThat(repository.restorable(verdict)).isEqualTo(expected.restorable(LINEAGE));
+      assertThat(repository.describe(LINEAGE)).isEqualTo(expected.describe(LINEAGE));
+      assertThat(repository.predecessors(LINEAGE).list()).isEmpty();
+      assertThat(repository.resolver(CLOCK).toRestore(RecoveryTarget.NEWEST).plan()).isEqualTo(expected.source(LINEAGE).plan());
+    }
+    assertThat(UsedRevisions.ofAllLineages(bucket)).isEqualTo(UsedRevisions.ofAllLineages(plain));
+    assertThat(Histories.read(bucket)).isEqualTo(Histories.read(plain));
+
+    assertThat(bucket.takePassed()).isEmpty();
+  }
+
+  @Test
+  void findsSameDamageAsFullListing() throws Exception {
+    writeCompactedHistory();
+    int noticed = 0;
+    for (StoredObject lost : ImmutableList.copyOf(plain.list(NAMES.root(), ""))) {
+      ObjectStore damaged = Histories.copyOf(plain);
+      damaged.delete(lost.name());
+
+      BackupVerdict expected = Repository.open(damaged).audit(LINEAGE, CLOCK).run();
+      BackupVerdict verdict = Repository.open(new MarkerCountingBucket(damaged)).audit(LINEAGE, CLOCK).run();
+
+      assertThat(verdict.restorable()).as(lost.name()).isEqualTo(expected.restorable());
+      assertThat(verdict.damage()).as(lost.name()).isEqualTo(expected.damage());
+      noticed += verdict.damage().size();
+    }
+    assertThat(noticed).isGreaterThan(5);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 16, 17, 499, 500, 1_499, 1_500, 2_700})
+  void passesLessThanOnePageOfMarkersAfterGap(int length) throws Exception {
+    List<SpanName> spans = List.of(SpanName.expired(1, 1_500), new SpanName(1_501 + length, 6_000, 3));
+    for (SpanName span : spans) {
+      plain.create(NAMES.span(span), ByteString.EMPTY);
+    }
+    List<Long> expected = new ArrayList<>();
+    for (long seq = 1; seq <= 6_010; seq++) {
+      if (spans.get(0).overlaps(seq, seq) || spans.get(1).overlaps(seq, seq)) {
+        bucket.delete(NAMES.entry(seq));
+      } else if (seq != 1_505) {
+        plain.create(NAMES.entry(seq), ByteString.EMPTY);
+        expected.add(seq);
+      }
+    }
+    EntryLog log = new EntryLog(bucket, ContentCipher.NONE, LINEAGE.toString());
+    List<Long> all = new ArrayList<>();
+    List<Long> first = new ArrayList<>();
+
+    UnspannedEntries.visit(log, 1, Long.MAX_VALUE, (seq, size) -> all.add(seq));
+    UnspannedEntries.visitFirst(log, 1, Long.MAX_VALUE, 7, (seq, size) -> first.add(seq));
+
+    assertThat(all).isEqualTo(expected);
+    assertThat(first).isEqualTo(expected.subList(0, 7));
+    assertThat(bucket.takePassed()).hasSizeLessThan(1_000);
+  }
+
+  private void writeCompactedHistory() throws Exception {
+    LongHistory history = new LongHistory(1);
+    for (int base = 0; base < 5; base++) {
+      Histories.write(plain, history.nextStretch(), 1);
+    }
+    Repository repository = Repository.open(bucket);
+    repository.recordOrigin(LINEAGE, "host [endpoint]");
+    repository.compact(LINEAGE, new CompactionLevels(List.of(Duration.ofHours(12)), 1 << 20), WriterSettings.DEFAULT);
+    repository.expire(repository.planExpiry(LINEAGE, RetentionPolicy.parse("any point for 4 d"), history.now()));
+    assertThat(bucket.list(NAMES.entries(), "")).hasNext();
+    assertThat(bucket.takePassed()).hasSizeGreaterThan(50);
+  }
+}
