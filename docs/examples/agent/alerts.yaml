@@ -65,6 +65,13 @@ groups:
         annotations:
           summary: "A restore of {{ $labels.cluster }} would have to ask which lineage to take"
           description: "'lodestone status' names the lineages, and the command that chooses one."
+      - alert: EtcdBackupLockNotRenewed
+        expr: max by (cluster) (lodestone_agent_backup_finding{kind=~"lock_renewal_failed|lock_renewal_overdue"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The kept files and notes of {{ $labels.cluster }} lose their object lock before its newest base"
+          description: "'lodestone status' gives the reason."
       - alert: EtcdBackupRestarted
         expr: max by (cluster) (lodestone_agent_backup_finding{kind="restarted"}) > 0
         labels: {severity: warning}

@@ -48,6 +48,7 @@ tests:
       - {series: 'lodestone_agent_backup_finding{cluster="prod",kind="source_fenced"}', values: '0x10 1x50'}
       - {series: 'lodestone_agent_backup_finding{cluster="prod",kind="lineage_ambiguous"}', values: '0x10 1x50'}
       - {series: 'lodestone_agent_backup_finding{cluster="prod",kind="restarted"}', values: '0x10 1x50'}
+      - {series: 'lodestone_agent_backup_finding{cluster="prod",kind="lock_renewal_failed"}', values: '0x10 1x50'}
       - {series: 'lodestone_agent_checked_timestamp_seconds{cluster="prod"}', values: '0+60x10 600x50'}
     alert_rule_test:
       - {eval_time: 9m, alertname: EtcdBackupNotRestorable}
@@ -65,6 +66,9 @@ tests:
       - eval_time: 20m
         alertname: EtcdBackupAmbiguous
         exp_alerts: [{exp_labels: {severity: critical, cluster: prod}}]
+      - eval_time: 20m
+        alertname: EtcdBackupLockNotRenewed
+        exp_alerts: [{exp_labels: {severity: warning, cluster: prod}}]
       - eval_time: 20m
         alertname: EtcdBackupRestarted
         exp_alerts: [{exp_labels: {severity: warning, cluster: prod}}]

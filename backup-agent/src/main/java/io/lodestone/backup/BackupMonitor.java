@@ -60,7 +60,7 @@ final class BackupMonitor implements AutoCloseable {
   private Set<Finding> reported = Set.of();
   private boolean fenced;
   private boolean failing;
-  private boolean filesNeedRenewal;
+  private boolean locksNeedRenewal;
   private long looks;
 
   private static final class Watched {
@@ -112,7 +112,7 @@ final class BackupMonitor implements AutoCloseable {
             watched = Optional.of(new Watched(lineage, repository.audit(lineage, clock)));
           }
           // Also at a start, since the last agent may have died directly after its base.
-          filesNeedRenewal = true;
+          locksNeedRenewal = true;
         });
     auditSoon();
   }
@@ -184,6 +184,7 @@ final class BackupMonitor implements AutoCloseable {
     repository.repairRoot();
     recordOrigin(lineage);
     recordSuccession(lineage);
+    renewLocks(lineage);
     BackupVerdict verdict = lineage.audit.runAndRecord(source, fenced);
     report(verdict);
     if (verdict.has(BackupVerdict.Kind.NEWEST_DAMAGED)) {
@@ -191,9 +192,21 @@ final class BackupMonitor implements AutoCloseable {
     } else if (repository.hasNextTimeline(lineage.lineage)) {
       leave(lineage, "another agent has started the next timeline");
     }
-    if (filesNeedRenewal) {
-      repository.renewFileSets();
-      filesNeedRenewal = false;
+    locksNeedRenewal |=
+        verdict.has(BackupVerdict.Kind.LOCK_RENEWAL_FAILED)
+            || verdict.has(BackupVerdict.Kind.LOCK_RENEWAL_OVERDUE);
+  }
+
+  /** A failure must not stop the audit, whose verdict reports it. The next round tries again. */
+  private void renewLocks(Watched lineage) {
+    if (locksNeedRenewal) {
+      OptionalWrites.tryWrite(
+          "new object locks",
+          LOG::warn,
+          () -> {
+            repository.renewLocks(lineage.lineage);
+            locksNeedRenewal = false;
+          });
     }
   }
 

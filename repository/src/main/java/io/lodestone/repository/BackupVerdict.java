@@ -115,10 +115,19 @@ public record BackupVerdict(
     /** A recovery on bare machines would fail. Only a warning: a drill judges the data. */
     REHEARSAL_FAILED,
     /** Several lineages may be the one in use, so a restore would have to ask which to take. */
-    LINEAGE_AMBIGUOUS;
+    LINEAGE_AMBIGUOUS,
+
+    /** Kept files or notes that the newest base needs lose their object lock before it does. */
+    LOCK_RENEWAL_FAILED,
+
+    /** No renewal is recorded for the newest base. Only a warning: a copy may still be running. */
+    LOCK_RENEWAL_OVERDUE;
 
     public boolean isProblem() {
-      return this != RESTARTED && this != MEMBER_EXCLUDED && this != REHEARSAL_FAILED;
+      return this != RESTARTED
+          && this != MEMBER_EXCLUDED
+          && this != REHEARSAL_FAILED
+          && this != LOCK_RENEWAL_OVERDUE;
     }
 
     /** The name in metrics and JSON, for example {@code data_lost}. */

@@ -26,7 +26,7 @@ final class FeatureMarkers {
     BALLOTS
   }
 
-  private static final String FOLDER = "features/";
+  static final String FOLDER = "features/";
 
   private final ObjectStore store;
 

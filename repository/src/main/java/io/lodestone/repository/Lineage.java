@@ -1,17 +1,15 @@
 package io.lodestone.repository;
 
-import io.lodestone.repository.format.ContentCipher;
-import io.lodestone.repository.notes.Origins;
 import com.google.protobuf.ByteString;
 import io.lodestone.repository.chain.LineageObjectNames;
+import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.Sha256;
+import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.objects.ObjectStore;
-import io.lodestone.repository.objects.StoredObject;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HexFormat;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -66,13 +64,13 @@ public record Lineage(long clusterId, int timeline) implements Comparable<Lineag
   static List<Lineage> listIn(ObjectStore store) throws IOException {
     List<Lineage> lineages = new ArrayList<>();
     Origins origins = new Origins(store, ContentCipher.NONE);
-for (String folder : store.listFolder(LineageObjectNames.ROOT).folders()) {
-  String name = folder.substring(LineageObjectNames.ROOT.length(), folder.length() - 1);
-  if (origins.exists(name)) {
-    lineages.add(parse(name).orElseThrow());
-  }
-}
-return lineages.stream().sorted().toList();
+    for (String folder : store.listFolder(LineageObjectNames.ROOT).folders()) {
+      String name = folder.substring(LineageObjectNames.ROOT.length(), folder.length() - 1);
+      if (origins.exists(name)) {
+        lineages.add(parse(name).orElseThrow());
+      }
+    }
+    return lineages.stream().sorted().toList();
   }
 
   public Lineage previousTimeline() {

@@ -35,7 +35,6 @@ import io.lodestone.repository.notes.SourceHashes;
 import io.lodestone.repository.objects.BallotStore;
 import io.lodestone.repository.objects.BucketProtection;
 import io.lodestone.repository.objects.ObjectStore;
-import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.repository.objects.ReadCachingStore;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
@@ -145,8 +144,7 @@ public final class Repository implements AutoCloseable {
 
   /** Whether the store holds a repository, however damaged. */
   public static boolean exists(ObjectStore store) throws IOException {
-    return store.size(RepositoryRoot.NAME).isPresent()
-        || !Lineage.listIn(store).isEmpty();
+    return store.size(RepositoryRoot.NAME).isPresent() || !Lineage.listIn(store).isEmpty();
   }
 
   /** Once one writer has chosen ballots, all use them, whatever their address says. */
@@ -673,7 +671,7 @@ public final class Repository implements AutoCloseable {
     try (RepositoryWriter writer =
         openWriter(lineage.clusterId(), holder, TakeoverTimeout.WHEN_SILENT, settings)) {
       boolean made = writer.synthesizeBase(spoolDirectory);
-      renewFileSets();
+      renewLocks(lineage);
       return made;
     }
   }
@@ -705,16 +703,13 @@ public final class Repository implements AutoCloseable {
     // Read first, so that the copy never counts as repaired by a base that it lacks.
     MemberFindings members = memberChecks(lineage).read();
     new WriterSilence().await(copy, lineage, settings.holder(), settings.writer().clock());
-    long baseBefore = copy.newestBaseSeq(lineage);
     RepositoryCopyReport report =
         RepositoryCopyRun.copy(
             log(lineage), copy.log(lineage), copy.root, lineage, settings, damage);
     // Only now is it certain that the lineage of this name in the copy is the same cluster's.
     new OwnerRecords(origins()).copyTo(new OwnerRecords(copy.origins()), lineage);
     copy.memberChecks(lineage).update(outdated -> members);
-    if (report.entries() > 0 && copy.newestBaseSeq(lineage) != baseBefore) {
-      copy.renewFileSets();
-    }
+    copy.renewLocks(lineage);
     return report;
   }
 
@@ -821,11 +816,13 @@ public final class Repository implements AutoCloseable {
     return new FileSets(store, cipher);
   }
 
-  /** Follows each base, so that a bucket locks the kept files as long as that base. */
-  public void renewFileSets() throws IOException {
-    if (ObjectStores.isRemote(store.location())) {
-      fileSets().renewNewest();
-    }
+  /**
+   * Makes a bucket with object lock protect the kept files and notes for as long as the lineage's
+   * newest base. Call it after each base. A failure also shows in the verdict, until a later call
+   * succeeds.
+   */
+  public void renewLocks(Lineage lineage) throws IOException {
+    new LockRenewal(log(lineage)).run();
   }
 
   /** The requests to the agent that writes a history, as in {@link Lineage#clusterId}. */

@@ -8,7 +8,6 @@ import io.lodestone.repository.FeatureMarkers.Feature;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.IdempotentCreate;
-import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.chain.TakeoverNotices;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.CorruptionErrors;

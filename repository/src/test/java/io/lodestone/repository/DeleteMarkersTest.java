@@ -1,24 +1,26 @@
 package io.lodestone.repository;
 
-import java.util.ArrayList;
-import com.google.protobuf.ByteString;
-import java.time.Clock;
-import io.lodestone.repository.format.ContentCipher;
-import java.time.Duration;
-import io.lodestone.repository.chain.EntryLog;
-import com.google.common.collect.ImmutableList;
-import io.lodestone.repository.chain.LineageObjectNames;
-import java.util.List;
-import io.lodestone.repository.objects.MemoryObjectStore;
-import org.jspecify.annotations.NullMarked;
-import io.lodestone.repository.objects.ObjectStore;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.lodestone.repository.chain.SpanName;
-import io.lodestone.repository.objects.StoredObject;
-import org.junit.jupiter.api.Test;
-import io.lodestone.repository.chain.UnspannedEntries;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.ImmutableList;
+import com.google.protobuf.ByteString;
+import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.chain.LineageObjectNames;
+import io.lodestone.repository.chain.SpanName;
+import io.lodestone.repository.chain.UnspannedEntries;
+import io.lodestone.repository.format.ContentCipher;
+import io.lodestone.repository.objects.MemoryObjectStore;
+import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.objects.StoredObject;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 /** Readers of a versioned bucket find everything without listing the log's delete markers. */
 @NullMarked
 final class DeleteMarkersTest {
@@ -37,14 +39,16 @@ final class DeleteMarkersTest {
     plain.delete(NAMES.root() + lost);
     Repository expected = Repository.open(plain);
 
-    for (Repository repository : List.of(Repository.open(bucket), Repository.open(bucket).forReport())) {
+    for (Repository repository :
+        List.of(Repository.open(bucket), Repository.open(bucket).forReport())) {
       assertThat(repository.resolver(CLOCK).current()).isEqualTo(LINEAGE);
       BackupVerdict verdict = repository.audit(LINEAGE, CLOCK).run();
       assertThat(verdict.findings()).isEmpty();
       assertThat(repository.restorable(verdict)).isEqualTo(expected.restorable(LINEAGE));
       assertThat(repository.describe(LINEAGE)).isEqualTo(expected.describe(LINEAGE));
       assertThat(repository.predecessors(LINEAGE).list()).isEmpty();
-      assertThat(repository.resolver(CLOCK).toRestore(RecoveryTarget.NEWEST).plan()).isEqualTo(expected.source(LINEAGE).plan());
+      assertThat(repository.resolver(CLOCK).toRestore(RecoveryTarget.NEWEST).plan())
+          .isEqualTo(expected.source(LINEAGE).plan());
     }
     assertThat(UsedRevisions.ofAllLineages(bucket)).isEqualTo(UsedRevisions.ofAllLineages(plain));
     assertThat(Histories.read(bucket)).isEqualTo(Histories.read(plain));
@@ -61,7 +65,8 @@ final class DeleteMarkersTest {
       damaged.delete(lost.name());
 
       BackupVerdict expected = Repository.open(damaged).audit(LINEAGE, CLOCK).run();
-      BackupVerdict verdict = Repository.open(new MarkerCountingBucket(damaged)).audit(LINEAGE, CLOCK).run();
+      BackupVerdict verdict =
+          Repository.open(new MarkerCountingBucket(damaged)).audit(LINEAGE, CLOCK).run();
 
       assertThat(verdict.restorable()).as(lost.name()).isEqualTo(expected.restorable());
       assertThat(verdict.damage()).as(lost.name()).isEqualTo(expected.damage());
@@ -73,7 +78,8 @@ final class DeleteMarkersTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 16, 17, 499, 500, 1_499, 1_500, 2_700})
   void passesLessThanOnePageOfMarkersAfterGap(int length) throws Exception {
-    List<SpanName> spans = List.of(SpanName.expired(1, 1_500), new SpanName(1_501 + length, 6_000, 3));
+    List<SpanName> spans =
+        List.of(SpanName.expired(1, 1_500), new SpanName(1_501 + length, 6_000, 3));
     for (SpanName span : spans) {
       plain.create(NAMES.span(span), ByteString.EMPTY);
     }
@@ -105,8 +111,12 @@ final class DeleteMarkersTest {
     }
     Repository repository = Repository.open(bucket);
     repository.recordOrigin(LINEAGE, "host [endpoint]");
-    repository.compact(LINEAGE, new CompactionLevels(List.of(Duration.ofHours(12)), 1 << 20), WriterSettings.DEFAULT);
-    repository.expire(repository.planExpiry(LINEAGE, RetentionPolicy.parse("any point for 4 d"), history.now()));
+    repository.compact(
+        LINEAGE,
+        new CompactionLevels(List.of(Duration.ofHours(12)), 1 << 20),
+        WriterSettings.DEFAULT);
+    repository.expire(
+        repository.planExpiry(LINEAGE, RetentionPolicy.parse("any point for 4 d"), history.now()));
     assertThat(bucket.list(NAMES.entries(), "")).hasNext();
     assertThat(bucket.takePassed()).hasSizeGreaterThan(50);
   }

@@ -1,19 +1,20 @@
 package io.lodestone.repository;
 
 import com.google.common.collect.AbstractIterator;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListSet;
-import io.lodestone.repository.objects.ForwardingStore;
-import java.io.IOException;
 import com.google.common.collect.ImmutableList;
+import io.lodestone.repository.objects.ForwardingStore;
+import io.lodestone.repository.objects.ObjectStore;
+import io.lodestone.repository.objects.StoredObject;
+import java.io.IOException;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import io.lodestone.repository.objects.ObjectStore;
-import java.util.Set;
-import io.lodestone.repository.objects.StoredObject;
+
 /** A bucket in memory that counts the delete markers which S3 would pass to fill its pages. */
 @NullMarked
 final class MarkerCountingBucket extends ForwardingStore {
@@ -55,7 +56,9 @@ final class MarkerCountingBucket extends ForwardingStore {
         if (next % PAGE == 0) {
           // The server looks for one more object, to tell whether the page is the last.
           String end = next + PAGE < all.size() ? all.get(next + PAGE).name() : "~";
-          markers.subSet(startAfter, false, end, false).stream().filter(name -> name.startsWith(prefix)).forEach(passed::add);
+          markers.subSet(startAfter, false, end, false).stream()
+              .filter(name -> name.startsWith(prefix))
+              .forEach(passed::add);
         }
         return next < all.size() ? all.get(next++) : endOfData();
       }

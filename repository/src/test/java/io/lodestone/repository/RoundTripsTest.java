@@ -1,6 +1,5 @@
 package io.lodestone.repository;
 
-import io.lodestone.repository.objects.FolderListing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +10,7 @@ import io.lodestone.api.Revision;
 import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.LineageObjectNames;
+import io.lodestone.repository.objects.FolderListing;
 import io.lodestone.repository.objects.ForwardingStore;
 import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
@@ -86,12 +86,12 @@ final class RoundTripsTest {
     }
 
     @Override
-public FolderListing listFolder(String folder) throws IOException {
-travel();
-return super.listFolder(folder);
-}
+    public FolderListing listFolder(String folder) throws IOException {
+      travel();
+      return super.listFolder(folder);
+    }
 
-@Override
+    @Override
     public void delete(String name) throws IOException {
       travel();
       super.delete(name);

@@ -188,7 +188,7 @@ public sealed class EntryLog permits MirroredLog, PatchedLog {
         .filter(span -> span.overlaps(from, to))
         .forEach(span -> present.add(Math.max(span.firstSeq(), from)));
     UnspannedEntries.visit(this, from, to, (seq, size) -> present.add(seq));
-return present;
+    return present;
   }
 
   private interface Reading<T> {
@@ -375,13 +375,13 @@ return present;
   /** Like {@link #lastSeq}, but the entry may be missing, and so may others before it. */
   public OptionalLong lastKnownSeq() throws IOException {
     long noted = notedSeq();
-long spanned = noted > 0 ? 0 : spans().end();
-return lastSeq(spanned > 0 && hasEntryAfter(spanned) ? spanned + 1 : noted, (from, to) -> {});
-}
+    long spanned = noted > 0 ? 0 : spans().end();
+    return lastSeq(spanned > 0 && hasEntryAfter(spanned) ? spanned + 1 : noted, (from, to) -> {});
+  }
 
-private long notedSeq() throws IOException {
-return note().map(WriterStatus::lastSeq).orElse(0L);
-}
+  private long notedSeq() throws IOException {
+    return note().map(WriterStatus::lastSeq).orElse(0L);
+  }
 
   /** Receives the numbers {@code [from, to)}, which have no entry. */
   private interface Hole {

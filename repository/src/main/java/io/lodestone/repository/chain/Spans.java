@@ -55,16 +55,16 @@ final class Spans {
   }
 
   /** The first span that begins after {@code seq}, without leftovers. */
-Optional<SpanName> after(long seq) {
- return Optional.ofNullable(byFirst.higherEntry(seq)).map(Map.Entry::getValue);
-}
+  Optional<SpanName> after(long seq) {
+    return Optional.ofNullable(byFirst.higherEntry(seq)).map(Map.Entry::getValue);
+  }
 
-/** The last entry that any span replaces; 0 if there is no span. */
-long end() {
- return byFirst.isEmpty() ? 0 : byFirst.lastEntry().getValue().lastSeq();
-}
+  /** The last entry that any span replaces; 0 if there is no span. */
+  long end() {
+    return byFirst.isEmpty() ? 0 : byFirst.lastEntry().getValue().lastSeq();
+  }
 
-/** All spans, ascending, leftovers included. */
+  /** All spans, ascending, leftovers included. */
   List<SpanName> all() {
     return all;
   }

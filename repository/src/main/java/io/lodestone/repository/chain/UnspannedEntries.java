@@ -1,19 +1,20 @@
 package io.lodestone.repository.chain;
 
-import java.util.ArrayList;
+import io.lodestone.repository.objects.StoredObject;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.stream.LongStream;
-import org.jspecify.annotations.NullMarked;
 import java.util.Optional;
 import java.util.OptionalLong;
-import io.lodestone.repository.objects.StoredObject;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.NullMarked;
+
 /**
  * Finds the entries of a log that no span replaces.
  *
- * <p>In a versioned bucket, each replaced entry leaves a delete marker. A listing has a start but no
- * end: the server passes markers until it has a full page. So only the gaps between spans are
+ * <p>In a versioned bucket, each replaced entry leaves a delete marker. A listing has a start but
+ * no end: the server passes markers until it has a full page. So only the gaps between spans are
  * searched, with requests that cannot run far into the next span. Used once.
  */
 @NullMarked
@@ -44,13 +45,16 @@ public final class UnspannedEntries {
     this.visitor = visitor;
   }
 
-  /** Visits the existing entries in {@code [from, to]}, going by the log's last listing of spans. */
+  /**
+   * Visits the existing entries in {@code [from, to]}, going by the log's last listing of spans.
+   */
   public static void visit(EntryLog log, long from, long to, Visitor visitor) throws IOException {
     visitFirst(log, from, to, Long.MAX_VALUE, visitor);
   }
 
   /** Like {@link #visit}, but ends after {@code limit} entries. */
-  public static void visitFirst(EntryLog log, long from, long to, long limit, Visitor visitor) throws IOException {
+  public static void visitFirst(EntryLog log, long from, long to, long limit, Visitor visitor)
+      throws IOException {
     UnspannedEntries entries = new UnspannedEntries(log, limit, visitor);
     if (ReadAhead.isRemote(log)) {
       entries.searchGaps(from, to);
@@ -96,7 +100,8 @@ public final class UnspannedEntries {
   }
 
   private void lookUpPending() throws IOException {
-    List<OptionalLong> sizes = ReadAhead.all(log, pendingLookups, seq -> log.store().size(log.names().entry(seq)));
+    List<OptionalLong> sizes =
+        ReadAhead.all(log, pendingLookups, seq -> log.store().size(log.names().entry(seq)));
     for (int i = 0; i < sizes.size() && remaining > 0; i++) {
       if (sizes.get(i).isPresent()) {
         found(pendingLookups.get(i), sizes.get(i).getAsLong());
@@ -112,7 +117,8 @@ public final class UnspannedEntries {
     }
     // Not every server accepts a start that lacks the prefix.
     String before = log.names().entry(from - 1);
-    Iterator<StoredObject> listed = log.store().list(prefix, before.startsWith(prefix) ? before : "");
+    Iterator<StoredObject> listed =
+        log.store().list(prefix, before.startsWith(prefix) ? before : "");
     for (long seq = 0; seq < to && remaining > 0 && listed.hasNext(); ) {
       StoredObject object = listed.next();
       seq = log.names().seqOf(object.name()).orElse(0);

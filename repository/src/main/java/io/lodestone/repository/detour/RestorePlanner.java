@@ -1,12 +1,12 @@
 package io.lodestone.repository.detour;
 
-import io.lodestone.repository.chain.UnspannedEntries;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.RestorePlan;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.repository.chain.SpanName;
+import io.lodestone.repository.chain.UnspannedEntries;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.PartReference;
 import io.lodestone.repository.objects.StoredObject;
@@ -87,7 +87,7 @@ public final class RestorePlanner {
 
   /** Counts the objects below {@code directory} whose numbers go up to {@code last}. */
   private void count(Iterator<StoredObject> listed, String directory, long last) {
-while (listed.hasNext()) {
+    while (listed.hasNext()) {
       StoredObject next = listed.next();
       OptionalLong seq = log.names().numberOf(directory, next.name());
       if (seq.isEmpty() || seq.getAsLong() > last) {

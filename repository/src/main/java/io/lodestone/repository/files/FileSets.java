@@ -93,17 +93,20 @@ public final class FileSets {
   }
 
   /**
-   * Stores each machine's newest set again, unchanged. Object lock counts from the creation of a
-   * version, so calling this after a base locks the sets for as long as that base. Needs no keys.
+   * The names of the sets that {@link #at} returns for any machine and any time from this one on.
    */
-  public void renewNewest() throws IOException {
-    Map<String, String> newest = new TreeMap<>();
+  public List<String> namesInUseSince(Instant time) throws IOException {
+    Map<String, String> lastBefore = new TreeMap<>();
+    List<String> inUse = new ArrayList<>();
     for (String name : names(ROOT)) {
-      newest.put(NAME.matcher(name).replaceFirst("$1"), name);
+      if (timeOf(name).isAfter(time)) {
+        inUse.add(name);
+      } else {
+        lastBefore.put(NAME.matcher(name).replaceFirst("$1"), name);
+      }
     }
-    for (String name : newest.values()) {
-      copy(name, this);
-    }
+    inUse.addAll(lastBefore.values());
+    return inUse;
   }
 
   private void copy(String name, FileSets to) throws IOException {

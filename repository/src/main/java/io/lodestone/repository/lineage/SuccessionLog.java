@@ -72,6 +72,11 @@ public final class SuccessionLog {
     }
   }
 
+  /** The names of the stored objects. */
+  public List<String> objectNames() throws IOException {
+    return numbers().stream().map(SuccessionLog::name).toList();
+  }
+
   private List<Long> numbers() throws IOException {
     try {
       return Streams.stream(store.list(ROOT, ""))

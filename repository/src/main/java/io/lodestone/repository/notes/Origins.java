@@ -143,10 +143,12 @@ public final class Origins {
   }
 
   /** Whether a lineage has any object. The listing comes last, since it passes delete markers. */
-public boolean exists(String lineage) throws IOException {
-LineageObjectNames names = new LineageObjectNames(lineage);
-return Lineage.parse(lineage).isPresent()
- && (store.size(names.writer()).isPresent() || store.size(names.origin()).isPresent() || store.list(names.root(), "").hasNext());
+  public boolean exists(String lineage) throws IOException {
+    LineageObjectNames names = new LineageObjectNames(lineage);
+    return Lineage.parse(lineage).isPresent()
+        && (store.size(names.writer()).isPresent()
+            || store.size(names.origin()).isPresent()
+            || store.list(names.root(), "").hasNext());
   }
 
   public void recordRestore(Lineage lineage, long revision, Instant at) throws IOException {

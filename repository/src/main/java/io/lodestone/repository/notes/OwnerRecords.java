@@ -5,6 +5,7 @@ import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LineageOwner;
 import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.chain.LineageObjectNames;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -56,6 +57,11 @@ public final class OwnerRecords {
 
   public void addRefusal(Lineage lineage, ConfiguredCluster cluster) throws IOException {
     write(lineage, REFUSED, prepend(cluster, inherited(lineage, REFUSED)));
+  }
+
+  /** The names of the objects that a lineage may have. */
+  public static List<String> objectNames(LineageObjectNames names) {
+    return List.of(names.root() + OWNER, names.root() + REFUSED);
   }
 
   /** Gives the copy of a lineage the same owner. */

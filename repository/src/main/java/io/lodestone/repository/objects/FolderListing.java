@@ -1,13 +1,14 @@
 package io.lodestone.repository.objects;
 
-import java.util.ArrayList;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import org.jspecify.annotations.NullMarked;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.NullMarked;
+
 /**
  * What lies directly in a folder of a store. Immutable.
  *
@@ -44,7 +45,9 @@ public record FolderListing(List<StoredObject> objects, List<String> folders) {
       StoredObject object = listed.next();
       found.add(object);
       Optional<String> after =
-          subfolder(folder, object).map(name -> name + "~").filter(end -> end.compareTo(object.name()) > 0);
+          subfolder(folder, object)
+              .map(name -> name + "~")
+              .filter(end -> end.compareTo(object.name()) > 0);
       if (after.isPresent()) {
         listed = store.list(folder, after.get());
       }

@@ -53,11 +53,10 @@ public abstract class ForwardingStore implements ObjectStore {
 
   @Override
   public FolderListing listFolder(String folder) throws IOException {
-return store.listFolder(folder);
-}
+    return store.listFolder(folder);
+  }
 
-
-@Override
+  @Override
   public void delete(String name) throws IOException {
     store.delete(name);
   }
@@ -65,6 +64,16 @@ return store.listFolder(folder);
   @Override
   public boolean usesBallots() {
     return store.usesBallots();
+  }
+
+  @Override
+  public Optional<TaggedObject> readTagged(String name) throws IOException {
+    return store.readTagged(name);
+  }
+
+  @Override
+  public boolean replaceIfUnchanged(String name, TaggedObject object) throws IOException {
+    return store.replaceIfUnchanged(name, object);
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.lodestone.repository.objects;
 
-import java.util.ArrayList;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.concurrent.Backoff;
@@ -37,6 +36,7 @@ import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.security.ProviderException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -273,19 +273,28 @@ public final class MinioObjectStore implements ObjectStore {
 
   @Override
   public FolderListing listFolder(String folder) throws IOException {
-ListObjectsArgs request = ListObjectsArgs.builder().bucket(address.bucket()).prefix(address.prefix() + folder).delimiter("/").maxKeys(pageKeys).build();
-return attempt("list " + folder, () -> {
-  List<StoredObject> listed = new ArrayList<>();
-  for (Result<Item> result : connection.client().listObjects(request)) {
-    Item item = result.get();
-    listed.add(new StoredObject(item.objectName().substring(address.prefix().length()), item.size()));
+    ListObjectsArgs request =
+        ListObjectsArgs.builder()
+            .bucket(address.bucket())
+            .prefix(address.prefix() + folder)
+            .delimiter("/")
+            .maxKeys(pageKeys)
+            .build();
+    return attempt(
+        "list " + folder,
+        () -> {
+          List<StoredObject> listed = new ArrayList<>();
+          for (Result<Item> result : connection.client().listObjects(request)) {
+            Item item = result.get();
+            listed.add(
+                new StoredObject(
+                    item.objectName().substring(address.prefix().length()), item.size()));
+          }
+          return FolderListing.of(folder, listed);
+        });
   }
-  return FolderListing.of(folder, listed);
-});
-}
 
-
-@Override
+  @Override
   public void delete(String name) throws IOException {
     attempt(
         "delete " + name,
@@ -294,6 +303,43 @@ return attempt("list " + folder, () -> {
           place(request, name);
           connection.client().removeObject(request.build());
           return true;
+        });
+  }
+
+  @Override
+  public Optional<TaggedObject> readTagged(String name) throws IOException {
+    try (GetObjectResponse answer = attempt("read " + name, () -> getWhole(name))) {
+      return TaggedObject.read(name, answer, answer.headers().get("ETag"));
+    }
+  }
+
+  private GetObjectResponse getWhole(String name) throws MinioException {
+    GetObjectArgs.Builder request = GetObjectArgs.builder();
+    place(request, name);
+    try {
+      return connection.client().getObject(request.build());
+    } catch (ErrorResponseException e) {
+      if (isMissing(e)) {
+        throw new MissingObjectException(location(), name);
+      }
+      throw e;
+    }
+  }
+
+  @Override
+  public boolean replaceIfUnchanged(String name, TaggedObject object) throws IOException {
+    return attempt(
+        "write " + name,
+        () -> {
+          try {
+            put(name, object.bytes(), Map.of("If-Match", object.tag()));
+            return true;
+          } catch (ErrorResponseException e) {
+            if (status(e) == S3Failures.PRECONDITION_FAILED || isMissing(e)) {
+              return false;
+            }
+            throw e;
+          }
         });
   }
 

@@ -64,6 +64,19 @@ public interface ObjectStore extends AutoCloseable {
   /** Deletes the object; deleting an object that does not exist is no failure. */
   void delete(String name) throws IOException;
 
+  /** Reads a whole object for {@link #replaceIfUnchanged}; empty if this store cannot do that. */
+  default Optional<TaggedObject> readTagged(String name) throws IOException {
+    return Optional.empty();
+  }
+
+  /**
+   * Stores an object again with {@code If-Match}. Returns false if it has another tag by now, or
+   * was deleted. Some servers ignore or refuse that condition, so callers test it first.
+   */
+  default boolean replaceIfUnchanged(String name, TaggedObject object) throws IOException {
+    return false;
+  }
+
   /** Whether {@link #create} decides by ballots, and not by a conditional write. */
   default boolean usesBallots() {
     return false;

@@ -153,7 +153,8 @@ public final class ObjectStores {
   private static ObjectStore past(
       BucketAddress bucket, Optional<ObjectStoreCredentials> credentials) {
     // The past does not change, and each listing of it has to pass all later versions.
-return ReadCachingStore.forReport(new ResumingStore(new PastBucket(bucket, credentials, PAGE_KEYS)));
+    return ReadCachingStore.forReport(
+        new ResumingStore(new PastBucket(bucket, credentials, PAGE_KEYS)));
   }
 
   private static ObjectStore completed(BucketAddress bucket, ObjectStore client) {

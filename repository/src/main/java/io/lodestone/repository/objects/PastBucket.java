@@ -1,8 +1,5 @@
 package io.lodestone.repository.objects;
 
-import java.util.ArrayList;
-import java.util.List;
-import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Iterators;
@@ -11,10 +8,13 @@ import io.lodestone.repository.objects.BucketProtection.State;
 import io.lodestone.repository.objects.VersionListing.Version;
 import java.io.InputStream;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import software.amazon.awssdk.services.s3.model.ListObjectVersionsRequest;
+import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
 
 /**
  * A versioned S3 bucket as it was at a time, by the server's clock. Later versions and delete
@@ -62,31 +62,34 @@ final class PastBucket implements ObjectStore {
   @Override
   public Iterator<StoredObject> list(String prefix, String startAfter) {
     return new OrderedListing(objects(versions(prefix, startAfter)), location(), startAfter);
-}
+  }
 
-/** The subfolders are those of any time. */
-@Override
-public FolderListing listFolder(String folder) {
-  List<StoredObject> listed = new ArrayList<>();
-  Iterator<Version> versions = new VersionListing(
-     request -> {
-       ListObjectVersionsResponse page = send(folder, request);
-       page.commonPrefixes().forEach(common -> listed.add(bucket.stored(common.prefix(), 0)));
-       return page;
-     },
-     request(folder).delimiter("/").build(), time);
-  objects(versions).forEachRemaining(listed::add);
-  return FolderListing.of(folder, listed);
-}
+  /** The subfolders are those of any time. */
+  @Override
+  public FolderListing listFolder(String folder) {
+    List<StoredObject> listed = new ArrayList<>();
+    Iterator<Version> versions =
+        new VersionListing(
+            request -> {
+              ListObjectVersionsResponse page = send(folder, request);
+              page.commonPrefixes()
+                  .forEach(common -> listed.add(bucket.stored(common.prefix(), 0)));
+              return page;
+            },
+            request(folder).delimiter("/").build(),
+            time);
+    objects(versions).forEachRemaining(listed::add);
+    return FolderListing.of(folder, listed);
+  }
 
-private Iterator<StoredObject> objects(Iterator<Version> versions) {
-  return Iterators.transform(
-     Iterators.filter(versions, version -> !version.isMarker()),
-     version -> {
-       known.put(version.key(), version);
-       return bucket.stored(version.key(), version.sizeBytes());
-     });
-}
+  private Iterator<StoredObject> objects(Iterator<Version> versions) {
+    return Iterators.transform(
+        Iterators.filter(versions, version -> !version.isMarker()),
+        version -> {
+          known.put(version.key(), version);
+          return bucket.stored(version.key(), version.sizeBytes());
+        });
+  }
 
   /** A name is the first of all that begin with it. */
   private Optional<Version> find(String name) {
@@ -100,18 +103,24 @@ private Iterator<StoredObject> objects(Iterator<Version> versions) {
   }
 
   private Iterator<Version> versions(String prefix, String startAfter) {
-    ListObjectVersionsRequest first = request(prefix).keyMarker(startAfter.isEmpty() ? null : address.prefix() + startAfter).build();
-return new VersionListing(request -> send(prefix, request), first, time);
-}
+    ListObjectVersionsRequest first =
+        request(prefix)
+            .keyMarker(startAfter.isEmpty() ? null : address.prefix() + startAfter)
+            .build();
+    return new VersionListing(request -> send(prefix, request), first, time);
+  }
 
-private ListObjectVersionsRequest.Builder request(String prefix) {
-  requireVersions();
-  return ListObjectVersionsRequest.builder().bucket(address.bucket()).prefix(address.prefix() + prefix).maxKeys(pageKeys);
-}
+  private ListObjectVersionsRequest.Builder request(String prefix) {
+    requireVersions();
+    return ListObjectVersionsRequest.builder()
+        .bucket(address.bucket())
+        .prefix(address.prefix() + prefix)
+        .maxKeys(pageKeys);
+  }
 
-private ListObjectVersionsResponse send(String prefix, ListObjectVersionsRequest request) {
-  return bucket.call("list the versions of " + prefix, s3 -> s3.listObjectVersions(request));
-}
+  private ListObjectVersionsResponse send(String prefix, ListObjectVersionsRequest request) {
+    return bucket.call("list the versions of " + prefix, s3 -> s3.listObjectVersions(request));
+  }
 
   /** Without versions, the listing would show a part of the present and pass for the past. */
   private void requireVersions() {

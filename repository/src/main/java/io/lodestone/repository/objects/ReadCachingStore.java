@@ -1,7 +1,5 @@
 package io.lodestone.repository.objects;
 
-import java.util.Comparator;
-import java.util.Map;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Comparators;
@@ -14,8 +12,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.io.UncheckedIOException;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -56,16 +56,16 @@ public final class ReadCachingStore extends ForwardingStore {
           .weigher((List<String> query, Page page) -> 1 + page.objects.size())
           .build();
   private final Set<String> missing = ConcurrentHashMap.newKeySet();
-private final Map<String, FolderListing> folders = new ConcurrentHashMap<>();
+  private final Map<String, FolderListing> folders = new ConcurrentHashMap<>();
 
   /** The first objects of a listing, and whether they are all. */
   private record Page(List<StoredObject> objects, boolean complete) {
-boolean reachesBeyond(String name) {
- return complete || Iterables.getLast(objects).name().compareTo(name) > 0;
-}
-}
+    boolean reachesBeyond(String name) {
+      return complete || Iterables.getLast(objects).name().compareTo(name) > 0;
+    }
+  }
 
-/** The first bytes of an object, and whether they are all. */
+  /** The first bytes of an object, and whether they are all. */
   private record ObjectHead(ByteString bytes, boolean complete) {}
 
   /**
@@ -132,10 +132,10 @@ boolean reachesBeyond(String name) {
   @Override
   public OptionalLong size(String name) throws IOException {
     ObjectHead known = heads.getIfPresent(name);
-if (known != null && known.complete && isStable.test(name) && !CONTENT.matcher(name).find()) {
- return OptionalLong.of(known.bytes.size());
-}
-OptionalLong size = super.size(name);
+    if (known != null && known.complete && isStable.test(name) && !CONTENT.matcher(name).find()) {
+      return OptionalLong.of(known.bytes.size());
+    }
+    OptionalLong size = super.size(name);
     if (size.isEmpty() && CONTENT.matcher(name).find()) {
       forget();
     }
@@ -145,14 +145,14 @@ OptionalLong size = super.size(name);
   private void changed(String name) {
     heads.invalidate(name);
     missing.remove(name);
-folders.keySet().removeIf(name::startsWith);
+    folders.keySet().removeIf(name::startsWith);
     listings.asMap().keySet().removeIf(query -> name.startsWith(query.get(0)));
   }
 
   private void forget() {
     heads.invalidateAll();
     listings.invalidateAll();
-folders.clear();
+    folders.clear();
   }
 
   private InputStream remember(String name, InputStream in, long length) throws IOException {
@@ -195,29 +195,30 @@ folders.clear();
   }
 
   @Override
-public FolderListing listFolder(String folder) throws IOException {
-  FolderListing listing = folders.get(folder);
-  if (listing == null) {
-    listing = super.listFolder(folder);
-    if (isStable.test(folder)) {
-      folders.put(folder, listing);
+  public FolderListing listFolder(String folder) throws IOException {
+    FolderListing listing = folders.get(folder);
+    if (listing == null) {
+      listing = super.listFolder(folder);
+      if (isStable.test(folder)) {
+        folders.put(folder, listing);
+      }
     }
+    return listing;
   }
-  return listing;
-}
 
-/**
- * Reuses a page that began earlier, but never requests one: in a versioned bucket, the earlier
- * names may be millions of delete markers.
- */
-private Page page(String prefix, String startAfter) throws IOException {
-  Page page = listings.asMap().entrySet().stream()
-     .filter(known -> known.getKey().get(0).equals(prefix))
-     .filter(known -> known.getKey().get(1).compareTo(startAfter) <= 0)
-     .filter(known -> known.getValue().reachesBeyond(startAfter))
-     .max(Comparator.comparing(known -> known.getKey().get(1)))
-     .map(Map.Entry::getValue)
-     .orElse(null);
+  /**
+   * Reuses a page that began earlier, but never requests one: in a versioned bucket, the earlier
+   * names may be millions of delete markers.
+   */
+  private Page page(String prefix, String startAfter) throws IOException {
+    Page page =
+        listings.asMap().entrySet().stream()
+            .filter(known -> known.getKey().get(0).equals(prefix))
+            .filter(known -> known.getKey().get(1).compareTo(startAfter) <= 0)
+            .filter(known -> known.getValue().reachesBeyond(startAfter))
+            .max(Comparator.comparing(known -> known.getKey().get(1)))
+            .map(Map.Entry::getValue)
+            .orElse(null);
     if (page == null) {
       Iterator<StoredObject> listed = super.list(prefix, startAfter);
       List<StoredObject> first = ImmutableList.copyOf(Iterators.limit(listed, LONGEST_LISTING));

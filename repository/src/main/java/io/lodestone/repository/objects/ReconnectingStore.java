@@ -130,13 +130,22 @@ final class ReconnectingStore implements ObjectStore {
 
   @Override
   public FolderListing listFolder(String folder) throws IOException {
-return send(folder, 0, client -> client.listFolder(folder));
-}
+    return send(folder, 0, client -> client.listFolder(folder));
+  }
 
-
-@Override
+  @Override
   public void delete(String name) throws IOException {
     current.delete(name);
+  }
+
+  @Override
+  public Optional<TaggedObject> readTagged(String name) throws IOException {
+    return send(name, 0, client -> client.readTagged(name));
+  }
+
+  @Override
+  public boolean replaceIfUnchanged(String name, TaggedObject object) throws IOException {
+    return sendOnce(current, client -> client.replaceIfUnchanged(name, object));
   }
 
   @Override

@@ -1,14 +1,15 @@
 package io.lodestone.repository.objects;
 
-import java.util.ArrayList;
 import com.google.protobuf.ByteString;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.tls.ReloadingTrustManager;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
@@ -332,24 +333,29 @@ public final class S3ObjectStore implements ObjectStore {
 
   @Override
   public FolderListing listFolder(String folder) {
-return FolderListing.of(folder, call("list " + folder, s3 -> children(s3, folder)));
-}
-
-
-private List<StoredObject> children(S3Client s3, String folder) {
-  List<StoredObject> listed = new ArrayList<>();
-  for (var page : s3.listObjectsV2Paginator(r -> r.bucket(address.bucket()).prefix(address.prefix() + folder).delimiter("/").maxKeys(pageKeys))) {
-    page.contents().forEach(object -> listed.add(stored(object.key(), object.size())));
-    page.commonPrefixes().forEach(common -> listed.add(stored(common.prefix(), 0)));
+    return FolderListing.of(folder, call("list " + folder, s3 -> children(s3, folder)));
   }
-  return listed;
-}
 
-StoredObject stored(String key, long sizeBytes) {
-  return new StoredObject(key.substring(address.prefix().length()), sizeBytes);
-}
+  private List<StoredObject> children(S3Client s3, String folder) {
+    List<StoredObject> listed = new ArrayList<>();
+    for (var page :
+        s3.listObjectsV2Paginator(
+            r ->
+                r.bucket(address.bucket())
+                    .prefix(address.prefix() + folder)
+                    .delimiter("/")
+                    .maxKeys(pageKeys))) {
+      page.contents().forEach(object -> listed.add(stored(object.key(), object.size())));
+      page.commonPrefixes().forEach(common -> listed.add(stored(common.prefix(), 0)));
+    }
+    return listed;
+  }
 
-@Override
+  StoredObject stored(String key, long sizeBytes) {
+    return new StoredObject(key.substring(address.prefix().length()), sizeBytes);
+  }
+
+  @Override
   public void delete(String name) {
     try {
       inItsRegion(s3 -> s3.deleteObject(r -> r.bucket(address.bucket()).key(key(name))));
@@ -359,6 +365,36 @@ StoredObject stored(String key, long sizeBytes) {
       }
     } catch (SdkException e) {
       throw failed("delete " + name, e);
+    }
+  }
+
+  @Override
+  public Optional<TaggedObject> readTagged(String name) throws IOException {
+    try {
+      ResponseInputStream<GetObjectResponse> answer =
+          inItsRegion(s3 -> s3.getObject(r -> r.bucket(address.bucket()).key(key(name))));
+      try (InputStream body = checkedStream(answer)) {
+        return TaggedObject.read(name, body, answer.response().eTag());
+      }
+    } catch (SdkException e) {
+      throw e instanceof S3Exception refusal && isMissing(refusal)
+          ? new MissingObjectException(location(), name)
+          : failed("read " + name, e);
+    }
+  }
+
+  @Override
+  public boolean replaceIfUnchanged(String name, TaggedObject object) {
+    PutObjectRequest request = put(name, object.bytes()).ifMatch(object.tag()).build();
+    try {
+      inItsRegion(s3 -> s3.putObject(request, body(object.bytes())));
+      return true;
+    } catch (SdkException e) {
+      if (e instanceof S3Exception refusal
+          && (refusal.statusCode() == S3Failures.PRECONDITION_FAILED || isMissing(refusal))) {
+        return false;
+      }
+      throw failed("write " + name, e);
     }
   }
 

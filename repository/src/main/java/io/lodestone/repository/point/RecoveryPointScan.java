@@ -1,6 +1,5 @@
 package io.lodestone.repository.point;
 
-import io.lodestone.repository.chain.UnspannedEntries;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.lodestone.api.LodestoneException;
@@ -8,6 +7,7 @@ import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.ReadAhead;
 import io.lodestone.repository.chain.SpanName;
+import io.lodestone.repository.chain.UnspannedEntries;
 import io.lodestone.repository.format.CorruptionErrors;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.EntryHeader.Kind;
@@ -34,8 +34,9 @@ final class RecoveryPointScan {
 
   private long lastSeq;
 
-/** 0 until it is needed. */
-private long firstSeq;
+  /** 0 until it is needed. */
+  private long firstSeq;
+
   private final Map<Long, EntryHeader> fetched = new HashMap<>();
   private boolean hasFetched;
 
@@ -52,8 +53,10 @@ private long firstSeq;
   /** Leaves out the ranges before the first that is enough. */
   RecoveryPointIndex read(Predicate<RecoverableRange> isEnough) throws IOException {
     lastSeq = log.lastKnownSeq().orElse(0);
-long seq = lastSeq;
-while (seq > 0 && (newestFirst.isEmpty() || !isEnough.test(Iterables.getLast(newestFirst))) && (seq == lastSeq || seq >= firstSeq())) {
+    long seq = lastSeq;
+    while (seq > 0
+        && (newestFirst.isEmpty() || !isEnough.test(Iterables.getLast(newestFirst)))
+        && (seq == lastSeq || seq >= firstSeq())) {
       if (!newestFirst.isEmpty() && !hasFetched && ReadAhead.isRemote(log)) {
         fetchAroundExpired(seq);
       }
@@ -62,14 +65,14 @@ while (seq > 0 && (newestFirst.isEmpty() || !isEnough.test(Iterables.getLast(new
     return new RecoveryPointIndex(log, Lists.reverse(newestFirst), lastSeq, damage);
   }
 
-/** The oldest entry that no span replaces. No base lies before it. */
-private long firstSeq() throws IOException {
- if (firstSeq == 0) {
-  firstSeq = lastSeq;
-  UnspannedEntries.visitFirst(log, 1, lastSeq, 1, (seq, size) -> firstSeq = seq);
- }
- return firstSeq;
-}
+  /** The oldest entry that no span replaces. No base lies before it. */
+  private long firstSeq() throws IOException {
+    if (firstSeq == 0) {
+      firstSeq = lastSeq;
+      UnspannedEntries.visitFirst(log, 1, lastSeq, 1, (seq, size) -> firstSeq = seq);
+    }
+    return firstSeq;
+  }
 
   /**
    * Each header names only the next one to read. But the names of expired spans show where the
@@ -101,7 +104,9 @@ private long firstSeq() throws IOException {
     } catch (LodestoneException e) {
       damage.add(Damage.orRethrow(e));
       cutBy = baseless.isPresent() ? cutBy : Optional.of(Iterables.getLast(damage));
-      return log.lastReadable(log.firstCovered(firstSeq()), seq - 1).map(EntryHeader::seq).orElse(0L);
+      return log.lastReadable(log.firstCovered(firstSeq()), seq - 1)
+          .map(EntryHeader::seq)
+          .orElse(0L);
     }
     if (end.kind() == Kind.EXPIRED) {
       return passExpired(end);

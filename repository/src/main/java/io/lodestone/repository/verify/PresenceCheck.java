@@ -1,6 +1,5 @@
 package io.lodestone.repository.verify;
 
-import io.lodestone.repository.chain.UnspannedEntries;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.lodestone.api.LodestoneException;
@@ -9,6 +8,7 @@ import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.LineageObjectNames;
 import io.lodestone.repository.chain.ReadAhead;
+import io.lodestone.repository.chain.UnspannedEntries;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.OpenedObject;
 import io.lodestone.repository.format.PartHeader;
@@ -122,8 +122,13 @@ public final class PresenceCheck {
   private static List<Listed> list(EntryLog log, long from, long to) throws IOException {
     LineageObjectNames names = log.names();
     List<Listed> listed = new ArrayList<>();
-    UnspannedEntries.visitFirst(log, from, to, WINDOW, (seq, size) -> listed.add(new Listed(names.entry(seq), seq, seq, size)));
-long end = listed.size() < WINDOW ? to : Iterables.getLast(listed).lastSeq();
+    UnspannedEntries.visitFirst(
+        log,
+        from,
+        to,
+        WINDOW,
+        (seq, size) -> listed.add(new Listed(names.entry(seq), seq, seq, size)));
+    long end = listed.size() < WINDOW ? to : Iterables.getLast(listed).lastSeq();
     // Spans are listed second: one that replaces an entry exists before the entry is deleted.
     Iterator<StoredObject> spans = log.store().list(names.spans(), "");
     while (spans.hasNext()) {

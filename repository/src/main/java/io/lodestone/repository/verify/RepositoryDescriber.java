@@ -1,11 +1,6 @@
 package io.lodestone.repository.verify;
 
-import io.lodestone.repository.objects.FolderListing;
-import io.lodestone.repository.chain.LineageObjectNames;
-import java.util.LongSummaryStatistics;
-import io.lodestone.repository.chain.ReadAhead;
 import com.google.common.collect.Streams;
-import io.lodestone.repository.chain.UnspannedEntries;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LogTail;
 import io.lodestone.repository.RepositoryDescription.BaseDescription;
@@ -15,20 +10,24 @@ import io.lodestone.repository.RepositoryDescription.LineageDescription;
 import io.lodestone.repository.RepositoryDescription.Range;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.chain.LineageObjectNames;
+import io.lodestone.repository.chain.ReadAhead;
+import io.lodestone.repository.chain.UnspannedEntries;
 import io.lodestone.repository.format.BaseHeaderFields;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.EntryHeader;
 import io.lodestone.repository.format.LogState;
 import io.lodestone.repository.format.PartReference;
 import io.lodestone.repository.notes.CheckResults;
+import io.lodestone.repository.objects.FolderListing;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.StoredObject;
 import io.lodestone.repository.point.RecoveryPointIndex;
 import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Optional;
 
 /**
@@ -59,31 +58,34 @@ public final class RepositoryDescriber {
         log.writer(),
         successor,
         recoveryPoints.lastSeq(),
-        sizes.getCount(), sizes.getSum());
-}
-
-/**
- * The sizes of a lineage's objects. In a bucket, this leaves out the notices of compactions and
- * the entries that are left over below a span, since both lie among delete markers.
- */
-private static LongSummaryStatistics sizes(EntryLog log) throws IOException {
-  LineageObjectNames names = log.names();
-  if (!ReadAhead.isRemote(log)) {
-    return sizesBelow(log, names.root());
+        sizes.getCount(),
+        sizes.getSum());
   }
-  LongSummaryStatistics sizes = new LongSummaryStatistics();
-  FolderListing root = log.store().listFolder(names.root());
-  root.objects().forEach(object -> sizes.accept(object.sizeBytes()));
-  List<String> folders = new ArrayList<>(root.folders());
-  folders.removeAll(List.of(names.entries(), names.compactions()));
-  ReadAhead.all(log, folders, folder -> sizesBelow(log, folder)).forEach(sizes::combine);
-  UnspannedEntries.visit(log, 1, Long.MAX_VALUE, (seq, size) -> sizes.accept(size));
-  return sizes;
-}
 
-private static LongSummaryStatistics sizesBelow(EntryLog log, String folder) throws IOException {
-  return Streams.stream(log.store().list(folder, "")).mapToLong(StoredObject::sizeBytes).summaryStatistics();
-}
+  /**
+   * The sizes of a lineage's objects. In a bucket, this leaves out the notices of compactions and
+   * the entries that are left over below a span, since both lie among delete markers.
+   */
+  private static LongSummaryStatistics sizes(EntryLog log) throws IOException {
+    LineageObjectNames names = log.names();
+    if (!ReadAhead.isRemote(log)) {
+      return sizesBelow(log, names.root());
+    }
+    LongSummaryStatistics sizes = new LongSummaryStatistics();
+    FolderListing root = log.store().listFolder(names.root());
+    root.objects().forEach(object -> sizes.accept(object.sizeBytes()));
+    List<String> folders = new ArrayList<>(root.folders());
+    folders.removeAll(List.of(names.entries(), names.compactions()));
+    ReadAhead.all(log, folders, folder -> sizesBelow(log, folder)).forEach(sizes::combine);
+    UnspannedEntries.visit(log, 1, Long.MAX_VALUE, (seq, size) -> sizes.accept(size));
+    return sizes;
+  }
+
+  private static LongSummaryStatistics sizesBelow(EntryLog log, String folder) throws IOException {
+    return Streams.stream(log.store().list(folder, ""))
+        .mapToLong(StoredObject::sizeBytes)
+        .summaryStatistics();
+  }
 
   public static Optional<LogTail> tail(EntryLog log) throws IOException {
     long last = log.lastKnownSeq().orElse(0);

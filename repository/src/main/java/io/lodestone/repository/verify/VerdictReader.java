@@ -1,6 +1,5 @@
 package io.lodestone.repository.verify;
 
-import io.lodestone.repository.chain.UnspannedEntries;
 import com.google.common.collect.RangeSet;
 import io.lodestone.api.Remedy;
 import io.lodestone.repository.BackupVerdict;
@@ -15,6 +14,8 @@ import io.lodestone.repository.SnapshotComparison;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
 import io.lodestone.repository.chain.LineageObjectNames;
+import io.lodestone.repository.chain.ReadAhead;
+import io.lodestone.repository.chain.UnspannedEntries;
 import io.lodestone.repository.divergence.DivergedMember;
 import io.lodestone.repository.divergence.Divergence;
 import io.lodestone.repository.divergence.MemberFindings;
@@ -24,6 +25,7 @@ import io.lodestone.repository.notes.CheckResults.Drill;
 import io.lodestone.repository.notes.DrillProofs;
 import io.lodestone.repository.notes.LineageOrigin;
 import io.lodestone.repository.notes.LineageOrigin.Loss;
+import io.lodestone.repository.notes.LockRenewalRecord;
 import io.lodestone.repository.notes.Notes;
 import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.notes.SnapshotComparisons;
@@ -32,6 +34,8 @@ import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
 import io.lodestone.repository.remedy.LineageRemedy;
 import io.lodestone.repository.remedy.RepositoryRemedy;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -48,6 +52,9 @@ import java.util.stream.Stream;
  * promises only what needs no damaged object. Used once.
  */
 public final class VerdictReader {
+
+  /** How long after a base the renewal of locks may take. */
+  private static final Duration RENEWAL_TIME = Duration.ofMinutes(10);
 
   private final EntryLog log;
   private final Lineage lineage;
@@ -77,6 +84,10 @@ public final class VerdictReader {
     SnapshotComparisons.Results comparisons = new SnapshotComparisons(log).read();
     comparisons.differences().forEach(this::judgeDifference);
     judgeOrigin();
+    if (ReadAhead.isRemote(log) && index.newest().isPresent()) {
+      LockRenewalRecord.read(log)
+          .ifPresent(last -> judgeLocks(last, index.newest().orElseThrow(), audit));
+    }
     audit.flatMap(Audit::conflict).ifPresent(this::judgeConflict);
     MemberFindings members = new MemberChecks(log).read();
     Predicate<Proof> trusted = judgeMembers(members);
@@ -105,11 +116,11 @@ public final class VerdictReader {
   public static void prefetch(EntryLog log) throws IOException {
     LineageObjectNames names = log.names();
     List<String> notes = new ArrayList<>(List.of(names.writer(), names.origin(), names.proof()));
-    Stream.of("audit", "verify", "drill", "snapshot", "members", "rehearsal")
+    Stream.of("audit", "verify", "drill", "snapshot", "members", "rehearsal", "locks")
         .map(names::check)
         .forEach(notes::add);
     Notes.prefetch(log, notes);
-UnspannedEntries.prefetchNewest(log);
+    UnspannedEntries.prefetchNewest(log);
   }
 
   private Optional<Point> judgeDamage(RecoveryPointIndex index, List<Damage> damage)
@@ -149,6 +160,23 @@ UnspannedEntries.prefetchNewest(log);
       bySeq.putIfAbsent(log.seqNeeding(one.object()).orElse(0), one);
     }
     return bySeq.lastEntry().getValue();
+  }
+
+  private void judgeLocks(LockRenewalRecord last, RecoverableRange newest, Optional<Audit> audit) {
+    Instant now = audit.map(Audit::at).orElse(newest.end().at());
+    if (last.failure().isPresent()) {
+      add(
+          Kind.LOCK_RENEWAL_FAILED,
+          "kept files and notes could not be stored again, so their object lock ends before that of the newest base: "
+              + last.failure().get(),
+          "allow reading and writing all objects of the repository. A running agent then tries again; otherwise repeat the backup or copy");
+    } else if (last.baseSeq() < newest.base().seq()
+        && now.isAfter(newest.base().state().at().plus(RENEWAL_TIME))) {
+      add(
+          Kind.LOCK_RENEWAL_OVERDUE,
+          "kept files and notes were not stored again after the newest base, so their object lock may end before its own",
+          "start the agent, or repeat the backup or copy, with this release or a later one");
+    }
   }
 
   private void judgeConflict(String conflict) {

@@ -51,17 +51,20 @@ abstract class ObjectStoreContract {
   }
 
   @Test
-void listsOneLevelOfFolder() throws Exception {
- for (String name : List.of("a/b/1", "a/b/c/2", "a/c.json", "a/d-1/1", "a/d-10/1", "a/e/1", "a/f", "ab/1")) {
-   store.overwrite(name, SOME);
- }
- FolderListing listing = store.listFolder("a/");
- assertThat(listing.folders()).containsExactly("a/b/", "a/d-1/", "a/d-10/", "a/e/");
- assertThat(listing.objects()).containsExactly(new StoredObject("a/c.json", SOME.size()), new StoredObject("a/f", SOME.size()));
- assertThat(store.listFolder("none/")).isEqualTo(new FolderListing(List.of(), List.of()));
-}
+  void listsOneLevelOfFolder() throws Exception {
+    for (String name :
+        List.of("a/b/1", "a/b/c/2", "a/c.json", "a/d-1/1", "a/d-10/1", "a/e/1", "a/f", "ab/1")) {
+      store.overwrite(name, SOME);
+    }
+    FolderListing listing = store.listFolder("a/");
+    assertThat(listing.folders()).containsExactly("a/b/", "a/d-1/", "a/d-10/", "a/e/");
+    assertThat(listing.objects())
+        .containsExactly(
+            new StoredObject("a/c.json", SOME.size()), new StoredObject("a/f", SOME.size()));
+    assertThat(store.listFolder("none/")).isEqualTo(new FolderListing(List.of(), List.of()));
+  }
 
-@Test
+  @Test
   void createDoesNotReplace() throws Exception {
     store.create("a", SOME);
     assertThat(store.create("a", OTHER)).isFalse();

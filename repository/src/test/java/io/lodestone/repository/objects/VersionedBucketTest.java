@@ -1,12 +1,11 @@
 package io.lodestone.repository.objects;
 
-import java.util.stream.IntStream;
-import io.lodestone.repository.Lineage;
-import io.lodestone.repository.Repository;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.Repository;
 import io.lodestone.repository.objects.SharedS3Server.Running;
 import io.lodestone.sandbox.S3Product;
 import io.lodestone.sandbox.S3Server;
@@ -21,6 +20,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -129,30 +129,51 @@ final class VersionedBucketTest {
           .toIterable()
           .map(StoredObject::name)
           .containsExactlyElementsOf(state.tailMap("log/2", false).keySet());
-      assertThat(past.listFolder("log/").objects()).map(StoredObject::name).containsExactlyElementsOf(state.keySet());
-assertThatThrownBy(() -> past.delete("log/1")).hasMessageContaining("cannot be changed");
+      assertThat(past.listFolder("log/").objects())
+          .map(StoredObject::name)
+          .containsExactlyElementsOf(state.keySet());
+      assertThatThrownBy(() -> past.delete("log/1")).hasMessageContaining("cannot be changed");
     }
   }
 
   @ParameterizedTest
-@ValueSource(strings = {"s3", "minio"})
-void listsOnlyLineagesThatHaveObjects(String client) throws Exception {
- owner.createBucket(r -> r.bucket(bucket).objectLockEnabledForBucket(true));
- List<Lineage> all = IntStream.rangeClosed(1, 5).mapToObj(i -> new Lineage(7, i)).toList();
- try (ObjectStore store = open(client, "")) {
-   for (Lineage lineage : all) {
-     store.overwrite("lineages/" + lineage + "/log/1", ByteString.EMPTY);
-   }
-   store.delete("lineages/" + all.get(0) + "/log/1");
-   assertThat(Repository.open(store).lineages()).isEqualTo(all.subList(1, 5));
- }
- BucketAddress now = BucketAddress.ofS3(ObjectStores.asOf(address("s3"), Instant.now()));
- try (Repository past = Repository.open(new PastBucket(now, Optional.of(keys), 2))) {
-   assertThat(past.lineages()).isEqualTo(all.subList(1, 5));
- }
-}
+  @ValueSource(strings = {"s3", "minio"})
+  void listsOnlyLineagesThatHaveObjects(String client) throws Exception {
+    owner.createBucket(r -> r.bucket(bucket).objectLockEnabledForBucket(true));
+    List<Lineage> all = IntStream.rangeClosed(1, 5).mapToObj(i -> new Lineage(7, i)).toList();
+    try (ObjectStore store = open(client, "")) {
+      for (Lineage lineage : all) {
+        store.overwrite("lineages/" + lineage + "/log/1", ByteString.EMPTY);
+      }
+      store.delete("lineages/" + all.get(0) + "/log/1");
+      assertThat(Repository.open(store).lineages()).isEqualTo(all.subList(1, 5));
+    }
+    BucketAddress now = BucketAddress.ofS3(ObjectStores.asOf(address("s3"), Instant.now()));
+    try (Repository past = Repository.open(new PastBucket(now, Optional.of(keys), 2))) {
+      assertThat(past.lineages()).isEqualTo(all.subList(1, 5));
+    }
+  }
 
-@Test
+  @ParameterizedTest
+  @CsvSource({"s3, ''", "minio, ''", "s3, &sse=s3", "minio, &sse-kms-key-id=" + S3Product.KMS_KEY})
+  void replacesOnlyUnchangedObject(String client, String options) throws Exception {
+    owner.createBucket(r -> r.bucket(bucket).objectLockEnabledForBucket(true));
+    ByteString changed = ByteString.copyFromUtf8("changed");
+    try (ObjectStore store = open(client, options)) {
+      store.overwrite("note", ByteString.copyFromUtf8("first"));
+      TaggedObject first = store.readTagged("note").orElseThrow();
+      assertThat(store.replaceIfUnchanged("note", first)).isTrue();
+      store.overwrite("note", changed);
+
+      assertThat(store.replaceIfUnchanged("note", first)).isFalse();
+
+      assertThat(store.readTagged("note").orElseThrow().bytes()).isEqualTo(changed);
+      assertThat(owner.listObjectVersions(r -> r.bucket(bucket)).versions()).hasSize(3);
+      assertThatThrownBy(() -> store.readTagged("none")).isInstanceOf(MissingObjectException.class);
+    }
+  }
+
+  @Test
   void aPastThatCannotBeKnownIsRefused() {
     owner.createBucket(r -> r.bucket(bucket));
     try (ObjectStore past = open("minio", "&as-of=2020-01-01T00:00:00Z")) {
