@@ -5,6 +5,7 @@ import com.google.common.io.Closer;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.keys.Keysets;
+import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.sandbox.ChildProcess;
@@ -70,10 +71,14 @@ final class BucketSetup implements AutoCloseable {
   /** Opens a repository without the line, with the key of {@link #init}. */
   Repository open(String name) throws IOException {
     return Repository.openOrCreate(
-        ObjectStores.open(
-            address(name, bucket.endpoint()),
-            new ObjectStoreCredentials(bucket.accessKey(), bucket.secretKey())),
+        store(name),
         Keysets.open(folder.resolve("default.keyset.json").toString(), System::getenv));
+  }
+
+  ObjectStore store(String name) {
+    return ObjectStores.open(
+        address(name, bucket.endpoint()),
+        new ObjectStoreCredentials(bucket.accessKey(), bucket.secretKey()));
   }
 
   void init(String repository) throws IOException, InterruptedException {
