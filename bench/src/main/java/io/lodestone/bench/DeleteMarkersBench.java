@@ -1,10 +1,9 @@
 package io.lodestone.bench;
 
-import com.google.protobuf.ByteString;
-import com.google.common.collect.Iterables;
 import com.google.common.collect.ImmutableList;
-import com.google.common.collect.Lists;
+import com.google.common.collect.Iterables;
 import com.google.common.math.Quantiles;
+import com.google.protobuf.ByteString;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.TakeoverTimeout;
 import io.lodestone.repository.WriterSettings;
@@ -38,9 +37,7 @@ import org.jspecify.annotations.NullMarked;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
-import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
 import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 
 /**
  * Times commands on two equal repositories in a versioned MinIO bucket. One also has the delete
@@ -75,7 +72,6 @@ public final class DeleteMarkersBench {
                 .endpointOverride(URI.create(setup.bucket.endpoint()))
                 .forcePathStyle(true)
                 .region(Region.US_EAST_1)
-                
                 .httpClientBuilder(Apache5HttpClient.builder().socketTimeout(Duration.ofMinutes(5)))
                 .credentialsProvider(
                     () ->
@@ -167,9 +163,9 @@ public final class DeleteMarkersBench {
   }
 
   /**
- * Stores and deletes one object, and copies MinIO's file for it to the other names. That file has
- * the version and the marker, but not the name. Requests for each would take many minutes.
- */
+   * Stores and deletes one object, and copies MinIO's file for it to the other names. That file has
+   * the version and the marker, but not the name. Requests for each would take many minutes.
+   */
   private void addMarkers(LineageObjectNames names, long first) throws IOException {
     List<String> deleted = new ArrayList<>();
     for (long seq = first; seq < first + entries; seq++) {
@@ -179,18 +175,20 @@ public final class DeleteMarkersBench {
       }
     }
     try (ObjectStore store = setup.store(MARKED)) {
-store.overwrite(deleted.get(0), ByteString.copyFromUtf8("an entry"));
-store.delete(deleted.get(0));
-}
-Path data = setup.folder.resolve(Path.of("minio", "buckets", setup.bucket.bucket(), MARKED));
-byte[] versions = Files.readAllBytes(data.resolve(deleted.get(0)).resolve("xl.meta"));
-for (String name : Iterables.skip(deleted, 1)) {
-Files.write(Files.createDirectory(data.resolve(name)).resolve("xl.meta"), versions);
-}
-String last = MARKED + "/" + Iterables.getLast(deleted);
-if (s3.listObjectVersions(r -> r.bucket(setup.bucket.bucket()).prefix(last)).deleteMarkers().isEmpty()) {
-throw new IOException("MinIO does not list the copied delete marker " + last);
-}
+      store.overwrite(deleted.get(0), ByteString.copyFromUtf8("an entry"));
+      store.delete(deleted.get(0));
+    }
+    Path data = setup.folder.resolve(Path.of("minio", "buckets", setup.bucket.bucket(), MARKED));
+    byte[] versions = Files.readAllBytes(data.resolve(deleted.get(0)).resolve("xl.meta"));
+    for (String name : Iterables.skip(deleted, 1)) {
+      Files.write(Files.createDirectory(data.resolve(name)).resolve("xl.meta"), versions);
+    }
+    String last = MARKED + "/" + Iterables.getLast(deleted);
+    if (s3.listObjectVersions(r -> r.bucket(setup.bucket.bucket()).prefix(last))
+        .deleteMarkers()
+        .isEmpty()) {
+      throw new IOException("MinIO does not list the copied delete marker " + last);
+    }
     System.out.println(deleted.size() + " delete markers, " + entries + " of them in log/");
   }
 

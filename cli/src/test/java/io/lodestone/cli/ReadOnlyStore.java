@@ -1,6 +1,7 @@
 package io.lodestone.cli;
 
 import com.google.protobuf.ByteString;
+import io.lodestone.repository.objects.FolderListing;
 import io.lodestone.repository.objects.ForwardingStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.RefusedStoreException;
@@ -57,5 +58,11 @@ final class ReadOnlyStore extends ForwardingStore {
   public Iterator<StoredObject> list(String prefix, String startAfter) throws IOException {
     requests.incrementAndGet();
     return super.list(prefix, startAfter);
+  }
+
+  @Override
+  public FolderListing listFolder(String folder) throws IOException {
+    requests.incrementAndGet();
+    return super.listFolder(folder);
   }
 }

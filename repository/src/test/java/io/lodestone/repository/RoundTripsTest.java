@@ -33,6 +33,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.Tag;
@@ -89,6 +90,12 @@ final class RoundTripsTest {
     public FolderListing listFolder(String folder) throws IOException {
       travel();
       return super.listFolder(folder);
+    }
+
+    @Override
+    public OptionalLong size(String name) throws IOException {
+      travel();
+      return super.size(name);
     }
 
     @Override
@@ -261,6 +268,12 @@ final class RoundTripsTest {
           public Iterator<StoredObject> list(String prefix, String startAfter) throws IOException {
             listings.incrementAndGet();
             return super.list(prefix, startAfter);
+          }
+
+          @Override
+          public FolderListing listFolder(String folder) throws IOException {
+            listings.incrementAndGet();
+            return super.listFolder(folder);
           }
         };
     Repository stale = Repository.open(bucket).forReport();
