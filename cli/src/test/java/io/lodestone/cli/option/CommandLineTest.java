@@ -273,7 +273,12 @@ final class CommandLineTest {
   void aHostThatDoesNotExistIsOneError() throws Exception {
     Path log = folder.resolve("log");
     String[] command = {
-      "backup", "snapshot", "--endpoints", "no-such-host.invalid:1", "--repository", "r"
+      "backup",
+      "snapshot",
+      "--endpoints",
+      "no-such-host.invalid:1",
+      "--repository",
+      folder.resolve("r").toString()
     };
     try (ChildProcess program = Cli.start(log, command)) {
       assertThat(program.waitFor(60)).isEqualTo(ExitCodes.FAILED);
