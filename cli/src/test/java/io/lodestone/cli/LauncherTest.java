@@ -1,6 +1,7 @@
 package io.lodestone.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.lodestone.sandbox.ChildProcess;
 import io.lodestone.sandbox.ProgramRunner;
@@ -89,6 +90,36 @@ final class LauncherTest {
                 "restore"));
 
     assertThat(flags).contains("-XX:+UseSerialGC").doesNotContain("SharedArchiveFile");
+  }
+
+  @Test
+  void reportsAgentThatSighupEndsWhileJavaStarts() throws Exception {
+    Path paused = folder.resolve("paused");
+    String pause = "-XX:+UnlockDiagnosticVMOptions -XX:+PauseAtStartup -XX:PauseAtStartupFile=";
+    // Tests that run under nohup would pass on an ignored SIGHUP.
+    List<String> command =
+        List.of("env", "--default-signal=HUP", launcher.toString(), "backup", "agent");
+    try (ChildProcess agent =
+        ChildProcess.start(
+            command, Map.of("LODESTONE_JAVA_OPTS", pause + paused), folder.resolve("log"))) {
+      await().until(() -> Files.exists(paused));
+
+      ProgramRunner.run(List.of("sh", "-c", "kill -HUP " + agent.pid()));
+
+      await()
+          .untilAsserted(
+              () -> assertThat(agent.output()).contains("ended while Java was starting", "SIGHUP"));
+    }
+  }
+
+  @Test
+  void reportsNothingOnceAgentHandlesSighup() throws Exception {
+    // cat waits for the watcher's output, too.
+    assertThat(
+            ProgramRunner.run(
+                List.of("sh", "-c", "\"$0\" backup agent --help 2>&1 | cat", launcher.toString())))
+        .contains("--config")
+        .doesNotContain("error:", "warning:");
   }
 
   private static String maxHeap(long mebibytes) {

@@ -13,6 +13,7 @@ import io.lodestone.cli.output.OutputOption;
 import io.lodestone.cli.output.Report;
 import io.lodestone.cli.process.ExitCodes;
 import io.lodestone.cli.process.Program;
+import io.lodestone.cli.process.StartupWatcher;
 import io.lodestone.repository.RetentionPolicy;
 import io.lodestone.settings.InvalidConfigException;
 import java.nio.file.Path;
@@ -86,6 +87,7 @@ public final class BackupAgentCommand implements Callable<Integer> {
   public static void ignoreReloadsUntilStarted(String... arguments) {
     if (arguments.length > 1 && arguments[0].equals("backup") && arguments[1].equals("agent")) {
       Signals.register("HUP", () -> {});
+      StartupWatcher.dismiss();
     }
   }
 
