@@ -29,15 +29,27 @@ public record RemoteProgram(String host, List<String> ssh, String program) {
 
   public static final int SSH_FAILED = 255;
 
-  /** Unpacks into $1, or into $2 if that is taken. The copy gets its name only once it has run. */
+  /** Two shell commands that filter their standard input. */
+  private record Compression(String pack, String unpack) {}
+
+  /** These are fast levels, since somebody waits for the copy. */
+  private static final List<Compression> COMPRESSIONS =
+      List.of(
+          new Compression("zstd -q -T0 --long", "zstd -qd"), new Compression("gzip -1", "gzip -d"));
+
+  /**
+   * Unpacks with the filter $3 into $1, or into $2 if that is taken. The copy gets its name only
+   * once it has run.
+   */
   private static final String UNPACK =
       """
       umask 022
+      decompress=$3
       [ -e "$1" ] || [ -L "$1" ] && shift
       mkdir -p /opt
       partial=$(mktemp -d /opt/.lodestone.XXXXXX)
       trap 'rm -rf "$partial"' EXIT
-      tar -xof - -C "$partial"
+      $decompress | tar -xof - -C "$partial"
       LODESTONE_CLASS_CACHE=if-made "$partial/lodestone" --version >/dev/null
       chmod 755 "$partial"
       sync -f "$partial"
@@ -134,6 +146,20 @@ public record RemoteProgram(String host, List<String> ssh, String program) {
                     "run this from the package or the Linux archive"));
   }
 
+  /** Returns the best compression that works on both machines. */
+  private Compression commonCompression() throws IOException, InterruptedException {
+    for (Compression compression : COMPRESSIONS) {
+      String trial =
+          "{ echo works | %s | %s; } 2>/dev/null"
+              .formatted(compression.pack(), compression.unpack());
+      if (output(List.of("sh", "-c", trial)).contains("works")
+          && output(shell(asRoot() + "sh -c " + ShellWords.quote(trial))).contains("works")) {
+        return compression;
+      }
+    }
+    return new Compression("cat", "cat");
+  }
+
   private String copy(String beside) throws IOException, InterruptedException {
     Path own = ownFolder();
     // People keep keys and snapshots in the folder of an unpacked archive, and those must not
@@ -144,10 +170,12 @@ public record RemoteProgram(String host, List<String> ssh, String program) {
             own, "{lodestone,build.properties,lib,runtime,native,classes-*.jsa,docs}")) {
       parts.forEach(part -> tar.add(part.getFileName().toString()));
     }
+    Compression compression = commonCompression();
     List<Process> pipe =
         ProcessBuilder.startPipeline(
             List.of(
                 reporting(tar),
+                reporting(List.of("sh", "-c", "exec " + compression.pack())),
                 reporting(
                     shell(
                         asRoot()
@@ -156,10 +184,12 @@ public record RemoteProgram(String host, List<String> ssh, String program) {
                             + " sh "
                             + HOME
                             + " "
-                            + beside))));
+                            + beside
+                            + " "
+                            + ShellWords.quote(compression.unpack())))));
     try {
-      List<String> lines = pipe.get(1).inputReader(StandardCharsets.UTF_8).lines().toList();
-      if (pipe.get(1).waitFor() != 0 || pipe.get(0).waitFor() != 0) {
+      List<String> lines = pipe.get(2).inputReader(StandardCharsets.UTF_8).lines().toList();
+      if (pipe.get(2).waitFor() != 0 || pipe.get(1).waitFor() != 0 || pipe.get(0).waitFor() != 0) {
         throw new LodestoneException(
             "cannot copy Lodestone to " + host + "; see the messages above",
             "install the package for its platform there");
