@@ -72,6 +72,8 @@ final class PackageTest {
       assertThat(agent).isNotEqualTo(former);
       assertThat(machine.query("readlink /proc/" + agent + "/exe"))
           .isEqualTo("/opt/lodestone/runtime/bin/java");
+      assertThat(machine.query("cat /proc/" + agent + "/status")).contains("Seccomp:\t2");
+      machine.run("systemd-analyze security --threshold=35 lodestone-agent");
     }
     machine.run(". /opt/lodestone/build.properties; lodestone backup describe | grep $commit");
     machine.run("JAVA_HOME=/opt/jre /opt/lodestone-*/lodestone backup verify");

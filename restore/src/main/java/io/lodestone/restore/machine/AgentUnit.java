@@ -1,8 +1,10 @@
 package io.lodestone.restore.machine;
 
+import com.google.common.io.Resources;
 import io.lodestone.revisions.files.DurableFiles;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -10,13 +12,17 @@ import java.util.Optional;
 
 /**
  * The backup agent as a unit of systemd. It runs as root, since the certificates and files of etcd
- * are only root's to read. Immutable.
+ * are only root's to read. A drop-in, which the packages' unit shares, sandboxes it. Immutable.
  *
  * @param launcher the program {@code lodestone}
  */
 public record AgentUnit(Machine machine, Path launcher, Path settings) {
   public static final String UNIT = "lodestone-agent.service";
   public static final String PATH = "/etc/systemd/system/" + UNIT;
+
+  private static final String SANDBOX = "10-sandbox.conf";
+  private static final String PACKAGED_SANDBOX =
+      "/usr/lib/systemd/system/" + UNIT + ".d/" + SANDBOX;
 
   /** Describes a unit that runs this program. Fails with a hint if no launcher has started it. */
   public static AgentUnit of(Machine machine, Path settings) {
@@ -49,9 +55,32 @@ public record AgentUnit(Machine machine, Path launcher, Path settings) {
   /** Starts the agent now, and with each start of the machine. */
   public void install() throws IOException, InterruptedException {
     requireInstallable();
-    DurableFiles.replace(file(), text());
-    Files.setPosixFilePermissions(file(), PosixFilePermissions.fromString("rw-r--r--"));
+    installSandbox();
+    writeReadable(file(), text());
     new SystemdService(UNIT, Optional.empty(), true).enableAndStart(machine);
+  }
+
+  /**
+   * Keeps a drop-in that the user may have edited, and does not hide one that a package updates.
+   */
+  private void installSandbox() throws IOException {
+    Path folder = machine.resolve(PATH + ".d");
+    if (Files.exists(folder.resolve(SANDBOX)) || Files.exists(machine.resolve(PACKAGED_SANDBOX))) {
+      return;
+    }
+    if (Files.notExists(folder)) {
+      Files.createDirectory(folder);
+      Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+    writeReadable(
+        folder.resolve(SANDBOX),
+        Resources.toString(
+            Resources.getResource(AgentUnit.class, SANDBOX), StandardCharsets.UTF_8));
+  }
+
+  private static void writeReadable(Path file, String text) throws IOException {
+    DurableFiles.replace(file, text);
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
   }
 
   /** The file with the unit's variables. */
