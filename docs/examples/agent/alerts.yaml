@@ -66,7 +66,7 @@ groups:
           summary: "A restore of {{ $labels.cluster }} would have to ask which lineage to take"
           description: "'lodestone status' names the lineages, and the command that chooses one."
       - alert: EtcdBackupLockNotRenewed
-        expr: max by (cluster) (lodestone_agent_backup_finding{kind=~"lock_renewal_failed|lock_renewal_overdue"}) > 0
+        expr: max by (cluster) (lodestone_agent_backup_finding{kind=~"lock_renewal_failed|lock_renewal_partial|lock_renewal_overdue"}) > 0
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -120,6 +120,9 @@ public record BackupVerdict(
     /** Kept files or notes that the newest base needs lose their object lock before it does. */
     LOCK_RENEWAL_FAILED,
 
+    /** The server cannot renew notes that change. Only a warning: data and files stay locked. */
+    LOCK_RENEWAL_PARTIAL,
+
     /** No renewal is recorded for the newest base. Only a warning: a copy may still be running. */
     LOCK_RENEWAL_OVERDUE;
 
@@ -127,6 +130,7 @@ public record BackupVerdict(
       return this != RESTARTED
           && this != MEMBER_EXCLUDED
           && this != REHEARSAL_FAILED
+          && this != LOCK_RENEWAL_PARTIAL
           && this != LOCK_RENEWAL_OVERDUE;
     }
 

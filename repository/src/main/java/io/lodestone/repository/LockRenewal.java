@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * that base. A base shares no parts with another, and its log is younger than it. Needs no keyset.
  *
  * <p>Other processes may change these objects at any time, so each write has a condition. If the
- * server does not honour it, only objects that never change are renewed.
+ * server does not honour it, only objects that never change are renewed, and the verdict warns.
  */
 @NullMarked
 final class LockRenewal {
@@ -58,39 +58,48 @@ final class LockRenewal {
     this.store = log.store();
   }
 
-  /** Does nothing if the newest base has had its renewal. A failure is recorded, and thrown. */
+  /**
+   * Renews nothing if the newest base has had its renewal. A failure is thrown. It is also
+   * recorded, unless it is an outage: if that lasts, the verdict reports the renewal as overdue.
+   */
   void run() throws IOException {
     if (!ReadAhead.isRemote(log)) {
       return;
     }
     Optional<LockRenewalRecord> last = LockRenewalRecord.read(log);
-    if (last.isEmpty() && !mayHaveLock()) {
+    if (!mayHaveLock()) {
+      if (last.isPresent()) {
+        store.delete(LockRenewalRecord.objectName(log));
+      }
       return;
     }
-    Optional<RecoverableRange> newest = RecoveryPointIndex.read(log, any -> true).newest();
-    if (newest.isEmpty()) {
-      return;
+    Optional<EntryHeader> base =
+        RecoveryPointIndex.read(log, any -> true).newest().map(RecoverableRange::base);
+    if (base.isPresent() && last.filter(known -> known.hasRenewed(base.get())).isEmpty()) {
+      renewAndRecord(base.get(), last);
     }
-    EntryHeader base = newest.get().base();
-    LockRenewalRecord done = new LockRenewalRecord(base.seq(), base.state().at(), Optional.empty());
-    if (last.equals(Optional.of(done))) {
-      return;
-    }
-    Instant since = Comparators.min(last.orElse(done).renewedUpTo(), done.renewedUpTo());
+  }
+
+  private void renewAndRecord(EntryHeader base, Optional<LockRenewalRecord> last)
+      throws IOException {
+    Instant at = base.state().at();
+    Instant since = Comparators.min(last.map(LockRenewalRecord::renewedUpTo).orElse(at), at);
     if (last.isEmpty()) {
-      new LockRenewalRecord(0, since, Optional.empty()).write(log);
+      new LockRenewalRecord(0, since, false, Optional.empty()).write(log);
     }
+    boolean conditional;
     try {
-      renew(since);
+      conditional = honoursCondition();
+      renew(since, conditional);
     } catch (IOException | UncheckedIOException | LodestoneException e) {
-      if (!Thread.currentThread().isInterrupted()) {
+      if (!(e instanceof UnreachableStoreException) && !Thread.currentThread().isInterrupted()) {
         LockRenewalRecord failed =
-            new LockRenewalRecord(base.seq(), since, Optional.of(FailureText.reason(e)));
+            new LockRenewalRecord(base.seq(), since, false, Optional.of(FailureText.reason(e)));
         OptionalWrites.tryWrite("the failed renewal", LOG::warn, () -> failed.write(log));
       }
       throw e;
     }
-    done.write(log);
+    new LockRenewalRecord(base.seq(), at, !conditional, Optional.empty()).write(log);
   }
 
   /** An agent's usual policy does not let it ask, so only a definite answer rules a lock out. */
@@ -107,8 +116,7 @@ final class LockRenewal {
     }
   }
 
-  private void renew(Instant since) throws IOException {
-    boolean conditional = honoursCondition();
+  private void renew(Instant since, boolean conditional) throws IOException {
     List<String> names = immutableObjects(since);
     if (conditional) {
       names.addAll(mutableObjects());

@@ -12,6 +12,7 @@ import io.lodestone.repository.objects.MemoryObjectStore;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.RefusedStoreException;
 import io.lodestone.repository.objects.TaggedObject;
+import io.lodestone.repository.objects.UnreachableStoreException;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
@@ -127,6 +128,50 @@ final class LockRenewalTest {
   }
 
   @Test
+  void warnsUntilServerHonoursCondition() throws Exception {
+    ignoresCondition = true;
+    repository.renewLocks(LINEAGE);
+    written.clear();
+    repository.renewLocks(LINEAGE);
+
+    assertThat(written).isEmpty();
+    assertThat(findings()).containsExactly(BackupVerdict.Kind.LOCK_RENEWAL_PARTIAL);
+    assertThat(repository.verdict(LINEAGE).problem()).isEmpty();
+
+    ignoresCondition = false;
+    addBase();
+    repository.renewLocks(LINEAGE);
+
+    assertThat(findings()).isEmpty();
+  }
+
+  @Test
+  void stopsRenewingOnceBucketReportsNoLock() throws Exception {
+    ignoresCondition = true;
+    repository.renewLocks(LINEAGE);
+    written.clear();
+
+    lock = BucketProtection.State.OFF;
+    addBase();
+    repository.renewLocks(LINEAGE);
+
+    assertThat(written).isEmpty();
+    assertThat(findings()).isEmpty();
+  }
+
+  @Test
+  void reportsOutageAsOverdueRenewal() throws Exception {
+    beforeReplace =
+        name -> {
+          throw new UnreachableStoreException("503 SlowDown", "wait", null);
+        };
+
+    assertThatThrownBy(() -> repository.renewLocks(LINEAGE)).hasMessageContaining("SlowDown");
+
+    assertThat(findings()).containsExactly(BackupVerdict.Kind.LOCK_RENEWAL_OVERDUE);
+  }
+
+  @Test
   void writesNothingToBucketWithoutLock() throws Exception {
     lock = BucketProtection.State.OFF;
 
@@ -187,7 +232,7 @@ final class LockRenewalTest {
   void readsStoredRecordAndReplacesDamagedOne() throws Exception {
     ByteString stored =
         ByteString.copyFromUtf8(
-            "{\"baseSeq\":2,\"renewedUpTo\":\"2026-01-01T00:17:00Z\",\"failure\":\"denied\"}");
+            "{\"baseSeq\":2,\"renewedUpTo\":\"2026-01-01T00:17:00Z\",\"partial\":false,\"failure\":\"denied\"}");
     plain.overwrite(NAMES.check("locks"), stored);
     assertThat(findings()).containsExactly(BackupVerdict.Kind.LOCK_RENEWAL_FAILED);
 

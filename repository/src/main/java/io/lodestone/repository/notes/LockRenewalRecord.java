@@ -2,6 +2,7 @@ package io.lodestone.repository.notes;
 
 import com.google.common.base.Ascii;
 import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.format.EntryHeader;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Objects;
@@ -14,10 +15,12 @@ import org.jspecify.annotations.NullMarked;
  * @param baseSeq the base for which the last renewal has ended; 0 if none has
  * @param renewedUpTo the time of the last base whose renewal succeeded, or else of the first that
  *     was tried
+ * @param partial whether the objects that can change were left out, for lack of {@code If-Match}
  * @param failure why the last renewal failed
  */
 @NullMarked
-public record LockRenewalRecord(long baseSeq, Instant renewedUpTo, Optional<String> failure) {
+public record LockRenewalRecord(
+    long baseSeq, Instant renewedUpTo, boolean partial, Optional<String> failure) {
   private static final int LONGEST_FAILURE = 600;
 
   public LockRenewalRecord {
@@ -32,6 +35,11 @@ public record LockRenewalRecord(long baseSeq, Instant renewedUpTo, Optional<Stri
   /** Empty if the bucket has no object lock, or only earlier builds have written the lineage. */
   public static Optional<LockRenewalRecord> read(EntryLog log) throws IOException {
     return Notes.read(log.store(), objectName(log), LockRenewalRecord.class);
+  }
+
+  /** Whether the renewal for this base has done all that the server allows. */
+  public boolean hasRenewed(EntryHeader base) {
+    return failure.isEmpty() && baseSeq == base.seq() && renewedUpTo.equals(base.state().at());
   }
 
   public void write(EntryLog log) throws IOException {

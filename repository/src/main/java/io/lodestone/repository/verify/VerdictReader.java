@@ -56,6 +56,9 @@ public final class VerdictReader {
   /** How long after a base the renewal of locks may take. */
   private static final Duration RENEWAL_TIME = Duration.ofMinutes(10);
 
+  private static final String IF_UNLOCKED =
+      ". If the bucket has no object lock, allow s3:GetBucketObjectLockConfiguration, so that the writer can tell";
+
   private final EntryLog log;
   private final Lineage lineage;
   private final CheckResults checks;
@@ -169,13 +172,19 @@ public final class VerdictReader {
           Kind.LOCK_RENEWAL_FAILED,
           "kept files and notes could not be stored again, so their object lock ends before that of the newest base: "
               + last.failure().get(),
-          "allow reading and writing all objects of the repository. A running agent then tries again; otherwise repeat the backup or copy");
+          "allow reading and writing all objects of the repository. A running agent then tries again; otherwise repeat the backup or copy"
+              + IF_UNLOCKED);
     } else if (last.baseSeq() < newest.base().seq()
         && now.isAfter(newest.base().state().at().plus(RENEWAL_TIME))) {
       add(
           Kind.LOCK_RENEWAL_OVERDUE,
           "kept files and notes were not stored again after the newest base, so their object lock may end before its own",
           "start the agent, or repeat the backup or copy, with this release or a later one");
+    } else if (last.partial()) {
+      add(
+          Kind.LOCK_RENEWAL_PARTIAL,
+          "the server does not honour If-Match, so any object lock on repository.json and on the lineage's origin, owner and findings is not renewed",
+          "upgrade the server, or keep a copy on one that does" + IF_UNLOCKED);
     }
   }
 
