@@ -2,62 +2,38 @@ package io.lodestone.repository;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
-import io.lodestone.api.LodestoneException;
 import io.lodestone.api.etcdserverpb.RangeRequest;
 import io.lodestone.api.etcdserverpb.RangeResponse;
 import io.lodestone.repository.VerifyReport.Progress;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.chain.EntryLog;
-import io.lodestone.repository.chain.LineageObjectNames;
-import io.lodestone.repository.copy.RepositoryCopyRun;
 import io.lodestone.repository.detour.LineageReader;
-import io.lodestone.repository.divergence.MemberFindings;
 import io.lodestone.repository.files.FileSets;
-import io.lodestone.repository.format.BaseHeaderFields;
 import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.format.WriterIdentity;
-import io.lodestone.repository.lineage.LineageDrop;
-import io.lodestone.repository.lineage.OriginFinder;
-import io.lodestone.repository.lineage.SuccessionLog;
-import io.lodestone.repository.lookup.SelectedRows;
 import io.lodestone.repository.notes.AgentBuilds;
 import io.lodestone.repository.notes.CheckResults;
 import io.lodestone.repository.notes.DamageListener;
 import io.lodestone.repository.notes.DrillProofs;
 import io.lodestone.repository.notes.InspectionRecords;
-import io.lodestone.repository.notes.LineageOrigin;
 import io.lodestone.repository.notes.Marks;
-import io.lodestone.repository.notes.Origins;
 import io.lodestone.repository.notes.OwnerRecords;
 import io.lodestone.repository.notes.SecondRepositories;
-import io.lodestone.repository.notes.SnapshotComparisons;
 import io.lodestone.repository.notes.SourceHashes;
 import io.lodestone.repository.objects.BallotStore;
 import io.lodestone.repository.objects.BucketProtection;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ReadCachingStore;
-import io.lodestone.repository.point.RecoveryPointIndex;
-import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
 import io.lodestone.repository.recovery.RecoveryRecords;
-import io.lodestone.repository.remedy.RepositoryRemedy;
 import io.lodestone.repository.retention.CompactionNotice;
-import io.lodestone.repository.retention.Expiry;
-import io.lodestone.repository.retention.ExpiryPlanner;
-import io.lodestone.repository.retention.LogCompactor;
-import io.lodestone.repository.retention.SpanMerge;
 import io.lodestone.repository.verify.CopyComparison;
 import io.lodestone.repository.verify.RepositoryDescriber;
-import io.lodestone.repository.verify.RepositoryVerifier;
 import io.lodestone.repository.verify.SnapshotComparator;
-import io.lodestone.repository.verify.VerdictReader;
-import io.lodestone.repository.write.PartUploader;
-import io.lodestone.repository.write.ResumePositionFinder;
 import io.lodestone.revisions.RevisionRecord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -70,10 +46,13 @@ import org.slf4j.LoggerFactory;
 /**
  * A backup repository in an object store. It holds the backups of any number of clusters, with one
  * log for each {@link Lineage}. Thread-safe; closing the repository closes the store.
+ *
+ * <p>This class states the contracts, and delegates the work: reading to {@code LineageQueries},
+ * writing to {@code WriterOpener} and {@code CheckRecorder}, and maintenance to {@code
+ * LogMaintenance} and {@code LineageCopier}.
  */
 public final class Repository implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Repository.class);
-  private static final int EXPIRY_ATTEMPTS = 5;
 
   private final ObjectStore store;
   private final ContentCipher cipher;
@@ -83,6 +62,13 @@ public final class Repository implements AutoCloseable {
   private final Consumer<String> warnings;
   private final DamageListener damage;
   private final Optional<ConfiguredCluster> cluster;
+
+  private final RepositoryStorage storage;
+  private final LineageQueries queries;
+  private final WriterOpener writers;
+  private final CheckRecorder checks;
+  private final LogMaintenance maintenance;
+  private final LineageCopier copier;
 
   private Repository(
       ObjectStore store,
@@ -97,6 +83,12 @@ public final class Repository implements AutoCloseable {
     this.copies = copies;
     this.warnings = warnings;
     this.damage = new DamageListener(warnings);
+    this.storage = new RepositoryStorage(store, cipher, root);
+    this.queries = new LineageQueries(storage);
+    this.writers = new WriterOpener(storage);
+    this.checks = new CheckRecorder(storage, warnings);
+    this.maintenance = new LogMaintenance(storage, writers, damage);
+    this.copier = new LineageCopier(storage, damage);
   }
 
   private Repository(ObjectStore store, ContentCipher cipher) {
@@ -180,7 +172,7 @@ public final class Repository implements AutoCloseable {
 
   /** Whose backup a lineage is. */
   public LineageOwner owner(Lineage lineage) throws IOException {
-    return new OwnerRecords(origins()).read(lineage);
+    return new OwnerRecords(storage.origins()).read(lineage);
   }
 
   /**
@@ -190,7 +182,7 @@ public final class Repository implements AutoCloseable {
    */
   public Ownership ownership(
       ConfiguredCluster running, Function<RangeRequest, RangeResponse> reads) {
-    return new Ownership(origins(), running, reads);
+    return new Ownership(storage.origins(), running, reads);
   }
 
   /**
@@ -207,12 +199,7 @@ public final class Repository implements AutoCloseable {
    * closed.
    */
   public Repository withReadCache() {
-    return new Repository(
-        new ReadCachingStore(store, LineageObjectNames::isKeyIndexPrefix),
-        cipher,
-        copies,
-        warnings,
-        cluster);
+    return new Repository(storage.cachingStore(), cipher, copies, warnings, cluster);
   }
 
   /**
@@ -257,25 +244,23 @@ public final class Repository implements AutoCloseable {
 
   /** All lineages, by cluster and timeline. Costs one request for each. */
   public List<Lineage> lineages() throws IOException {
-    return Lineage.listIn(store);
+    return storage.lineages();
   }
 
   /** Decides which lineage and point a person means. */
   public LineageResolver resolver(Clock clock) {
     return new LineageResolver(
-        this, origins(), warnings, clock, Optional.empty(), OptionalLong.empty(), cluster);
+        this, storage.origins(), warnings, clock, Optional.empty(), OptionalLong.empty(), cluster);
   }
 
   /** Records and reads which cluster has taken the place of which. */
   public Successions successions() {
-    return new Successions(this, origins());
+    return new Successions(this, storage.origins());
   }
 
   /** The newest timeline of a cluster. */
   public Optional<Lineage> newest(long clusterId) throws IOException {
-    return lineages().stream()
-        .filter(lineage -> lineage.clusterId() == clusterId)
-        .reduce((older, newer) -> newer);
+    return storage.newest(clusterId);
   }
 
   /**
@@ -299,42 +284,22 @@ public final class Repository implements AutoCloseable {
    * repository that was emptied must not use the name of a lineage again that its copy still has.
    */
   public void beginAfter(Lineage used) throws IOException {
-    if (newest(used.clusterId()).isEmpty()) {
-      new CheckResults(log(used.nextTimeline())).clear();
-    }
+    writers.beginAfter(used);
   }
 
   /** Whether the next timeline of a lineage's cluster was begun. Costs one request. */
   public boolean hasNextTimeline(Lineage lineage) throws IOException {
-    // Two of these cost less than one listing. The first entry may have expired.
-    LineageObjectNames next = log(lineage.nextTimeline()).names();
-    return store.size(next.writer()).isPresent() || store.size(next.entry(1)).isPresent();
+    return queries.hasNextTimeline(lineage);
   }
 
   /** The end of a lineage; empty if it has no entry. */
   public Optional<ResumePosition> lastPosition(Lineage lineage) throws IOException {
-    EntryLog log = log(lineage);
-    OptionalLong last = log.lastSeq();
-    return last.isEmpty()
-        ? Optional.empty()
-        : Optional.of(ResumePositionFinder.read(log, lineage, last.getAsLong()));
+    return queries.lastPosition(lineage);
   }
 
   /** The last change of a key in a revision; empty if a base has compacted it away. */
   public Optional<RevisionRecord> lastChange(Lineage lineage, long revision) throws IOException {
-    EntryLog log = log(lineage);
-    RecoveryPointIndex index = RecoveryPointIndex.read(log, range -> range.covers(revision));
-    long seq = index.lastNeeded(index.covering(revision), revision);
-    Optional<RevisionRecord> last = Optional.empty();
-    try (SelectedRows rows =
-        new SelectedRows(
-            log, new SelectedRows.Query(Optional.empty(), seq, seq, revision - 1, revision))) {
-      for (Optional<RevisionRecord> row = rows.nextRow(); row.isPresent(); row = rows.nextRow()) {
-        last = row;
-      }
-    }
-    // The row by which a restore has raised the revision has no key.
-    return last.filter(row -> !row.key().isEmpty());
+    return queries.lastChange(lineage, revision);
   }
 
   /** The end of a lineage, from a few headers alone; empty if it has no base yet. */
@@ -347,13 +312,12 @@ public final class Repository implements AutoCloseable {
    * Costs two requests for each base.
    */
   public List<RepositoryDescription.Range> restorable(Lineage lineage) throws IOException {
-    return RepositoryDescriber.restorable(RecoveryPointIndex.read(log(lineage)));
+    return queries.restorable(lineage);
   }
 
   /** The same without the objects that a verdict knows as damaged. */
   public List<RepositoryDescription.Range> restorable(BackupVerdict verdict) throws IOException {
-    RecoveryPointIndex all = RecoveryPointIndex.read(log(verdict.lineage()));
-    return RepositoryDescriber.ranges(all.without(verdict.damage()).recoverable());
+    return queries.restorable(verdict);
   }
 
   /**
@@ -361,15 +325,7 @@ public final class Repository implements AutoCloseable {
    * {@linkplain BackupVerdict#isStale is stale}, {@link #audit} gives a fresh one.
    */
   public BackupVerdict verdict(Lineage lineage) throws IOException {
-    EntryLog log = log(lineage);
-    Optional<CheckResults.Audit> audit = new CheckResults(log).audit();
-    if (audit.flatMap(CheckResults.Audit::conflict).isPresent()) {
-      // A person may have settled it since.
-      Optional<String> conflict = resolver(Clock.systemUTC()).conflictWith(lineage);
-      audit = audit.map(last -> last.withConflict(conflict));
-    }
-    return new VerdictReader(log, lineage)
-        .read(RecoveryPointIndex.read(log, newest -> true), audit);
+    return queries.verdict(lineage, resolver(Clock.systemUTC()));
   }
 
   /** What the comparisons of the cluster's members have found. */
@@ -379,7 +335,7 @@ public final class Repository implements AutoCloseable {
 
   /** Lists the lineages before {@code current}, and plans their expiry. */
   public PredecessorRetention predecessors(Lineage current) {
-    return new PredecessorRetention(this, origins(), current);
+    return new PredecessorRetention(this, storage.origins(), current);
   }
 
   /** Lists the builds of the agents that have written a lineage, oldest first. */
@@ -394,21 +350,12 @@ public final class Repository implements AutoCloseable {
 
   /** Records damage that was met, so that the verdict shows it. A failure to write is a warning. */
   public void recordDamage(Lineage lineage, Damage found) {
-    OptionalWrites.tryWrite(
-        "the damage", warnings, () -> new CheckResults(log(lineage)).addDamage(List.of(found)));
+    checks.recordDamage(lineage, found);
   }
 
   /** Like {@link #recordDamage}, unless no entry needs the object, such as a part of a draft. */
   public void recordDamageIfNeeded(Lineage lineage, Damage found) {
-    EntryLog log = log(lineage);
-    OptionalWrites.tryWrite(
-        "the damage",
-        warnings,
-        () -> {
-          if (log.seqNeeding(found.object()).isPresent() && found.isCurrent(log)) {
-            recordDamage(lineage, found);
-          }
-        });
+    checks.recordDamageIfNeeded(lineage, found);
   }
 
   /**
@@ -418,22 +365,7 @@ public final class Repository implements AutoCloseable {
    * @param source names the agent's host and the cluster's endpoints
    */
   public boolean recordOrigin(Lineage lineage, String source) throws IOException {
-    Origins origins = origins();
-    if (origins.recorded(lineage).isPresent()) {
-      return true;
-    }
-    Optional<RecoverableRange> oldest =
-        RecoveryPointIndex.read(log(lineage))
-            .without(new CheckResults(log(lineage)).damage())
-            .recoverable()
-            .stream()
-            .findFirst();
-    if (oldest.isPresent()) {
-      origins.record(
-          lineage,
-          new OriginFinder(origins, lineage, oldest.get().base()).find(lineages(), source));
-    }
-    return oldest.isPresent();
+    return checks.recordOrigin(lineage, source);
   }
 
   /**
@@ -442,7 +374,9 @@ public final class Repository implements AutoCloseable {
    */
   public void recordRestore(Lineage lineage, long revision, Clock clock) {
     OptionalWrites.tryWrite(
-        "the restore", warnings, () -> origins().recordRestore(lineage, revision, clock.instant()));
+        "the restore",
+        warnings,
+        () -> storage.origins().recordRestore(lineage, revision, clock.instant()));
   }
 
   /** Records where a copy of a lineage is, for readers that meet damage. */
@@ -459,17 +393,12 @@ public final class Repository implements AutoCloseable {
    * differences from snapshots, and for revisions that were read from a diverged member.
    */
   public void accept(Lineage lineage) throws IOException {
-    new SnapshotComparisons(log(lineage)).accept();
-    memberChecks(lineage).update(MemberFindings::accept);
-    Optional<LineageOrigin> origin = origins().of(lineage);
-    if (origin.isPresent()) {
-      origins().record(lineage, origin.get().accept());
-    }
+    checks.accept(lineage);
   }
 
   /** Fails with a hint if {@link #drop} would refuse. */
   public void requireDroppable(Lineage lineage, Clock clock) throws IOException {
-    LineageDrop.requireDead(log(lineage), clock.instant());
+    maintenance.requireDroppable(lineage, clock);
   }
 
   /**
@@ -477,8 +406,7 @@ public final class Repository implements AutoCloseable {
    * it, and if it has marked revisions.
    */
   public long drop(Lineage lineage, Clock clock) throws IOException {
-    requireDroppable(lineage, clock);
-    return LineageDrop.delete(log(lineage));
+    return maintenance.drop(lineage, clock);
   }
 
   public RepositorySource source(Lineage lineage) {
@@ -494,7 +422,7 @@ public final class Repository implements AutoCloseable {
    * The lineage that has taken the place of this one, if any. Costs two requests for each lineage.
    */
   public Optional<Successor> successor(Lineage lineage) throws IOException {
-    return Successor.find(origins(), lineage, lineages());
+    return Successor.find(storage.origins(), lineage, lineages());
   }
 
   /**
@@ -531,10 +459,7 @@ public final class Repository implements AutoCloseable {
       TakeoverTimeout timeout,
       WriterSettings settings)
       throws IOException {
-    requireKeys();
-    root.announce(RepositoryRoot.PART_VERSION);
-    long history = Lineage.history(clusterId, Optional.of(prefix));
-    return openWriter(history, holder, timeout, settings);
+    return writers.openWriter(clusterId, prefix, holder, timeout, settings);
   }
 
   /**
@@ -545,19 +470,7 @@ public final class Repository implements AutoCloseable {
   public RepositoryWriter openWriter(
       long clusterId, WriterIdentity holder, TakeoverTimeout timeout, WriterSettings settings)
       throws IOException {
-    root.requireConditions();
-    announceContents();
-    Lineage lineage = newest(clusterId).orElse(new Lineage(clusterId, 1));
-    EntryLog log = log(lineage);
-    OptionalLong last = log.lastSeq();
-    boolean ended = last.isPresent() && log.header(last.getAsLong()).successor().isPresent();
-    if (last.isPresent() && !ended && cipher.newest().isPresent()) {
-      // An agent with other encryption keys must fail before it takes the log from an agent with
-      // the right ones.
-      ResumePosition unused = ResumePositionFinder.read(log, lineage, last.getAsLong());
-    }
-    Lineage open = ended ? lineage.nextTimeline() : lineage;
-    return RepositoryWriter.open(log(open), open, holder, timeout, settings);
+    return writers.openWriter(clusterId, holder, timeout, settings);
   }
 
   /**
@@ -574,16 +487,7 @@ public final class Repository implements AutoCloseable {
       TakeoverTimeout timeout,
       WriterSettings settings)
       throws IOException {
-    root.requireConditions();
-    announceContents();
-    if (prefix.isPresent()) {
-      root.announce(RepositoryRoot.PART_VERSION);
-    }
-    Lineage damaged = verdict.lineage();
-    FencedLogWriter.checkFree(log(damaged), damaged, holder, timeout, settings.clock());
-    new CheckResults(log(damaged)).addDamage(verdict.damage());
-    Lineage next = damaged.nextTimeline();
-    return RepositoryWriter.open(log(next), next, holder, timeout, settings);
+    return writers.openWriterAfter(verdict, prefix, holder, timeout, settings);
   }
 
   /**
@@ -592,7 +496,7 @@ public final class Repository implements AutoCloseable {
    */
   public ExpiryPlan planExpiry(Lineage lineage, RetentionPolicy policy, Instant now)
       throws IOException {
-    return new ExpiryPlanner(log(lineage), lineage).plan(policy, now);
+    return maintenance.planExpiry(lineage, policy, now);
   }
 
   /**
@@ -602,8 +506,7 @@ public final class Repository implements AutoCloseable {
    * that the plan keeps can be restored; planning and expiring again finishes the work.
    */
   public ExpiryReport expire(ExpiryPlan plan) throws IOException {
-    announceSpans();
-    return new Expiry(log(plan.lineage()), plan, damage).execute();
+    return maintenance.expire(plan);
   }
 
   /**
@@ -613,20 +516,7 @@ public final class Repository implements AutoCloseable {
    */
   public ExpiryReport expire(Lineage lineage, RetentionPolicy policy, Clock clock)
       throws IOException {
-    for (Lineage timeline : lineages()) {
-      if (timeline.clusterId() == lineage.clusterId()) {
-        new Marks(log(timeline)).removeRunOut(clock.instant());
-      }
-    }
-    for (int attempt = 1; ; attempt++) {
-      try {
-        return expire(planExpiry(lineage, policy, clock.instant()));
-      } catch (Expiry.OutdatedPlanException e) {
-        if (attempt == EXPIRY_ATTEMPTS) {
-          throw e;
-        }
-      }
-    }
+    return maintenance.expire(lineage, policy, clock);
   }
 
   /**
@@ -638,15 +528,7 @@ public final class Repository implements AutoCloseable {
    */
   public CompactionReport compact(Lineage lineage, CompactionLevels levels, WriterSettings settings)
       throws IOException, InterruptedException {
-    announceSpans();
-    announceContents();
-    // Each entry is read three times: to group it, to merge it, and to compare the result.
-    EntryLog log = withReadCache().log(lineage);
-    try (CompactionNotice notice = CompactionNotice.post(log(lineage), settings.clock().instant());
-        PartUploader uploader = new PartUploader(store, settings.uploads())) {
-      SpanMerge merge = new SpanMerge(log, settings, uploader);
-      return new LogCompactor(log, levels, merge, notice, damage).compact();
-    }
+    return maintenance.compact(lineage, levels, settings);
   }
 
   /**
@@ -657,23 +539,7 @@ public final class Repository implements AutoCloseable {
   public boolean synthesizeBase(
       Lineage lineage, WriterIdentity holder, WriterSettings settings, Path spoolDirectory)
       throws IOException, InterruptedException {
-    RecoveryPointIndex history = RecoveryPointIndex.read(log(lineage));
-    RecoverableRange newest = history.newest().orElseThrow(history::empty);
-    if (newest.base().state().revision() == newest.end().revision()) {
-      return false;
-    }
-    if (!newest(lineage.clusterId()).equals(Optional.of(lineage))) {
-      throw new LodestoneException(
-          "lineage " + lineage + " has ended: its cluster continues in a later timeline",
-          "build a base in that one instead; this one can still be restored");
-    }
-    new WriterSilence().await(this, lineage, holder, settings.clock());
-    try (RepositoryWriter writer =
-        openWriter(lineage.clusterId(), holder, TakeoverTimeout.WHEN_SILENT, settings)) {
-      boolean made = writer.synthesizeBase(spoolDirectory);
-      renewLocks(lineage);
-      return made;
-    }
+    return maintenance.synthesizeBase(lineage, holder, settings, spoolDirectory);
   }
 
   /**
@@ -686,31 +552,7 @@ public final class Repository implements AutoCloseable {
   public RepositoryCopyReport copyTo(
       Repository copy, Lineage lineage, RepositoryCopySettings settings)
       throws IOException, InterruptedException {
-    if (store.location().equals(copy.store.location())) {
-      throw new LodestoneException(
-          store.location() + " cannot be copied into itself", "use a different address");
-    }
-    copy.root.requireConditions();
-    copy.root.announce(root.version());
-    // The origin goes first: without it, a restore from the copy would not know of a loss of data.
-    Optional<LineageOrigin> origin = origins().recorded(lineage);
-    if (origin.isPresent()
-        && copy.origins().recorded(lineage).map(origin.get()::updates).orElse(true)) {
-      copy.origins().record(lineage, origin.get());
-    }
-    new SuccessionLog(origins()).copyTo(new SuccessionLog(copy.origins()));
-    fileSets().copyTo(copy.fileSets());
-    // Read first, so that the copy never counts as repaired by a base that it lacks.
-    MemberFindings members = memberChecks(lineage).read();
-    new WriterSilence().await(copy, lineage, settings.holder(), settings.writer().clock());
-    RepositoryCopyReport report =
-        RepositoryCopyRun.copy(
-            log(lineage), copy.log(lineage), copy.root, lineage, settings, damage);
-    // Only now is it certain that the lineage of this name in the copy is the same cluster's.
-    new OwnerRecords(origins()).copyTo(new OwnerRecords(copy.origins()), lineage);
-    copy.memberChecks(lineage).update(outdated -> members);
-    copy.renewLocks(lineage);
-    return report;
+    return copier.copyTo(copy.storage, lineage, settings);
   }
 
   /** Keeps a revision, whatever the retention; fails if it cannot be restored. */
@@ -768,10 +610,7 @@ public final class Repository implements AutoCloseable {
 
   /** Records a failed drill, which the verdict shows until a later one passes. */
   public void recordFailedDrill(Lineage lineage, long revision, String reason, Clock clock) {
-    CheckResults.Drill failed =
-        new CheckResults.Drill(clock.instant(), revision, Optional.empty(), Optional.of(reason));
-    OptionalWrites.tryWrite(
-        "the failed drill", warnings, () -> new CheckResults(log(lineage)).set(failed));
+    checks.recordFailedDrill(lineage, revision, reason, clock);
   }
 
   /** Returns the last rehearsal of a lineage, whether it passed or not. */
@@ -781,8 +620,7 @@ public final class Repository implements AutoCloseable {
 
   /** Records a rehearsal. The verdict shows a failed one until a later one passes. */
   public void recordRehearsal(Lineage lineage, RehearsalRecord rehearsal) {
-    OptionalWrites.tryWrite(
-        "the rehearsal", warnings, () -> new CheckResults(log(lineage)).setRehearsal(rehearsal));
+    checks.recordRehearsal(lineage, rehearsal);
   }
 
   /** The newest proof; empty if there is none. */
@@ -796,9 +634,7 @@ public final class Repository implements AutoCloseable {
    * keyset alone does not make it so, since writers without one could not continue then.
    */
   public void addInspection(Lineage lineage, ByteString findings) throws IOException {
-    requireKeys();
-    ContentCipher used = root.isEncrypted() ? cipher : ContentCipher.NONE;
-    new InspectionRecords(store, used, lineage).add(findings);
+    checks.addInspection(lineage, findings);
   }
 
   /** The object names of a lineage's inspection records, the one that was added last first. */
@@ -813,7 +649,7 @@ public final class Repository implements AutoCloseable {
 
   /** The certificates and settings that agents keep of their machines. */
   public FileSets fileSets() {
-    return new FileSets(store, cipher);
+    return storage.fileSets();
   }
 
   /**
@@ -842,28 +678,19 @@ public final class Repository implements AutoCloseable {
 
   /** The source's hash of that revision, if the backup can be compared with it. */
   public Optional<SourceHash> sourceHash(Lineage lineage, long revision) throws IOException {
-    EntryLog log = log(lineage);
-    RecoveryPointIndex history = RecoveryPointIndex.read(log);
-    return new SourceHashes(log)
-        .of(revision)
-        .filter(hash -> SourceHashes.isComparable(history, hash));
+    return queries.sourceHash(lineage, revision);
   }
 
   /**
    * The newest of the source's hashes with which the state that a restore reads can be compared.
    */
   public Optional<SourceHash> newestSourceHash(RestorePlan plan) throws IOException {
-    EntryLog log = log(plan.lineage());
-    long compacted = log.header(plan.baseSeq()).state().compactScheduled();
-    return new SourceHashes(log)
-        .newest(
-            revision -> revision <= plan.revision(), hash -> compacted <= hash.compactRevision());
+    return queries.newestSourceHash(plan);
   }
 
   /** The newest of the source's hashes with which the backup can be compared. */
   public Optional<SourceHash> newestSourceHash(Lineage lineage) throws IOException {
-    EntryLog log = log(lineage);
-    return new SourceHashes(log).newestComparable(RecoveryPointIndex.read(log));
+    return queries.newestSourceHash(lineage);
   }
 
   /**
@@ -882,93 +709,34 @@ public final class Repository implements AutoCloseable {
         () -> copies.mirror(log(lineage), damage, warnings), Optional.of(damage));
   }
 
-  private Origins origins() {
-    return new Origins(store, cipher);
-  }
-
   EntryLog log(Lineage lineage) {
-    return new EntryLog(store, cipher, lineage.toString());
-  }
-
-  /**
-   * Raises the format version, so that a program that knows no spans reports this, and does not
-   * miss the entries.
-   */
-  private void announceSpans() throws IOException {
-    root.announce(RepositoryRoot.SPAN_VERSION);
-  }
-
-  /**
-   * Raises the format version if contents are encrypted. A program that cannot decrypt then reports
-   * this, and nobody adds contents in the clear from now on.
-   */
-  private void announceContents() throws IOException {
-    requireKeys();
-    if (cipher.newest().isPresent()) {
-      root.announce(RepositoryRoot.ENCRYPTED_VERSION);
-    }
-  }
-
-  private void requireKeys() throws IOException {
-    if (cipher.newest().isEmpty() && root.isEncrypted()) {
-      throw new LodestoneException(
-              "the repository at " + store.location() + " is encrypted, and no keyset was given",
-              "provide the keyset that it was written with")
-          .remediedBy(RepositoryRemedy.NAME_KEYSET);
-    }
+    return storage.log(lineage);
   }
 
   /** Describes what can be restored, what is missing, and who writes. */
   public RepositoryDescription describe() throws IOException {
-    List<RepositoryDescription.LineageDescription> described = new ArrayList<>();
-    for (Lineage lineage : lineages()) {
-      described.add(describe(lineage));
-    }
-    return new RepositoryDescription(store.location(), described);
+    return queries.describe();
   }
 
   /** The same for one lineage. */
   public RepositoryDescription.LineageDescription describe(Lineage lineage) throws IOException {
-    return RepositoryDescriber.describe(store, lineage);
+    return queries.describe(lineage);
   }
 
   /** When the newest base of a lineage was captured; empty if it has none. */
   public Optional<Instant> newestBase(Lineage lineage) throws IOException {
-    long base = newestBaseSeq(lineage);
-    return base == 0
-        ? Optional.empty()
-        : log(lineage).header(base).base().map(BaseHeaderFields::capturedAt);
-  }
-
-  /** 0 if the lineage has no base. */
-  private long newestBaseSeq(Lineage lineage) throws IOException {
-    EntryLog log = log(lineage);
-    OptionalLong last = log.lastSeq();
-    return last.isEmpty() ? 0 : log.header(last.getAsLong()).state().baseSeq();
+    return queries.newestBase(lineage);
   }
 
   /** Reads and checks everything of one lineage, and records the result for its verdict. */
   public VerifyReport verify(Lineage lineage, Progress progress)
       throws IOException, InterruptedException {
-    return verify(List.of(lineage), progress);
+    return checks.verify(List.of(lineage), progress);
   }
 
   /** Reads and checks everything, and records the result for the verdict of each lineage. */
   public VerifyReport verify(Progress progress) throws IOException, InterruptedException {
-    return verify(lineages(), progress);
-  }
-
-  private VerifyReport verify(List<Lineage> lineages, Progress progress)
-      throws IOException, InterruptedException {
-    requireKeys();
-    RepositoryVerifier verifier = new RepositoryVerifier(store, cipher, progress);
-    root.check().ifPresent(verifier::add);
-    for (Lineage lineage : lineages) {
-      List<Damage> found = verifier.verify(lineage);
-      OptionalWrites.tryWrite(
-          "the result", warnings, () -> new CheckResults(log(lineage)).verified(found));
-    }
-    return verifier.report();
+    return checks.verify(lineages(), progress);
   }
 
   @Override

@@ -43,7 +43,11 @@ public final class WriterSilence {
    */
   public void await(Repository repository, Lineage lineage, WriterIdentity candidate, Clock clock)
       throws IOException {
-    EntryLog log = repository.log(lineage);
+    await(repository.log(lineage), lineage, candidate, clock);
+  }
+
+  void await(EntryLog log, Lineage lineage, WriterIdentity candidate, Clock clock)
+      throws IOException {
     Optional<WriterStatus> first = look(log);
     if (first.isEmpty() || first.get().holder().host().equals(candidate.host())) {
       return;

@@ -1,0 +1,119 @@
+package io.lodestone.repository;
+
+import com.google.protobuf.ByteString;
+import io.lodestone.repository.VerifyReport.Progress;
+import io.lodestone.repository.chain.Damage;
+import io.lodestone.repository.chain.EntryLog;
+import io.lodestone.repository.divergence.MemberFindings;
+import io.lodestone.repository.format.ContentCipher;
+import io.lodestone.repository.lineage.OriginFinder;
+import io.lodestone.repository.notes.CheckResults;
+import io.lodestone.repository.notes.InspectionRecords;
+import io.lodestone.repository.notes.LineageOrigin;
+import io.lodestone.repository.notes.Origins;
+import io.lodestone.repository.notes.SnapshotComparisons;
+import io.lodestone.repository.point.RecoveryPointIndex;
+import io.lodestone.repository.point.RecoveryPointIndex.RecoverableRange;
+import io.lodestone.repository.verify.RepositoryVerifier;
+import java.io.IOException;
+import java.time.Clock;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Records what checks find about a lineage, and what a person accepts of it. Thread-safe. {@link
+ * Repository} documents the methods.
+ */
+@NullMarked
+final class CheckRecorder {
+  private final RepositoryStorage storage;
+  private final Consumer<String> warnings;
+
+  CheckRecorder(RepositoryStorage storage, Consumer<String> warnings) {
+    this.storage = storage;
+    this.warnings = warnings;
+  }
+
+  void recordDamage(Lineage lineage, Damage found) {
+    OptionalWrites.tryWrite(
+        "the damage",
+        warnings,
+        () -> new CheckResults(storage.log(lineage)).addDamage(List.of(found)));
+  }
+
+  void recordDamageIfNeeded(Lineage lineage, Damage found) {
+    EntryLog log = storage.log(lineage);
+    OptionalWrites.tryWrite(
+        "the damage",
+        warnings,
+        () -> {
+          if (log.seqNeeding(found.object()).isPresent() && found.isCurrent(log)) {
+            recordDamage(lineage, found);
+          }
+        });
+  }
+
+  boolean recordOrigin(Lineage lineage, String source) throws IOException {
+    Origins origins = storage.origins();
+    if (origins.recorded(lineage).isPresent()) {
+      return true;
+    }
+    Optional<RecoverableRange> oldest =
+        RecoveryPointIndex.read(storage.log(lineage))
+            .without(new CheckResults(storage.log(lineage)).damage())
+            .recoverable()
+            .stream()
+            .findFirst();
+    if (oldest.isPresent()) {
+      origins.record(
+          lineage,
+          new OriginFinder(origins, lineage, oldest.get().base()).find(storage.lineages(), source));
+    }
+    return oldest.isPresent();
+  }
+
+  void accept(Lineage lineage) throws IOException {
+    new SnapshotComparisons(storage.log(lineage)).accept();
+    new MemberChecks(storage.log(lineage)).update(MemberFindings::accept);
+    Optional<LineageOrigin> origin = storage.origins().of(lineage);
+    if (origin.isPresent()) {
+      storage.origins().record(lineage, origin.get().accept());
+    }
+  }
+
+  void recordFailedDrill(Lineage lineage, long revision, String reason, Clock clock) {
+    CheckResults.Drill failed =
+        new CheckResults.Drill(clock.instant(), revision, Optional.empty(), Optional.of(reason));
+    OptionalWrites.tryWrite(
+        "the failed drill", warnings, () -> new CheckResults(storage.log(lineage)).set(failed));
+  }
+
+  void recordRehearsal(Lineage lineage, RehearsalRecord rehearsal) {
+    OptionalWrites.tryWrite(
+        "the rehearsal",
+        warnings,
+        () -> new CheckResults(storage.log(lineage)).setRehearsal(rehearsal));
+  }
+
+  void addInspection(Lineage lineage, ByteString findings) throws IOException {
+    storage.requireKeys();
+    ContentCipher used = storage.root().isEncrypted() ? storage.cipher() : ContentCipher.NONE;
+    new InspectionRecords(storage.store(), used, lineage).add(findings);
+  }
+
+  VerifyReport verify(List<Lineage> lineages, Progress progress)
+      throws IOException, InterruptedException {
+    storage.requireKeys();
+    RepositoryVerifier verifier =
+        new RepositoryVerifier(storage.store(), storage.cipher(), progress);
+    storage.root().check().ifPresent(verifier::add);
+    for (Lineage lineage : lineages) {
+      List<Damage> found = verifier.verify(lineage);
+      OptionalWrites.tryWrite(
+          "the result", warnings, () -> new CheckResults(storage.log(lineage)).verified(found));
+    }
+    return verifier.report();
+  }
+}

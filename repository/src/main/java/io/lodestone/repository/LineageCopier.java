@@ -1,0 +1,58 @@
+package io.lodestone.repository;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.copy.RepositoryCopyRun;
+import io.lodestone.repository.divergence.MemberFindings;
+import io.lodestone.repository.lineage.SuccessionLog;
+import io.lodestone.repository.notes.DamageListener;
+import io.lodestone.repository.notes.LineageOrigin;
+import io.lodestone.repository.notes.OwnerRecords;
+import java.io.IOException;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Copies a lineage and its notes to another repository, in an order that is safe to interrupt.
+ * Thread-safe. {@link Repository} documents the methods.
+ */
+@NullMarked
+final class LineageCopier {
+  private final RepositoryStorage storage;
+  private final DamageListener damage;
+
+  LineageCopier(RepositoryStorage storage, DamageListener damage) {
+    this.storage = storage;
+    this.damage = damage;
+  }
+
+  RepositoryCopyReport copyTo(
+      RepositoryStorage copy, Lineage lineage, RepositoryCopySettings settings)
+      throws IOException, InterruptedException {
+    if (storage.store().location().equals(copy.store().location())) {
+      throw new LodestoneException(
+          storage.store().location() + " cannot be copied into itself", "use a different address");
+    }
+    copy.root().requireConditions();
+    copy.root().announce(storage.root().version());
+    // The origin goes first: without it, a restore from the copy would not know of a loss of data.
+    Optional<LineageOrigin> origin = storage.origins().recorded(lineage);
+    if (origin.isPresent()
+        && copy.origins().recorded(lineage).map(origin.get()::updates).orElse(true)) {
+      copy.origins().record(lineage, origin.get());
+    }
+    new SuccessionLog(storage.origins()).copyTo(new SuccessionLog(copy.origins()));
+    storage.fileSets().copyTo(copy.fileSets());
+    // Read first, so that the copy never counts as repaired by a base that it lacks.
+    MemberFindings members = new MemberChecks(storage.log(lineage)).read();
+    new WriterSilence()
+        .await(copy.log(lineage), lineage, settings.holder(), settings.writer().clock());
+    RepositoryCopyReport report =
+        RepositoryCopyRun.copy(
+            storage.log(lineage), copy.log(lineage), copy.root(), lineage, settings, damage);
+    // Only now is it certain that the lineage of this name in the copy is the same cluster's.
+    new OwnerRecords(storage.origins()).copyTo(new OwnerRecords(copy.origins()), lineage);
+    new MemberChecks(copy.log(lineage)).update(outdated -> members);
+    new LockRenewal(copy.log(lineage)).run();
+    return report;
+  }
+}
