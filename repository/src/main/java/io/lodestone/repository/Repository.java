@@ -584,11 +584,15 @@ public final class Repository implements AutoCloseable {
   }
 
   /**
-   * Keeps a proof, and refutes a failed drill of the same or an older revision.
+   * Keeps a proof, and refutes a failed drill of the same or an older revision. Does neither while
+   * one of the {@link #sourceMismatches} is open.
    *
    * @param stateAt when the proved revision was the cluster's newest
    */
   public void prove(Lineage lineage, DrillProof proof, Instant stateAt) throws IOException {
+    if (sourceMismatches(lineage).open().isPresent()) {
+      return;
+    }
     prove(lineage, proof);
     new CheckResults(log(lineage))
         .set(
@@ -611,6 +615,11 @@ public final class Repository implements AutoCloseable {
   /** Records a failed drill, which the verdict shows until a later one passes. */
   public void recordFailedDrill(Lineage lineage, long revision, String reason, Clock clock) {
     checks.recordFailedDrill(lineage, revision, reason, clock);
+  }
+
+  /** Returns the record of drills that differed from the source. */
+  public SourceMismatches sourceMismatches(Lineage lineage) {
+    return new SourceMismatches(log(lineage));
   }
 
   /** Returns the last rehearsal of a lineage, whether it passed or not. */

@@ -129,6 +129,21 @@ public record DrillReport(
         || source.filter(SourceAnswer::agrees).isPresent();
   }
 
+  /** Whether the restored data equals the source's at {@code revision} or a later one. */
+  boolean agreesWithSourceSince(long revision) {
+    boolean live = sourceKeysEqual || source.filter(SourceAnswer::agrees).isPresent();
+    return (live && transfer.revision() >= revision)
+        || captured.filter(one -> one.agrees() && one.hash().revision() >= revision).isPresent();
+  }
+
+  /** The newest revision at which a hash of the source differs; empty if none does. */
+  Optional<Long> revisionOfDifferentHash() {
+    return source
+        .filter(answer -> answer.hash().isPresent() && !answer.agrees())
+        .map(answer -> transfer.revision())
+        .or(() -> captured.filter(one -> !one.agrees()).map(one -> one.hash().revision()));
+  }
+
   /** Whether nothing that was compared differs, and no rule is broken. */
   public boolean proved() {
     return hash.equals(memberHash)

@@ -10,10 +10,12 @@ import io.lodestone.repository.Lineage;
 import io.lodestone.repository.LogTail;
 import io.lodestone.repository.MemberChecks;
 import io.lodestone.repository.MemberList;
+import io.lodestone.repository.OptionalWrites;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.RepositorySource;
 import io.lodestone.repository.RestorePlan;
 import io.lodestone.repository.SourceHash;
+import io.lodestone.repository.SourceMismatches.Mismatch;
 import io.lodestone.repository.chain.Damage;
 import io.lodestone.repository.format.ThisHost;
 import io.lodestone.repository.objects.RefusedStoreException;
@@ -29,12 +31,13 @@ import io.lodestone.revisions.leases.LeaseRules;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tests whether a backup in a repository can be restored, by a {@link Drill}. Records the result in
@@ -43,6 +46,7 @@ import java.util.function.LongConsumer;
  * Immutable.
  */
 public final class RepositoryDrill {
+  private static final Logger LOG = LoggerFactory.getLogger(RepositoryDrill.class);
 
   private final Repository repository;
   private final Path parent;
@@ -182,9 +186,18 @@ public final class RepositoryDrill {
               .withViolations(checkBump(source, plan))
               .withViolations(
                   source.until().isPresent() ? List.of() : checkMembers(members, reported));
+      Optional<Mismatch> earlier =
+          repository
+              .sourceMismatches(plan.lineage())
+              .open()
+              .filter(one -> one.revision() <= plan.revision());
+      if (report.proved() && earlier.isPresent()) {
+        report = report.withViolations(checkResolved(earlier.get(), plan, report));
+      }
       if (report.proved()) {
-        recordProof(source.lineage(), proof(report, plan.bytes()), report.transfer().completeAt());
+        recordProof(plan, report, earlier);
       } else {
+        recordMismatch(plan, report, keys);
         fail(
             source,
             plan.revision(),
@@ -197,9 +210,39 @@ public final class RepositoryDrill {
     }
   }
 
-  private void recordProof(Lineage lineage, DrillProof proof, Instant stateAt) throws IOException {
+  private List<String> checkResolved(Mismatch earlier, RestorePlan plan, DrillReport report)
+      throws IOException {
+    return report.agreesWithSourceSince(earlier.revision())
+            || repository.sourceMismatches(plan.lineage()).isReplacedIn(plan, earlier)
+        ? List.of()
+        : List.of(
+            "an earlier drill found that the data of revision "
+                + earlier.revision()
+                + " differ from the source's; take a new snapshot, or compare with the source again");
+  }
+
+  private void recordMismatch(RestorePlan plan, DrillReport report, Optional<LiveKeysDigest> keys) {
+    Optional<Long> revision =
+        keys.isPresent() && !report.sourceKeysEqual()
+            ? Optional.of(plan.revision())
+            : report.revisionOfDifferentHash();
+    if (revision.isPresent()) {
+      Mismatch found = new Mismatch(revision.get(), plan.baseSeq(), report.transfer().completeAt());
+      OptionalWrites.tryWrite(
+          "the difference from the source",
+          LOG::warn,
+          () -> repository.sourceMismatches(plan.lineage()).add(found));
+    }
+  }
+
+  private void recordProof(RestorePlan plan, DrillReport report, Optional<Mismatch> resolved)
+      throws IOException {
+    DrillProof proof = proof(report, plan.bytes());
     try {
-      repository.prove(lineage, proof, stateAt);
+      if (resolved.isPresent()) {
+        repository.sourceMismatches(plan.lineage()).clear(resolved.get());
+      }
+      repository.prove(plan.lineage(), proof, report.transfer().completeAt());
     } catch (RefusedStoreException | IOException e) {
       if (refusals.isEmpty()) {
         throw e;
