@@ -14,7 +14,6 @@ import io.lodestone.repository.Repository;
 import io.lodestone.repository.divergence.DivergedMember;
 import io.lodestone.repository.divergence.MemberFindings;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
@@ -60,6 +59,9 @@ final class MemberGuard implements AutoCloseable {
   /** The members that the present stream avoids, if it has begun in order to repair the backup. */
   private volatile Optional<List<DivergedMember>> repairing = Optional.empty();
 
+  /** Whether the last comparison was put off as too slow, and no scan has made up for it. */
+  private volatile boolean scanDue;
+
   private Optional<EtcdConnection> trusted = Optional.empty();
 
   /**
@@ -102,17 +104,37 @@ final class MemberGuard implements AutoCloseable {
     }
   }
 
-  /** Compares members of any size, and waits for the result unless the agent is stopped. */
-  void compareAndWait(BooleanSupplier isStopped) throws InterruptedException {
+  /** Starts the scan that {@link #compareIfQuick} has put off, if any, and returns at once. */
+  void startScan() {
+    thread.execute(this::scanIfDue);
+  }
+
+  /** Waits for that scan unless the agent is stopped. Runs it if it has failed or not begun. */
+  void finishScan(BooleanSupplier isStopped) throws InterruptedException {
     CountDownLatch done = new CountDownLatch(1);
-    Future<?> comparison = thread.submit(() -> compareUntilClosed(ScanPace.FULL_SPEED));
+    Future<?> scan = thread.submit(this::scanIfDue);
     thread.execute(done::countDown);
     while (!done.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
       if (isStopped.getAsBoolean()) {
         return;
       }
     }
-    Futures.getUnchecked(comparison);
+    Futures.getUnchecked(scan);
+  }
+
+  /** Fails if that scan has no result, so that unchecked data are not reported as a success. */
+  void requireScanned() {
+    if (scanDue) {
+      throw new LodestoneException(
+          "the comparison of the members failed or was stopped, so the stored data may be a diverged member's",
+          "what was stored can be restored. To check it, fix what the warnings name and run the backup again");
+    }
+  }
+
+  private void scanIfDue() {
+    if (scanDue) {
+      compareUntilClosed(ScanPace.FULL_SPEED);
+    }
   }
 
   /** Compares the members on this thread if HashKV can, and forgets those that were removed. */
@@ -136,18 +158,36 @@ final class MemberGuard implements AutoCloseable {
     try {
       Lineage compared = lineage;
       long baseSeq = repository.memberChecks(compared).newestBaseSeq();
-      MemberVote vote = MemberVote.take(cluster, policy.get(), findings, scan);
+      MemberSurvey survey = MemberSurvey.of(cluster);
+      boolean putOff =
+          scan.isEmpty() && policy.get().interval().isPresent() && !survey.isHashable(policy.get());
+      if (!putOff) {
+        warnOfUnreachable(survey);
+      }
+      MemberVote vote = MemberVote.take(cluster, survey, policy.get(), findings, scan);
       synchronized (lock) {
         if (compared.equals(lineage)) {
           update(known -> vote.applyTo(known, baseSeq, clock.instant()));
         }
+        scanDue = putOff || !compared.equals(lineage);
       }
-    } catch (IOException | UncheckedIOException | LodestoneException e) {
+      survey.requireStatusAccess(cluster);
+    } catch (IOException | RuntimeException e) {
       if (!thread.isShutdown()) {
         LOG.atWarn()
             .addKeyValue("reason", FailureText.reason(e))
             .log("cannot compare the members now");
       }
+    }
+  }
+
+  private static void warnOfUnreachable(MemberSurvey survey) {
+    List<String> missing =
+        survey.ids().stream().filter(id -> !survey.reaches(id)).map(Long::toHexString).toList();
+    if (!survey.reachable().isEmpty() && !missing.isEmpty()) {
+      LOG.atWarn()
+          .addKeyValue("members", missing)
+          .log("cannot compare members that do not answer; if they run, add them to the endpoints");
     }
   }
 

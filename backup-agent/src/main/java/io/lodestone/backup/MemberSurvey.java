@@ -61,6 +61,18 @@ record MemberSurvey(Set<Long> ids, List<Voter> reachable) {
         List.copyOf(found.values()));
   }
 
+  /** Whether all reachable members are small enough for HashKV. */
+  boolean isHashable(SourceHashPolicy policy) {
+    return reachable.stream().allMatch(one -> one.status().getDbSizeInUse() <= policy.maxBytes());
+  }
+
+  /** Fails with the reason if no member told its status, which etcd may refuse to all but root. */
+  void requireStatusAccess(EtcdConnection cluster) {
+    if (ids.size() > 1 && reachable.isEmpty()) {
+      StatusResponse unused = cluster.status(cluster.endpoints().get(0));
+    }
+  }
+
   boolean reaches(long id) {
     return reachable.stream().anyMatch(voter -> voter.id() == id);
   }

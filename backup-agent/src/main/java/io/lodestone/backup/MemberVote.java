@@ -44,14 +44,12 @@ record MemberVote(Set<Long> voters, List<Voter> agreeing, List<Voter> differing,
    */
   static MemberVote take(
       EtcdConnection cluster,
+      MemberSurvey survey,
       SourceHashPolicy policy,
       MemberFindings known,
       Optional<ScanPace> scan)
       throws IOException, InterruptedException {
-    MemberSurvey survey = MemberSurvey.of(cluster);
-    boolean hashable =
-        survey.reachable().stream()
-            .allMatch(one -> one.status().getDbSizeInUse() <= policy.maxBytes());
+    boolean hashable = survey.isHashable(policy);
     boolean allowed = policy.interval().isPresent() && (hashable || scan.isPresent());
     Method method =
         hashable

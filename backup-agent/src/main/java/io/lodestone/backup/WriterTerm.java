@@ -131,6 +131,9 @@ final class WriterTerm implements AutoCloseable {
     if (damage.isPresent()) {
       throw damage.get();
     }
+    if (stopCondition != StopCondition.FOLLOW) {
+      guard.requireScanned();
+    }
   }
 
   private void writeAndServeRequests(Restarts restarts) throws IOException, InterruptedException {
@@ -217,10 +220,7 @@ final class WriterTerm implements AutoCloseable {
       readsAllMembers = start.members().equals(connection);
       Optional<Reason> firstBase = start.base();
       firstBase.ifPresent(reason -> bases.yieldToStream());
-      long target =
-          stopCondition == StopCondition.CATCH_UP
-              ? reasons(start.members()).head()
-              : Long.MAX_VALUE;
+      long target = target(start.members());
       try (RevisionStream stream =
           firstBase.isPresent()
               ? replaceBacklog(
@@ -230,9 +230,15 @@ final class WriterTerm implements AutoCloseable {
         session = session(stream, hashScheduler, bases);
         (firstBase.isPresent() ? session.awaitBase() : session).run(stopCondition, target);
       }
+      if (stopCondition != StopCondition.FOLLOW) {
+        guard.finishScan(this::mustEnd);
+      }
       while (isBaseDue(session) && !mustEnd()) {
         Reason wanted = bases.yieldToStream();
-        try (RevisionStream stream = openNextBase(writer.lineage(), progress.durable(), wanted)) {
+        EtcdConnection trusted = guard.connectForStream();
+        target = target(trusted);
+        try (RevisionStream stream =
+            openNextBase(trusted, writer.lineage(), progress.durable(), wanted)) {
           session = session(stream, hashScheduler, bases).awaitBase();
           session.run(stopCondition, target);
         }
@@ -243,12 +249,17 @@ final class WriterTerm implements AutoCloseable {
     }
   }
 
+  /** The revision that a stream from these members has to reach. */
+  private long target(EtcdConnection members) {
+    return stopCondition == StopCondition.CATCH_UP ? reasons(members).head() : Long.MAX_VALUE;
+  }
+
   /** Where the first stream comes from, and why it begins with a base, if it does. */
   private record Start(EtcdConnection members, Optional<Reason> base) {}
 
   /**
-   * A log that can simply continue does not wait for the comparison of the members. No continuous
-   * backup waits for a scan of their keys, which can take minutes.
+   * A log that can simply continue does not wait for the comparison of the members. A scan of their
+   * keys can take minutes, so it runs beside the stream.
    */
   private Start start() throws IOException, InterruptedException {
     boolean follows = stopCondition == StopCondition.FOLLOW;
@@ -259,17 +270,26 @@ final class WriterTerm implements AutoCloseable {
       guard.compareSoon();
       return new Start(connection, Optional.empty());
     }
+    guard.compareIfQuick();
+    Start start = startFromTrusted();
     if (follows) {
-      guard.compareIfQuick();
-    } else {
-      guard.compareAndWait(supervisor::isStopped);
+      if (start.base().isEmpty()) {
+        guard.compareSoon(); // Otherwise the end of the base starts it.
+      }
+      return start;
     }
+    if (start.base().equals(Optional.of(Reason.DIVERGED))) {
+      // A member that has lost writes looks like a restored cluster, and must not end the timeline.
+      guard.finishScan(this::mustEnd);
+      return startFromTrusted();
+    }
+    guard.startScan();
+    return start;
+  }
+
+  private Start startFromTrusted() throws IOException, InterruptedException {
     EtcdConnection trusted = guard.connectForStream();
-    Optional<Reason> base = firstBase(trusted);
-    if (follows && base.isEmpty()) {
-      guard.compareSoon(); // Otherwise the end of the base starts it.
-    }
-    return new Start(trusted, base);
+    return new Start(trusted, firstBase(trusted));
   }
 
   private Optional<Reason> firstBase(EtcdConnection from) throws IOException, InterruptedException {
@@ -290,9 +310,9 @@ final class WriterTerm implements AutoCloseable {
         : sourceOf(members).openAtBase(reason);
   }
 
-  private RevisionStream openNextBase(Lineage lineage, long revision, Reason wanted)
+  private RevisionStream openNextBase(
+      EtcdConnection trusted, Lineage lineage, long revision, Reason wanted)
       throws IOException, InterruptedException {
-    EtcdConnection trusted = guard.connectForStream();
     readsAllMembers = trusted.equals(connection);
     Reason reason =
         guard.isRepairing()
@@ -372,7 +392,8 @@ final class WriterTerm implements AutoCloseable {
     if (before.needsBase()) {
       LOG.atWarn().log("the clock was set back, or was running ahead; taking a base");
     }
-    return before.needsBase() || (isBaseWanted() && stopCondition == StopCondition.FOLLOW);
+    return before.needsBase()
+        || (stopCondition == StopCondition.FOLLOW ? isBaseWanted() : guard.needsNewStream());
   }
 
   /**

@@ -22,6 +22,7 @@ import io.lodestone.revisions.RevisionRecord;
 import io.lodestone.revisions.RevisionStream;
 import io.lodestone.revisions.StreamItem;
 import io.lodestone.revisions.StreamItem.Reason;
+import io.lodestone.revisions.digest.LiveKeysDigest;
 import io.lodestone.sandbox.EtcdCluster;
 import io.lodestone.sandbox.EtcdRelease;
 import java.io.IOException;
@@ -73,11 +74,25 @@ final class DivergedMemberTest {
     etcd.close();
   }
 
-  @ParameterizedTest
-  @ValueSource(longs = {ALWAYS_HASH, NEVER_HASH})
-  void takesSnapshotFromMajorityWhenOnlyEndpointIsDivergedLeader(long maxHashBytes)
-      throws Exception {
-    hashes = hashes.upTo(maxHashBytes);
+  @Test
+  void storesSnapshotBeforeScanEndsAndReplacesItIfMemberHasDiverged() throws Exception {
+    hashes = hashes.upTo(NEVER_HASH);
+    changeValue(0, RIGHT, WRONG);
+
+    assertThat(backupThrough(0).snapshot().run().bases()).isEqualTo(2);
+
+    assertThat(price(resolver().toRestore(RecoveryTarget.NEWEST))).isEqualTo(RIGHT);
+    assertThat(text(Kind.MEMBER_EXCLUDED)).contains("member m1");
+    assertThat(drillPasses()).isTrue();
+
+    repository.accept(lineage);
+    changeValue(0, WRONG, RIGHT);
+    assertThat(backupThrough(0).snapshot().run().bases()).isEqualTo(1);
+    assertThat(verdict().findings()).isEmpty();
+  }
+
+  @Test
+  void takesSnapshotFromMajorityWhenOnlyEndpointIsDivergedLeader() throws Exception {
     changeValue(0, RIGHT, WRONG);
     etcd.etcdctl(
         "move-leader",
@@ -240,6 +255,41 @@ final class DivergedMemberTest {
 
     cluster.compact(cluster.revision());
     assertThat(drill.run(lineage).report().agreesWithSource()).isFalse();
+  }
+
+  @Test
+  void keepsFailureAgainstSourceUntilSourceAgreesOrSnapshotReplacesData() throws Exception {
+    backupThrough(0).snapshot().run(); // Its hash is older than the failure, and refutes nothing.
+    etcd.etcdctl("put", "later", "1");
+    withoutHashes(backupThrough(0)).untilCaughtUp().run();
+    RepositoryDrill drill = new RepositoryDrill(repository, folder, Optional.empty(), rows -> {});
+    RepositoryDrill differing =
+        drill.comparingWith((of, revision) -> Optional.of(LiveKeysDigest.empty(revision)));
+    RepositoryDrill agreeing =
+        drill.comparingWith(new SourceKeyReader(cluster, repository, hashes.upTo(NEVER_HASH)));
+
+    assertThat(differing.run(lineage).report().proved()).isFalse();
+    assertThat(drillPasses()).isFalse();
+    assertThat(agreeing.run(lineage).report().proved()).isTrue();
+    assertThat(verdict().findings()).isEmpty();
+
+    assertThat(differing.run(lineage).report().proved()).isFalse();
+    etcd.etcdctl("put", "later", "2");
+    Backup following = withoutHashes(backupThrough(0));
+    try (RunningJob agent = following.start()) {
+      await().atMost(PATIENCE).until(() -> verdict().restorable().orElseThrow().revision() == 4);
+      assertThat(following.requestSynthesis(folder).get()).isTrue();
+      assertThat(agent.isRunning()).isTrue();
+    }
+    // A standby records its proof in this way.
+    repository.prove(
+        lineage, repository.lastProof(lineage).orElseThrow(), Clock.systemUTC().instant());
+    assertThat(text(Kind.DRILL_FAILED)).contains("differ from the source's");
+    assertThat(drillPasses()).isFalse();
+
+    withoutHashes(backupThrough(0)).snapshot().run();
+    assertThat(drillPasses()).isTrue();
+    assertThat(verdict().findings()).isEmpty();
   }
 
   private void changeValue(int index, String from, String to) throws Exception {

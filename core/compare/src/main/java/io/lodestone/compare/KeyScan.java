@@ -6,7 +6,7 @@ import io.lodestone.api.mvccpb.KeyValue;
 import io.lodestone.client.EtcdConnection;
 import io.lodestone.client.PagedRange;
 import io.lodestone.client.RetryingCalls;
-import io.lodestone.concurrent.Threads;
+import io.lodestone.revisions.files.BulkWork;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Iterator;
@@ -22,8 +22,8 @@ import org.jspecify.annotations.NullMarked;
  * Reads one member's keys at one revision, in pages that are too small to halt it. Each page is a
  * linearizable read, so a member that lags or has restarted catches up before it answers.
  *
- * <p>A thread reads one page ahead, so that scans of several members overlap. Otherwise confined to
- * one thread.
+ * <p>A bulk thread reads one page ahead, so that scans of several members overlap. Otherwise
+ * confined to one thread.
  */
 @NullMarked
 public final class KeyScan implements AutoCloseable {
@@ -31,7 +31,7 @@ public final class KeyScan implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(15);
 
   private final ExecutorService reader =
-      Executors.newSingleThreadExecutor(Threads.daemons("key-scan"));
+      Executors.newSingleThreadExecutor(BulkWork.threads("key-scan"));
   private final RetryingCalls calls = new RetryingCalls(PATIENCE);
   private final PagedRange pages;
   private final long revision;
@@ -78,6 +78,7 @@ public final class KeyScan implements AutoCloseable {
     long start = System.nanoTime();
     List<KeyValue> keys = calls.insist(() -> pages.next(revision)).getKvsList();
     pace.restAfter(System.nanoTime() - start);
+    BulkWork.advance(keys.stream().mapToLong(KeyValue::getSerializedSize).sum());
     return keys;
   }
 

@@ -234,6 +234,11 @@ public final class ProductionCluster implements AutoCloseable {
     return root;
   }
 
+  /** The certificate of the user app. */
+  public Identity app() {
+    return app;
+  }
+
   /**
    * Root's TLS flags, for etcdctl or Lodestone.
    *
