@@ -2,6 +2,7 @@ package io.lodestone.backup.notify;
 
 import io.lodestone.backup.config.NotifySettings;
 import io.lodestone.settings.Durations;
+import io.lodestone.settings.EnvironmentProxy;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.tls.ReloadingSecret;
 import java.io.IOException;
@@ -43,7 +44,7 @@ final class HttpReceiver implements Receiver {
       ReloadingSecret url,
       Optional<Function<Notification, String>> toJson,
       Map<String, String> environment) {
-    this.proxies = new EnvironmentProxy(environment);
+    this.proxies = new EnvironmentProxy(environment::get);
     this.name = name;
     this.url = url;
     this.toJson = toJson;
@@ -81,6 +82,8 @@ final class HttpReceiver implements Receiver {
       }
     } catch (IOException e) {
       throw new DeliveryException(uri.getHost() + " " + describe(e));
+    } catch (InvalidConfigException e) {
+      throw new DeliveryException(uri.getHost() + " cannot be reached, and " + e.getMessage());
     }
   }
 
@@ -88,7 +91,7 @@ final class HttpReceiver implements Receiver {
    * The proxy comes second: it is often set for the bucket, and cannot reach an internal receiver.
    */
   private HttpResponse<InputStream> exchange(HttpRequest request)
-      throws IOException, InterruptedException, DeliveryException {
+      throws IOException, InterruptedException {
     try {
       return client(Optional.empty()).send(request, HttpResponse.BodyHandlers.ofInputStream());
     } catch (SocketException | HttpConnectTimeoutException | SSLException e) {

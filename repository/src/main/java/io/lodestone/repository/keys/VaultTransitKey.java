@@ -10,11 +10,14 @@ import io.lodestone.api.KeyText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.json.JsonMappers;
+import io.lodestone.settings.EnvironmentProxy;
 import io.lodestone.settings.FilePaths;
 import io.lodestone.settings.InvalidConfigException;
 import io.lodestone.tls.ReloadingSecret;
 import io.lodestone.tls.ReloadingTrustManager;
 import io.lodestone.tls.TlsContexts;
+import java.net.InetSocketAddress;
+import java.net.ProxySelector;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.http.HttpClient;
@@ -162,15 +165,31 @@ final class VaultTransitKey implements WrappingKey {
     return request;
   }
 
-  /** Follows no redirect, so that the token goes nowhere else. */
+  /**
+   * The proxy comes second: it is often set for the bucket, and cannot reach an internal server.
+   */
   private HttpResponse<String> send(HttpRequest.Builder request) {
+    try {
+      return send(request, HttpClient.newBuilder(), "cannot reach the key service at " + server);
+    } catch (KeyServiceUnavailableException direct) {
+      ProxySelector proxy = ProxySelector.of(fallbackProxy(direct).orElseThrow(() -> direct));
+      return send(
+          request,
+          HttpClient.newBuilder().proxy(proxy),
+          direct.getMessage() + "; nor through HTTPS_PROXY");
+    }
+  }
+
+  /** Follows no redirect, so that the token goes nowhere else. */
+  private HttpResponse<String> send(
+      HttpRequest.Builder request, HttpClient.Builder route, String failureMessage) {
     ReloadingTrustManager trust =
         variable("CACERT")
             .map(FilePaths::parse)
             .map(ReloadingTrustManager::new)
             .orElseGet(ReloadingTrustManager::ofPlatform);
     HttpClient client =
-        HttpClient.newBuilder()
+        route
             .version(HttpClient.Version.HTTP_1_1)
             .sslContext(TlsContexts.of(Optional.empty(), trust))
             .build();
@@ -182,13 +201,27 @@ final class VaultTransitKey implements WrappingKey {
       return response.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
       throw new KeyServiceUnavailableException(
-          "cannot reach the key service at " + server + ": " + reason(e),
+          failureMessage + ": " + reason(e),
           "check that it is running; if it uses a private CA, set VAULT_CACERT");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new LodestoneException("the request to " + server + " was interrupted", "try again", e);
     } finally {
       response.cancel(true);
+    }
+  }
+
+  /** Empty without TLS, since the proxy would see the token and the keys. */
+  private Optional<InetSocketAddress> fallbackProxy(KeyServiceUnavailableException direct) {
+    try {
+      return server.getScheme().equals("https")
+          ? new EnvironmentProxy(environment).find(server)
+          : Optional.empty();
+    } catch (InvalidConfigException e) {
+      // The server may only be down, so a starting agent must keep waiting for it.
+      throw new KeyServiceUnavailableException(
+          direct.getMessage() + "; " + e.getMessage(),
+          "check that it is running; if it needs the proxy, correct the variable");
     }
   }
 

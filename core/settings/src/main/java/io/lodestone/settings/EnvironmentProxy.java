@@ -1,22 +1,30 @@
-package io.lodestone.backup.notify;
+package io.lodestone.settings;
 
-import com.google.common.base.Splitter;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/** Reads {@code HTTPS_PROXY}, {@code HTTP_PROXY} and {@code NO_PROXY}, which the JDK ignores. */
-record EnvironmentProxy(Map<String, String> environment) {
+/**
+ * Reads {@code HTTPS_PROXY}, {@code HTTP_PROXY} and {@code NO_PROXY}, which the JDK ignores.
+ *
+ * @param environment gives a variable's value, null if it is not set
+ */
+public record EnvironmentProxy(UnaryOperator<String> environment) {
   private static final Pattern ADDRESS =
       Pattern.compile("(?i)(?:http://)?(?:.*@)?(\\[[0-9a-f:]+]|[\\w.-]+)(?::([0-9]{1,5}))?/?");
 
-  /** The proxy for a URL; empty if there is none, or if the host is exempt. */
-  Optional<InetSocketAddress> find(URI uri) throws DeliveryException {
+  /**
+   * The proxy for a URL; empty if there is none, or if the host is exempt.
+   *
+   * @throws InvalidConfigException if the variable is not a proxy's address
+   */
+  public Optional<InetSocketAddress> find(URI uri) {
     String name = uri.getScheme().toUpperCase(Locale.ROOT) + "_PROXY";
     if (variable(name).isEmpty() || isExempt(uri.getHost().toLowerCase(Locale.ROOT))) {
       return Optional.empty();
@@ -28,27 +36,24 @@ record EnvironmentProxy(Map<String, String> environment) {
             : 0;
     if (port < 1 || port > 65_535) {
       // The value may hold a password.
-      throw new DeliveryException(
-          uri.getHost()
-              + " cannot be reached, and "
-              + name
-              + " is not of the form http://host:port");
+      throw new InvalidConfigException(
+          name + " is not of the form http://host:port", "correct it, or add the host to NO_PROXY");
     }
     return Optional.of(InetSocketAddress.createUnresolved(address.group(1), port));
   }
 
   private boolean isExempt(String host) {
-    return Splitter.on(',')
-        .trimResults()
-        .omitEmptyStrings()
-        .splitToStream(variable("NO_PROXY").toLowerCase(Locale.ROOT))
+    return Stream.of(variable("NO_PROXY").toLowerCase(Locale.ROOT).split(",", -1))
+        .map(String::strip)
+        .filter(entry -> !entry.isEmpty())
         .map(entry -> entry.replaceFirst("^\\*?\\.", ""))
         .anyMatch(entry -> entry.equals("*") || host.equals(entry) || host.endsWith("." + entry));
   }
 
   private String variable(String name) {
-    return environment
-        .getOrDefault(name.toLowerCase(Locale.ROOT), environment.getOrDefault(name, ""))
+    return Optional.ofNullable(environment.apply(name.toLowerCase(Locale.ROOT)))
+        .or(() -> Optional.ofNullable(environment.apply(name)))
+        .orElse("")
         .strip();
   }
 }
