@@ -6,6 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
@@ -21,6 +24,9 @@ final class BatchWriter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BatchWriter.class);
   private static final long UNKNOWN = -1;
 
+  /** With less free space than this, a sync expects that a concurrent write may fail. */
+  private static final long LOW_SPACE_BYTES = 64 << 20;
+
   private final RocksDB db;
   private final Path directory;
   private final WriteOptions synced;
@@ -31,8 +37,12 @@ final class BatchWriter implements AutoCloseable {
   /** A sequence number that a batch in RocksDB's log has reached. */
   private final AtomicLong loggedSequence = new AtomicLong();
 
-  /** Whether a write has failed since a sync last found the log usable. */
-  private volatile boolean writeFailed;
+  /** Why a write has failed since a sync last found the log usable. */
+  private final AtomicReference<Optional<RocksDBException>> writeFailure =
+      new AtomicReference<>(Optional.empty());
+
+  /** Each write shares this lock until it has recorded its failure. Taken after {@code this}. */
+  private final ReadWriteLock writes = new ReentrantReadWriteLock();
 
   @GuardedBy("this")
   private Optional<RedoLog> redo = Optional.empty();
@@ -115,22 +125,71 @@ final class BatchWriter implements AutoCloseable {
 
   private void write(EncodedBatch batch, WriteOptions options) throws IOException {
     try (WriteBatch rows = new WriteBatch(batch.bytes())) {
-      db.write(options, rows);
+      writeRecordingFailure(rows, options);
     } catch (RocksDBException e) {
-      writeFailed = true;
-      throw RocksFailures.checked("writing " + batch.bytes().length + " bytes", e);
+      throw failure("writing " + batch.bytes().length + " bytes", e);
     }
   }
 
-  /** Syncs RocksDB's log. Writes continue meanwhile. */
+  private void writeRecordingFailure(WriteBatch rows, WriteOptions options)
+      throws RocksDBException {
+    writes.readLock().lock();
+    try {
+      db.write(options, rows);
+    } catch (RocksDBException e) {
+      if (!RocksFailures.hidesEarlierFailure(e)) {
+        writeFailure.set(Optional.of(e));
+      }
+      throw e;
+    } finally {
+      writes.readLock().unlock();
+    }
+  }
+
+  /**
+   * Syncs RocksDB's log. Writes continue meanwhile, unless the disk is nearly full: if one fails
+   * just as the sync begins, RocksDB refuses all writes until it is reopened.
+   */
   void sync() throws IOException {
+    boolean exclusive = directory.toFile().getUsableSpace() < LOW_SPACE_BYTES;
+    if (exclusive) {
+      writes.writeLock().lock();
+    }
     try {
       requireUsableLog();
       long logged = loggedSequence.get();
       db.syncWal();
       syncedSequence.advance(logged);
     } catch (RocksDBException e) {
-      throw RocksFailures.checked("syncing the log", e);
+      throw failure("syncing the log", e);
+    } finally {
+      if (exclusive) {
+        writes.writeLock().unlock();
+      }
+    }
+  }
+
+  /**
+   * Names the failed write's error where RocksDB hides it. That is never a {@link
+   * DiskFullException}, which callers would retry in vain.
+   */
+  private IOException failure(String what, RocksDBException e) {
+    Optional<RocksDBException> hidden =
+        RocksFailures.hidesEarlierFailure(e) ? awaitWriteFailure() : Optional.empty();
+    if (hidden.isEmpty()) {
+      return RocksFailures.checked(what, e);
+    }
+    return new IOException(
+        what + " failed: " + hidden.get().getMessage() + "; correct that, and restart",
+        hidden.get());
+  }
+
+  private Optional<RocksDBException> awaitWriteFailure() {
+    writes.writeLock().lock();
+    try {
+      return writeFailure.get();
+    } finally {
+      writes.writeLock().unlock();
     }
   }
 
@@ -139,11 +198,12 @@ final class BatchWriter implements AutoCloseable {
    * has previous error". An empty write fails with the original error until RocksDB has recovered.
    */
   private void requireUsableLog() throws RocksDBException {
-    if (writeFailed) {
+    Optional<RocksDBException> failed = writeFailure.get();
+    if (failed.isPresent()) {
       try (WriteBatch empty = new WriteBatch()) {
         db.write(unsynced, empty);
       }
-      writeFailed = false;
+      writeFailure.compareAndSet(failed, Optional.empty());
     }
   }
 

@@ -32,6 +32,11 @@ final class RocksFailures {
     return e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption;
   }
 
+  /** Whether RocksDB says only that an earlier write has failed. It has no status code for that. */
+  static boolean hidesEarlierFailure(RocksDBException e) {
+    return String.valueOf(e.getMessage()).contains("Writer has previous error");
+  }
+
   private static IOException io(String what, RocksDBException e) {
     String message = what + " failed: " + e.getMessage();
     return isFullDisk(e) ? new DiskFullException(message, e) : new IOException(message, e);
