@@ -13,6 +13,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.SocketAddress;
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -37,11 +39,15 @@ final class GatewayExchange<Q, A> implements HttpRequestExchange, InProcessCall.
   /** A response that is longer than this is printed while it is sent. */
   private static final int LARGE_RESPONSE_BYTES = 64 << 10;
 
+  /** A streamed response up to this size is printed at once, so it never waits for a printer. */
+  private static final int SMALL_LINE_BYTES = 4 << 10;
+
   private final GatewayMethod<Q, A> rpc;
   private final HttpResponseWriter out;
   private final JsonValues values;
   private final int maxMessageBytes;
   private final RequestMemory.Share memory;
+  private final Executor printers;
   private final InProcessCall<Q, A> call;
   private boolean received;
   private boolean refused;
@@ -52,11 +58,13 @@ final class GatewayExchange<Q, A> implements HttpRequestExchange, InProcessCall.
       Metadata headers,
       HttpResponseWriter out,
       int maxMessageBytes,
-      RequestMemory.Share memory) {
+      RequestMemory.Share memory,
+      Executor printers) {
     this.rpc = rpc;
     this.out = out;
     this.maxMessageBytes = maxMessageBytes;
     this.memory = memory;
+    this.printers = printers;
     this.values = new JsonValues(Ints.saturatedCast((long) JSON_FACTOR * maxMessageBytes));
     this.call = new InProcessCall<>(rpc, this);
     call.start(headers);
@@ -176,15 +184,22 @@ final class GatewayExchange<Q, A> implements HttpRequestExchange, InProcessCall.
   @Override
   public void message(A response) {
     answered = true;
-    if (!rpc.serverStreams() && isLarge(response)) {
-      out.gateway(rpc.json(response));
-      return;
-    }
-    String json = rpc.print(response);
     if (rpc.serverStreams()) {
-      out.line("{\"result\":" + json + "}");
+      stream(rpc.copy(response));
+    } else if (isLarge(response)) {
+      out.gateway(rpc.json(response));
     } else {
-      out.gateway(Status.OK, json);
+      out.gateway(Status.OK, rpc.print(response));
+    }
+  }
+
+  /** Leaves large responses to the printers, since the calling thread may serve all watches. */
+  private void stream(ByteString response) {
+    Supplier<String> line = () -> "{\"result\":" + rpc.printEncoded(response.newInput()) + "}";
+    if (response.size() <= SMALL_LINE_BYTES) {
+      out.line(line.get());
+    } else {
+      out.line(line, Ints.saturatedCast((long) JSON_FACTOR * response.size()), printers);
     }
   }
 

@@ -5,6 +5,7 @@ import com.google.protobuf.Descriptors;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
+import io.grpc.Drainable;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
@@ -53,7 +54,12 @@ record GatewayMethod<Q, A>(
    * for it.
    */
   String print(A response) {
-    try (InputStream bytes = encoded(response)) {
+    return printEncoded(encoded(response));
+  }
+
+  /** The same for an encoded response. Closes {@code bytes}. */
+  String printEncoded(InputStream bytes) {
+    try (bytes) {
       return PRINTER.print(DynamicMessage.parseFrom(descriptor.getOutputType(), bytes));
     } catch (IOException e) {
       throw new IllegalStateException("a response of the server's own cannot be read", e);
@@ -63,6 +69,21 @@ record GatewayMethod<Q, A>(
   /** The encoded response. {@link InputStream#available} returns its length. */
   InputStream encoded(A response) {
     return definition.getMethodDescriptor().streamResponse(response);
+  }
+
+  /** A copy of the encoded response, which stays valid if the method reuses its buffers. */
+  ByteString copy(A response) {
+    try (InputStream bytes = encoded(response)) {
+      ByteString.Output copy = ByteString.newOutput(bytes.available());
+      if (bytes instanceof Drainable drainable) {
+        drainable.drainTo(copy); // reading it would make further copies
+      } else {
+        bytes.transferTo(copy);
+      }
+      return copy.toByteString();
+    } catch (IOException e) {
+      throw new IllegalStateException("a response of the server's own cannot be read", e);
+    }
   }
 
   /** The same as {@link #print}, piece by piece. */

@@ -19,24 +19,35 @@ import io.netty.handler.codec.http.LastHttpContent;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends the response to one HTTP request: either a complete response or a stream of lines. May be
  * used from any thread. Lines keep their order, because each one passes the event loop's queue,
- * even if it comes from the loop itself.
+ * even if it comes from the loop itself, and then waits for earlier lines that are still being
+ * printed.
  */
 final class HttpResponseWriter {
+  private static final Logger LOG = LoggerFactory.getLogger(HttpResponseWriter.class);
   private static final Map<String, String> FROM_GRPC =
       Map.of("Grpc-Metadata-Content-Type", "application/grpc");
 
   private static final int PIECE_CHARACTERS = 64 << 10;
 
-  /** With this many characters of lines in the event loop's queue, no more should come. */
+  /** With this many characters of lines waiting to be printed or written, no more should come. */
   private static final int MOST_QUEUED_CHARACTERS = 64 << 10;
 
   private final Channel channel;
@@ -52,6 +63,11 @@ final class HttpResponseWriter {
 
   /** Tasks to run once a long response has ended; confined to the event loop. */
   private final List<Runnable> whenEnded = new ArrayList<>();
+
+  /** Steps that wait for a line to be printed, oldest first; confined to the event loop. */
+  private final Queue<Step> steps = new ArrayDeque<>();
+
+  private record Step(BooleanSupplier ready, Runnable task) {}
 
   HttpResponseWriter(
       Channel channel, boolean keepAlive, boolean head, Map<String, String> crossOrigin) {
@@ -85,7 +101,23 @@ final class HttpResponseWriter {
   }
 
   private void afterQueuedLines(Runnable task) {
-    channel.eventLoop().execute(task);
+    enqueue(new Step(() -> true, task));
+  }
+
+  private void enqueue(Step step) {
+    channel
+        .eventLoop()
+        .execute(
+            () -> {
+              steps.add(step);
+              runReadySteps();
+            });
+  }
+
+  private void runReadySteps() {
+    while (!steps.isEmpty() && steps.element().ready().getAsBoolean()) {
+      steps.remove().task().run();
+    }
   }
 
   /** Runs {@code task} on the event loop once the complete response is sent, or has failed. */
@@ -164,14 +196,34 @@ final class HttpResponseWriter {
 
   void line(String json) {
     queuedCharacters.addAndGet(json.length());
-    afterQueuedLines(
-        () -> {
-          begin(HttpResponseStatus.OK);
-          write(json + "\n");
-          if (queuedCharacters.getAndAdd(-json.length()) >= MOST_QUEUED_CHARACTERS) {
-            channel.pipeline().fireChannelWritabilityChanged();
-          }
-        });
+    afterQueuedLines(() -> writeLine(json, json.length()));
+  }
+
+  /** Sends a line that {@code printers} print. Its estimated length counts as queued at once. */
+  void line(Supplier<String> json, int estimatedLength, Executor printers) {
+    queuedCharacters.addAndGet(estimatedLength);
+    CompletableFuture<String> printed =
+        CompletableFuture.supplyAsync(() -> channel.isActive() ? json.get() : "", printers);
+    enqueue(new Step(printed::isDone, () -> writePrinted(printed, estimatedLength)));
+    var unused = printed.whenCompleteAsync((line, failure) -> runReadySteps(), channel.eventLoop());
+  }
+
+  private void writePrinted(CompletableFuture<String> printed, int queuedLength) {
+    try {
+      writeLine(printed.join(), queuedLength);
+    } catch (CompletionException e) {
+      // A watch must not continue after a missing event.
+      LOG.atError().setCause(e).log("cannot print a response as JSON; closing its connection");
+      var unused = channel.close();
+    }
+  }
+
+  private void writeLine(String json, int queuedLength) {
+    begin(HttpResponseStatus.OK);
+    write(json + "\n");
+    if (queuedCharacters.getAndAdd(-queuedLength) >= MOST_QUEUED_CHARACTERS) {
+      channel.pipeline().fireChannelWritabilityChanged();
+    }
   }
 
   /** Reports a failure of a stream. Sets the HTTP status if nothing was sent before. */

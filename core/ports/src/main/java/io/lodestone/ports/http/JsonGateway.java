@@ -6,6 +6,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.protobuf.ProtoServiceDescriptorSupplier;
+import io.lodestone.concurrent.Threads;
 import io.lodestone.ports.transport.RequestMemory;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
@@ -13,22 +14,57 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /** Offers the gRPC methods as JSON over HTTP, as etcd's gateway does. Thread-safe. */
 public final class JsonGateway {
   private static final Metadata.Key<String> AUTHORIZATION =
       Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
+  /** Each printer needs several times the memory of the response that it prints. */
+  private static final int MAX_PRINTERS = 4;
+
   private final GatewayPaths paths;
   private final int maxMessageBytes;
   private final RequestMemory memory;
+  private final Executor printers;
 
   /** {@code services} already have their interceptors. */
   public JsonGateway(
       List<ServerServiceDefinition> services, int maxMessageBytes, RequestMemory memory) {
+    this(services, maxMessageBytes, memory, newPrinters());
+  }
+
+  JsonGateway(
+      List<ServerServiceDefinition> services,
+      int maxMessageBytes,
+      RequestMemory memory,
+      Executor printers) {
     this.paths = new GatewayPaths(services);
     this.maxMessageBytes = maxMessageBytes;
     this.memory = memory;
+    this.printers = printers;
+  }
+
+  /**
+   * Threads that print large responses of streams. They end when idle. Flow control bounds their
+   * queue: a response that waits here counts as not yet taken by its client.
+   */
+  private static Executor newPrinters() {
+    int threads = Math.min(MAX_PRINTERS, Runtime.getRuntime().availableProcessors());
+    ThreadPoolExecutor pool =
+        new ThreadPoolExecutor(
+            threads,
+            threads,
+            1,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            Threads.numberedDaemons("json-printer"));
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
   }
 
   boolean owns(String path) {
@@ -51,7 +87,8 @@ public final class JsonGateway {
       return Optional.empty();
     }
     return Optional.of(
-        new GatewayExchange<>(rpc.get(), headers(request), out, maxMessageBytes, memory.share()));
+        new GatewayExchange<>(
+            rpc.get(), headers(request), out, maxMessageBytes, memory.share(), printers));
   }
 
   private static Metadata headers(HttpRequest request) {
