@@ -208,6 +208,25 @@ public final class EtcdDatabase implements AutoCloseable {
         List.of(reader.auth(), reader.users(), reader.roles(), reader.alarms(), reader.members()));
   }
 
+  public ItemReader<SideState> alarmsAndMembers() throws IOException {
+    SideStateReader reader = new SideStateReader(this);
+    return ItemReader.concat(List.of(reader.alarms(), reader.members()));
+  }
+
+  /**
+   * Reads every page and decodes every row, as etcd does at its start. Throws at the first damage.
+   */
+  public void checkAllPages() throws IOException {
+    for (EtcdBucket bucket : EtcdBucket.values()) {
+      Optional<BoltCursor> entries = cursor(bucket);
+      while (entries.isPresent() && entries.get().next()) {
+        if (bucket == EtcdBucket.KEY) {
+          var unused = RowCursor.rowAt(entries.get()).keyValue();
+        }
+      }
+    }
+  }
+
   /** The bucket's entries; empty if the bucket is missing. */
   Optional<BoltCursor> cursor(EtcdBucket bucket) throws IOException {
     return bucket(bucket).map(BoltBucket::cursor);

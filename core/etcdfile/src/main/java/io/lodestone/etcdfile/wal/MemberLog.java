@@ -277,7 +277,7 @@ public final class MemberLog {
   }
 
   /** Finds the WAL files of a member's Raft log by their names, and ignores other files. */
-  private static final class LogFiles {
+  static final class LogFiles {
     private static final int HEX = 16;
     private static final Pattern SEGMENT = Pattern.compile("([0-9a-f]{16})-[0-9a-f]{16}\\.wal");
 

@@ -117,6 +117,11 @@ final class WalRemainder {
     return writtenAfterSync || (hasEntry && commitsLostEntry);
   }
 
+  /** Whether the end had been synced, which rules out a torn write. */
+  boolean followsSyncedRecord() {
+    return writtenAfterSync;
+  }
+
   long records() {
     return records;
   }
