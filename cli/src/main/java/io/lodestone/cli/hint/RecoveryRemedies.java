@@ -24,6 +24,7 @@ final class RecoveryRemedies {
       case MAP_HOSTS -> "--map OLD=NEW";
       case COPY_PROGRAM -> "--copy-program";
       case REPLACE_FILES -> "--replace-files";
+      case RECOVER_BY_HAND -> "lodestone recover; in Kubernetes, an EtcdRestore";
       case CANCEL_REJOIN -> "lodestone recover --undo";
       case UNDO -> "--undo reverts the recovery";
       case NAME_HOSTS -> "--hosts";

@@ -123,11 +123,11 @@ public record AgentUnit(Machine machine, Path launcher, Path settings) {
         "");
   }
 
-  private static String argument(Path path) {
+  static String argument(Path path) {
     return quoted(path.toAbsolutePath().toString().replace("$", "$$"));
   }
 
-  private static String quoted(String word) {
+  static String quoted(String word) {
     return "\"" + word.replace("\\", "\\\\").replace("\"", "\\\"").replace("%", "%%") + "\"";
   }
 }

@@ -38,7 +38,9 @@ public record Installation(
     K3S,
     RKE2,
     K0S,
-    STORE;
+    STORE,
+    /** etcd runs in a container that starts after this program's, on the same volume. */
+    CONTAINER;
 
     /** Whether the member's name is in a file {@code name} in its data directory. */
     public boolean hasNameFile() {

@@ -59,6 +59,30 @@ public final class InstallationFinder {
     throw found.isEmpty() ? none(named) : several(found.keySet());
   }
 
+  /** Returns the member that etcd's variables describe, which runs in another container. */
+  public Installation inContainer(Map<String, String> variables)
+      throws IOException, InterruptedException {
+    EtcdSettings settings =
+        EtcdSettings.of(List.of(), variables, machine, UnaryOperator.identity());
+    if (settings.get("data-dir").filter(path -> path.startsWith("/")).isEmpty()) {
+      throw new InvalidConfigException(
+          "ETCD_DATA_DIR is not set to an absolute path",
+          "give this container etcd's settings as ETCD_* variables");
+    }
+    return member(
+        Kind.CONTAINER,
+        settings,
+        UnaryOperator.identity(),
+        Optional.empty(),
+        new ContainerService());
+  }
+
+  /** Returns whether a member that this finder has found would drop all others when it starts. */
+  public boolean forcesNewCluster(Installation found) {
+    return setting(found, "force-new-cluster").stream()
+        .anyMatch(value -> value.matches("(?i)t|true|1|yes|on"));
+  }
+
   /** Returns the comma-separated values of a flag of a member that this finder has found. */
   public List<String> setting(Installation found, String flag) {
     return settingsByService.getOrDefault(found.member(), new EtcdSettings(Map.of())).list(flag);

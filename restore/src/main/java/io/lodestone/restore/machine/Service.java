@@ -13,7 +13,7 @@ import java.util.List;
   @JsonSubTypes.Type(value = StaticPod.class, name = "static-pod"),
   @JsonSubTypes.Type(value = SystemdService.class, name = "systemd")
 })
-public sealed interface Service permits StaticPod, SystemdService {
+public sealed interface Service permits ContainerService, StaticPod, SystemdService {
   /** What a plan calls it. */
   String describe();
 

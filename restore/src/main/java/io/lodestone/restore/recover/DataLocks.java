@@ -2,6 +2,7 @@ package io.lodestone.restore.recover;
 
 import com.google.common.io.Closer;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.revisions.files.InPlaceDirectory;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -36,6 +37,16 @@ final class DataLocks implements AutoCloseable {
           lock(file);
         }
       }
+    }
+  }
+
+  /** Returns whether a running member has locked a file in this tree. */
+  static boolean isInUse(Path tree) throws IOException {
+    try (DataLocks locks = new DataLocks()) {
+      locks.hold(Files.isDirectory(tree) ? InPlaceDirectory.content(tree) : List.of());
+      return false;
+    } catch (LodestoneException e) {
+      return true; // That is the only refusal of hold.
     }
   }
 

@@ -171,6 +171,27 @@ public final class DataReplacement {
     }
   }
 
+  /**
+   * Takes back a replacement that is not installed, and deletes its new data. Does nothing if
+   * somebody has put other data in the place of the old ones.
+   */
+  void abandon() throws IOException {
+    if (!isHalfDone() || hasEmptyPlace()) {
+      revert();
+      discardStaged();
+    }
+  }
+
+  /** Whether the data directory, or that of the log, has no data in use. */
+  boolean hasEmptyPlace() throws IOException {
+    for (DataSwap swap : swaps) {
+      if (swap.dataIn(swap.directory()).isEmpty()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   private void discardStaged() throws IOException {
     Files.deleteIfExists(marker(Progress.STAGED));
     for (DataSwap swap : swaps) {
@@ -205,7 +226,7 @@ public final class DataReplacement {
     };
   }
 
-  private boolean hasMovedData() throws IOException {
+  boolean hasMovedData() throws IOException {
     for (DataSwap swap : swaps) {
       if (!swap.dataIn(swap.old()).isEmpty()) {
         return true;

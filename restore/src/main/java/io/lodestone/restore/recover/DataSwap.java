@@ -60,15 +60,20 @@ record DataSwap(Path directory, String aside, Predicate<String> isData) {
    * was set back must not lead to the directory of an earlier run.
    */
   static String unusedAside(Machine machine, Installation installation, Instant time) {
+    return unusedAside(PREFIX, machine, installation, time);
+  }
+
+  static String unusedAside(
+      String prefix, Machine machine, Installation installation, Instant time) {
     DateTimeFormatter format =
         DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss.SSS'Z'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
     Path directory = machine.resolve(installation.dataDirectory());
     Instant named = time;
-    while (Files.exists(directory.resolve(PREFIX + format.format(named)))) {
+    while (Files.exists(directory.resolve(prefix + format.format(named)))) {
       named = named.plusMillis(1);
     }
-    return PREFIX + format.format(named);
+    return prefix + format.format(named);
   }
 
   /** Returns the member's entries in the directory, or in one of the folders with a copy. */

@@ -1,6 +1,9 @@
 package io.lodestone.restore.recover;
 
 import com.google.common.base.Stopwatch;
+import io.lodestone.api.etcdserverpb.AlarmRequest;
+import io.lodestone.api.etcdserverpb.AlarmType;
+import io.lodestone.api.etcdserverpb.MaintenanceGrpc;
 import io.lodestone.api.etcdserverpb.StatusResponse;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
@@ -80,6 +83,20 @@ final class EtcdMembership implements Membership {
   @Override
   public long addLearner() throws IOException, InterruptedException {
     return changes.addLearner(setup.installation().peerUrls());
+  }
+
+  @Override
+  public long addVoter() throws IOException, InterruptedException {
+    return changes.addVoter(setup.installation().peerUrls());
+  }
+
+  @Override
+  public boolean hasCorruptAlarm() {
+    return voters
+        .read(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance())
+        .getAlarmsList()
+        .stream()
+        .anyMatch(alarm -> alarm.getAlarm() == AlarmType.CORRUPT);
   }
 
   @Override

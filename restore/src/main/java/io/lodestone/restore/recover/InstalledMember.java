@@ -197,8 +197,7 @@ final class InstalledMember implements LocalMember {
   public List<MemberList.Entry> configuredMembers() throws IOException, InterruptedException {
     InstallationFinder finder = new InstallationFinder(setup().preview());
     Installation configured = finder.find(setup().request().installation());
-    if (finder.setting(configured, "force-new-cluster").stream()
-        .anyMatch(value -> value.matches("(?i)t|true|1|yes|on"))) {
+    if (finder.forcesNewCluster(configured)) {
       throw new LodestoneException(
           "the member's settings have force-new-cluster, so it would start a cluster of its own",
           "remove that setting");

@@ -92,20 +92,45 @@ final class MemberChanges {
 
   /** Returns the learner's id. */
   long addLearner(List<String> peerUrls) throws IOException, InterruptedException {
-    MemberAddRequest request =
-        MemberAddRequest.newBuilder().addAllPeerURLs(peerUrls).setIsLearner(true).build();
+    return add(
+        "adding the learner",
+        MemberAddRequest.newBuilder().addAllPeerURLs(peerUrls).setIsLearner(true).build(),
+        Member::getIsLearner);
+  }
+
+  /** Returns the voter's id. */
+  long addVoter(List<String> peerUrls) throws IOException, InterruptedException {
+    return add(
+        "adding the member",
+        MemberAddRequest.newBuilder().addAllPeerURLs(peerUrls).build(),
+        member -> !member.getIsLearner() && member.getName().isEmpty());
+  }
+
+  /**
+   * @param isAdded recognizes the member if the answer to an earlier request was lost
+   */
+  private long add(String what, MemberAddRequest request, Predicate<Member> isAdded)
+      throws IOException, InterruptedException {
     return retry(
-            "adding the learner",
+            what,
             () ->
-                find(member ->
-                        member.getIsLearner() && member.getPeerURLsList().containsAll(peerUrls))
-                    .or(
-                        () ->
-                            Optional.of(
-                                voters
-                                    .ask(leader(), ClusterGrpc.getMemberAddMethod(), request)
-                                    .getMember())))
+                find(isAdded.and(
+                        member -> member.getPeerURLsList().containsAll(request.getPeerURLsList())))
+                    .or(() -> tryAdd(request)))
         .getID();
+  }
+
+  private Optional<Member> tryAdd(MemberAddRequest request) {
+    try {
+      return Optional.of(
+          voters.ask(leader(), ClusterGrpc.getMemberAddMethod(), request).getMember());
+    } catch (StoreException e) {
+      // etcd derives the id from the URLs and the current second, so it may pick one just removed.
+      if (e.code() == ErrorCode.MEMBER_NOT_FOUND) {
+        return Optional.empty();
+      }
+      throw e;
+    }
   }
 
   void promote(long id) throws IOException, InterruptedException {

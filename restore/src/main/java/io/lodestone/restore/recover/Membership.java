@@ -15,6 +15,15 @@ interface Membership extends AutoCloseable {
   /** Adds this machine's member as a learner, and returns its id. */
   long addLearner() throws IOException, InterruptedException;
 
+  /**
+   * Adds this machine's member as a voter, and returns its id. In the place of a voter that was
+   * down, it leaves the quorum as it was, and needs no promotion.
+   */
+  long addVoter() throws IOException, InterruptedException;
+
+  /** Whether any member has a CORRUPT alarm, which is also how a migration fences a cluster. */
+  boolean hasCorruptAlarm();
+
   /** Writes the empty log with which the learner asks the leader for its data. */
   void writeEmptyLog(DataPlace staged, long id) throws IOException;
 

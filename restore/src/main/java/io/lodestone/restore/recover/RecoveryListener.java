@@ -2,6 +2,7 @@ package io.lodestone.restore.recover;
 
 import io.lodestone.api.Quantities;
 import io.lodestone.restore.RestoreListener;
+import io.lodestone.restore.repair.RepairNote;
 import java.util.List;
 
 /** Receives the progress of a recovery, on its thread. */
@@ -44,6 +45,12 @@ public interface RecoveryListener extends RestoreListener {
 
   /** Reports that a step of a {@link Rejoin} begins. */
   default void rejoinStep(Rejoin.Step step) {}
+
+  /**
+   * Reports a {@link StartupRepair} whose data are in place. After a kill, it may be reported
+   * again.
+   */
+  default void repaired(RepairNote note) {}
 
   /** Reports that the backup agent was installed again on this host, and started. */
   default void agentStarted(String host) {}

@@ -300,7 +300,7 @@ final class RecoveryPlanner {
     return revisionAbove(highest);
   }
 
-  private static long revisionAbove(long highest) {
+  static long revisionAbove(long highest) {
     return (highest / STRIDE + 2) * STRIDE;
   }
 

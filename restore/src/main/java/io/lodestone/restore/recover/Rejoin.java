@@ -208,7 +208,7 @@ public final class Rejoin implements AutoCloseable {
       return false;
     }
     if (!journal.underWay()) {
-      return serves && hasJustFinished(journal);
+      return serves && journal.hashKv().isPresent() && hasJustFinished(journal);
     }
     // A member that has lost its data again must not come back under the same id.
     return !journal.reached(Stage.STARTING)

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * @param newId present from {@link Stage#ADDED} on
  * @param aside the name of the directory, inside the data directory, that has the old data
  * @param swapInVersion1 how far the swap had come, if the journal began in version 1
- * @param hashKv present at {@link Stage#DONE}
+ * @param hashKv present at {@link Stage#DONE}, unless a {@link StartupRepair} did the rejoin
  */
 record RejoinJournal(
     int version,

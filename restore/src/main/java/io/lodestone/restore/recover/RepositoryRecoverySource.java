@@ -22,6 +22,7 @@ import io.lodestone.repository.format.ContentCipher;
 import io.lodestone.repository.objects.MissingObjectException;
 import io.lodestone.repository.objects.ObjectStore;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
+import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.repository.recovery.RecoveryRecords;
 import io.lodestone.restore.BackupRepository;
 import io.lodestone.restore.RecordedMembers;
@@ -35,6 +36,7 @@ import io.lodestone.revisions.StreamItem.Complete;
 import io.lodestone.revisions.StreamItem.End;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -102,7 +104,32 @@ final class RepositoryRecoverySource extends RecoverySource {
     listener = told;
   }
 
-  private Repository repository() throws IOException {
+  /**
+   * Returns whether the cluster has ever been backed up here. Fails if the store cannot be read.
+   */
+  boolean hasBackup() throws IOException {
+    if (opened.isEmpty()) {
+      try (ObjectStore store = stores.get()) {
+        if (!Repository.exists(store)) {
+          return false;
+        }
+      }
+    }
+    List<Lineage> own;
+    try {
+      own = resolver().lineages();
+    } catch (LineageChoiceException e) {
+      return false; // All lineages are recorded as those of other clusters.
+    }
+    return !own.isEmpty();
+  }
+
+  /** Returns the repository's folder, unless it is in a bucket. */
+  Optional<Path> folder() {
+    return ObjectStores.folder(location.address());
+  }
+
+  Repository repository() throws IOException {
     if (opened.isEmpty()) {
       ObjectStore store = stores.get();
       try {
@@ -120,7 +147,7 @@ final class RepositoryRecoverySource extends RecoverySource {
     return opened.get();
   }
 
-  private LineageResolver resolver() throws IOException {
+  LineageResolver resolver() throws IOException {
     return repository().resolver(clock).naming(lineage);
   }
 
@@ -139,7 +166,7 @@ final class RepositoryRecoverySource extends RecoverySource {
     return offer(repository().source(ended), RecoveryTarget.NEWEST);
   }
 
-  private static Lineage lineageOf(RecoveryPlan.Point point) {
+  static Lineage lineageOf(RecoveryPlan.Point point) {
     return point.lineage().flatMap(Lineage::parse).orElseThrow();
   }
 

@@ -53,6 +53,11 @@ final class StateDirectory implements AutoCloseable {
 
   static StateDirectory open(Machine machine, Scheduler time)
       throws IOException, InterruptedException {
+    return open(machine, time, LOCK_TIMEOUT);
+  }
+
+  static StateDirectory open(Machine machine, Scheduler time, Duration lockTimeout)
+      throws IOException, InterruptedException {
     Path path = machine.resolve(PATH);
     FileChannel lock;
     try {
@@ -66,7 +71,7 @@ final class StateDirectory implements AutoCloseable {
           "cannot write to " + PATH + " on " + machine.hostName(), "run the recovery as root", e);
     }
     try {
-      awaitLock(lock, machine, time);
+      awaitLock(lock, machine, time, lockTimeout);
       return new StateDirectory(path, lock);
     } catch (IOException | InterruptedException | RuntimeException e) {
       lock.close();
@@ -74,9 +79,9 @@ final class StateDirectory implements AutoCloseable {
     }
   }
 
-  private static void awaitLock(FileChannel lock, Machine machine, Scheduler time)
+  private static void awaitLock(FileChannel lock, Machine machine, Scheduler time, Duration timeout)
       throws IOException, InterruptedException {
-    Deadline deadline = time.deadlineAfter(LOCK_TIMEOUT);
+    Deadline deadline = time.deadlineAfter(timeout);
     while (lock.tryLock() == null) {
       if (deadline.hasPassed()) {
         throw new LodestoneException(

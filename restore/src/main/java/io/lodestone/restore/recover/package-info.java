@@ -16,6 +16,9 @@
  * <p>{@link io.lodestone.restore.recover.Rejoin} replaces one member of a cluster that still runs.
  * {@code RemainingCluster} decides whether that is safe, and {@code RejoinRun} does the steps.
  *
+ * <p>{@link io.lodestone.restore.recover.StartupRepair} runs before etcd starts. It gives {@code
+ * RepairFindings} to the decision table, then runs {@code StartupRejoin} or {@code StartupRestore}.
+ *
  * <p><b>Supported API.</b>
  */
 @NullMarked

@@ -32,5 +32,7 @@ public enum RecoveryRemedy implements Remedy {
   /** Also replace the files that differ from the kept ones. */
   REPLACE_FILES,
   /** Start the member that an interrupted rejoin has stopped. */
-  CANCEL_REJOIN
+  CANCEL_REJOIN,
+  /** Run the recovery that an automatic repair has declined. */
+  RECOVER_BY_HAND
 }

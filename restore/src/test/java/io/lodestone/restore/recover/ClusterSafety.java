@@ -65,6 +65,16 @@ final class ClusterSafety implements SimulatedWorld.Witness {
     world.clusters.forEach(one -> command.revisionsAtPlan.put(one, one.committed.revision()));
   }
 
+  /** Checks a cluster that an automatic repair is about to put into service. */
+  void restoringUnasked(ModelCluster restored) {
+    ModelCluster old = truth.inService();
+    if (old.hasLeader || old.voterCount() > 1) {
+      throw new AssertionError("a repair starts a second cluster beside " + old);
+    }
+    truth.putIntoService(restored);
+    returning.clear();
+  }
+
   /** Notes that an undo is about to move old data back as they are. */
   void movingBack(List<SimulatedMachine> machines, UndoOverview undo) {
     long undoneId = undo.undone().cluster().clusterId();

@@ -62,6 +62,7 @@ final class EventSequence {
   private Optional<Move> unfollowed = Optional.empty();
   private Duration commandClockError = Duration.ZERO;
   private boolean calm;
+  private boolean repairsAtStart;
 
   EventSequence(Simulation simulation) {
     this.simulation = simulation;
@@ -76,12 +77,22 @@ final class EventSequence {
     world.witness = safety;
   }
 
+  /** Like {@link #run}, on machines that run the automatic repair when they come back. */
+  void runWithRepairs() throws IOException, InterruptedException {
+    repairsAtStart = true;
+    run();
+  }
+
   void run() throws IOException, InterruptedException {
     start(world.found(idOf(site), site, ModelData.EMPTY));
     write();
     backUp(truth.inService(), NO_KILL);
+    if (repairsAtStart && chance(50)) {
+      repairFirstLoss();
+    }
     List<Event> events =
         Stream.of(
+                Collections.<Event>nCopies(repairsAtStart ? 8 : 0, this::powerCut),
                 Collections.<Event>nCopies(3, this::writeAndBackUp),
                 Collections.<Event>nCopies(3, this::accident),
                 Collections.<Event>nCopies(2, this::undo),
@@ -215,7 +226,10 @@ final class EventSequence {
   }
 
   private void lose(SimulatedMachine machine) throws IOException {
-    String how = pick(List.of("is off", "is off", "is cut off", "is replaced", "is corrupt"));
+    lose(machine, pick(List.of("is off", "is off", "is cut off", "is replaced", "is corrupt")));
+  }
+
+  private void lose(SimulatedMachine machine, String how) throws IOException {
     simulation.trace(machine + " " + how);
     switch (how) {
       case "is cut off" -> machine.isolated = true;
@@ -234,10 +248,64 @@ final class EventSequence {
 
   private void heal() throws IOException {
     for (SimulatedMachine machine : site) {
-      if (chance(70)) {
+      if (!chance(70)) {
+        continue;
+      }
+      if (repairsAtStart) {
+        machine.isolated = false;
+        boot(machine);
+      } else {
         heal(machine);
       }
     }
+  }
+
+  private void boot(SimulatedMachine machine) throws IOException {
+    machine.on = true;
+    world.settle();
+    noteReturns();
+    if (machine.running().isEmpty()) {
+      int kill = !calm && chance(35) ? 1 + random.nextInt(90) : 0;
+      Optional<LodestoneException> unused =
+          operator.startWithRepair(
+              new Invocation(List.of(machine), true, settings, commandClockError, kill));
+    }
+  }
+
+  /** Any of the members lose their data. Then all try to start, in any order and several times. */
+  private void powerCut() throws IOException {
+    for (SimulatedMachine machine : site) {
+      machine.stop();
+      if (chance(site.size() == 1 ? 80 : 35)) {
+        lose(machine);
+      }
+    }
+    for (int start = 0; start < 3 * site.size(); start++) {
+      boot(pick(site));
+    }
+  }
+
+  /** The first loss of one member's data needs no person, wherever its repair is killed. */
+  private void repairFirstLoss() throws IOException {
+    ModelData backedUp = truth.inService().committed;
+    if (chance(50)) {
+      write();
+    }
+    SimulatedMachine machine = pick(site);
+    lose(machine, pick(List.of("is replaced", "is corrupt")));
+    for (int start = 0; start < 4; start++) {
+      calm = start == 3;
+      boot(machine);
+    }
+    calm = false;
+    ModelCluster cluster = truth.inService();
+    Verify.verify(
+        world.quorumOf(cluster).equals(site) && cluster.voterCount() == site.size(),
+        "%s is not repaired",
+        machine);
+    Verify.verify(
+        cluster.committed.upTo(backedUp.revision()).equals(backedUp),
+        "the repair has lost backed-up writes");
   }
 
   private void heal(SimulatedMachine machine) throws IOException {

@@ -129,6 +129,18 @@ final class KnownFaultsTest {
                 "() -> {}"));
   }
 
+  @Test
+  void findsRepairThatRestoresOneOfSeveralMembers() throws Exception {
+    EditedCode code =
+        code()
+            .replace(
+                RECOVER.resolve("RepairFindings.java"),
+                "entry.name().isEmpty()).toList()",
+                "entry.name().isEmpty()).limit(1).toList()");
+    System.out.println(
+        "seed " + code.findViolation(RepairScenario.class, "a repair starts a second cluster"));
+  }
+
   private static void assertFinds(String violation, EditedCode code) throws Exception {
     System.out.println(
         "seed " + code.findViolation(RecoveryScenario.class, violation) + ": " + violation);

@@ -22,6 +22,11 @@ final class RecoverySimulationTest {
     Seeds.run(Math.max(0, SEED), SEED < 0 ? SEEDS : 1, new RecoveryScenario());
   }
 
+  @Test
+  void keepsInvariantsWithAutomaticRepairs() {
+    Seeds.run(Math.max(0, SEED), SEED < 0 ? SEEDS / 2 : 1, new RepairScenario());
+  }
+
   /** Each of these has found a fault that the first thousand miss. */
   @ParameterizedTest
   @ValueSource(

@@ -1,6 +1,7 @@
 package io.lodestone.restore.recover;
 
 import com.google.common.base.Verify;
+import com.google.common.collect.Iterables;
 import io.lodestone.restore.machine.Installation;
 import io.lodestone.restore.machine.Machine;
 import io.lodestone.restore.machine.SystemdService;
@@ -88,6 +89,10 @@ final class SimulatedMachine {
     copies.add(copy);
     Files.writeString(
         Files.createDirectories(place.wal()).resolve(LOG), Integer.toString(copies.size() - 1));
+  }
+
+  Copy lastWritten() {
+    return Iterables.getLast(copies);
   }
 
   Optional<Copy> copyIn(DataPlace place) {

@@ -289,6 +289,26 @@ final class SimulatedMember implements LocalMember, Peers {
     }
 
     @Override
+    public long addVoter() {
+      long id = addLearner();
+      cluster.members.put(
+          id,
+          new MemberList.Entry(
+              Long.toHexString(id),
+              "",
+              List.of(SimulatedMachine.peerUrl(machine.name)),
+              List.of(),
+              false));
+      world.settle();
+      return id;
+    }
+
+    @Override
+    public boolean hasCorruptAlarm() {
+      return cluster.fenced;
+    }
+
+    @Override
     public void writeEmptyLog(DataPlace staged, long id) throws IOException {
       machine.write(staged, new Copy(cluster, id, ModelData.EMPTY));
     }

@@ -4,6 +4,7 @@ import com.google.common.base.Verify;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.concurrent.RunningJob;
 import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.RecoveryTarget;
@@ -19,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Runs the real {@link Recovery} and {@link Rejoin} as a person would, one command at a time. A
@@ -156,7 +158,61 @@ final class SimulatedOperator {
         });
   }
 
+  /**
+   * Starts a stopped member as its unit does with automatic repair: only if the repair succeeds.
+   */
+  Optional<LodestoneException> startWithRepair(Invocation how) throws IOException {
+    SimulatedMachine machine = how.machines().get(0);
+    Optional<ModelCluster.Copy> sound =
+        machine.copyIn(machine.dataDirectory()).filter(copy -> !copy.corrupt);
+    safety.beginCommand(false);
+    Optional<LodestoneException> failure =
+        run(
+            "start with repair",
+            how,
+            process ->
+                () -> {
+                  StartupRepair.Result result =
+                      new StartupRepair(
+                              machine.seenBy(process),
+                              new SimulatedStart(world, machine),
+                              new SimulatedEnvironment(world, process, how.clockError()))
+                          .run(
+                              () -> backup(process, how, Optional.empty()),
+                              new RepairProgress(machine));
+                  world.simulation.trace("  " + result);
+                  Verify.verify(
+                      machine
+                          .copyIn(machine.dataDirectory())
+                          .filter(copy -> !copy.corrupt)
+                          .isPresent(),
+                      "etcd starts without sound data");
+                  machine.start();
+                  world.settle();
+                });
+    Verify.verify(
+        sound.isEmpty()
+            || (failure.isEmpty() && sound.equals(machine.copyIn(machine.dataDirectory()))),
+        "a false alarm on %s",
+        machine);
+    return failure;
+  }
+
   private Optional<LodestoneException> run(String name, Invocation how, Choice choice, Work work)
+      throws IOException {
+    return run(
+        name,
+        how,
+        process ->
+            () -> {
+              try (Recovery recovery = describe(process, how, choice)) {
+                work.run(recovery);
+              }
+            });
+  }
+
+  private Optional<LodestoneException> run(
+      String name, Invocation how, Function<SimulatedProcess, RunningJob.Work> main)
       throws IOException {
     Simulation simulation = world.simulation;
     simulation.trace(name + (how.local() ? " on " : " with hosts ") + how.machines());
@@ -164,12 +220,7 @@ final class SimulatedOperator {
     if (how.killAtStep() > 0) {
       process.killAtStep(how.killAtStep());
     }
-    process.start(
-        () -> {
-          try (Recovery recovery = describe(process, how, choice)) {
-            work.run(recovery);
-          }
-        });
+    process.start(main.apply(process));
     Verify.verify(
         simulation.runUntil(() -> !process.isRunning(), Duration.ofHours(1)), "the command hangs");
     Optional<Throwable> failure = process.failure();
@@ -183,14 +234,19 @@ final class SimulatedOperator {
     return failure.map(LodestoneException.class::cast);
   }
 
+  private RecoverySource backup(
+      SimulatedProcess process, Invocation how, Optional<String> lineage) {
+    return new RepositoryRecoverySource(
+        new RepositoryRecoverySource.Location(
+            "s3://backups", Optional.empty(), ContentCipher.NONE, how.settings()),
+        () -> world.bucket(process::step),
+        lineage,
+        Clock.fixed(process.now().plus(how.clockError()), ZoneOffset.UTC));
+  }
+
   private Recovery describe(SimulatedProcess process, Invocation how, Choice choice) {
     RecoverySource backup =
-        new RepositoryRecoverySource(
-            new RepositoryRecoverySource.Location(
-                "s3://backups", Optional.empty(), ContentCipher.NONE, how.settings()),
-            () -> world.bucket(process::step),
-            choice.point().map(point -> point.lineage().toString()),
-            Clock.fixed(process.now().plus(how.clockError()), ZoneOffset.UTC));
+        backup(process, how, choice.point().map(point -> point.lineage().toString()));
     SimulatedMachine first = how.machines().get(0);
     Recovery recovery =
         Recovery.from(choice.fromSurvivor() ? RecoverySource.survivor(backup) : backup)
@@ -204,7 +260,23 @@ final class SimulatedOperator {
             Maps.toMap(Lists.transform(how.machines(), one -> one.name), any -> List.of()));
   }
 
-  private final class Progress implements RecoveryListener {
+  private final class RepairProgress extends Progress {
+    private final SimulatedMachine machine;
+
+    RepairProgress(SimulatedMachine machine) {
+      this.machine = machine;
+    }
+
+    @Override
+    public void step(Step step, String host) {
+      super.step(step, host);
+      if (step == Step.REPLACE) {
+        safety.restoringUnasked(machine.lastWritten().cluster);
+      }
+    }
+  }
+
+  private class Progress implements RecoveryListener {
     @Override
     public void warning(String text) {
       world.simulation.trace("  warning: " + text);

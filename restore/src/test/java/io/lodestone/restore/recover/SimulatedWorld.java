@@ -128,6 +128,9 @@ final class SimulatedWorld {
       }
       for (SimulatedMachine machine : quorum) {
         Copy copy = machine.running().orElseThrow();
+        if (cluster.votes(copy) && cluster.members.get(copy.memberId).name().isEmpty()) {
+          cluster.addMember(copy.memberId, machine.name, false); // It publishes its name.
+        }
         copy.data = cluster.committed;
         copy.term = cluster.term;
         copy.index = cluster.index;

@@ -1,0 +1,121 @@
+package io.lodestone.restore.machine;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.revisions.files.DurableFiles;
+import io.lodestone.settings.InvalidConfigException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
+
+/**
+ * Makes systemd run {@code recover --if-needed} before each start of etcd. The command has a unit
+ * of its own, which etcd's {@code ExecStartPre} waits for. So etcd gets none of the backup's
+ * variables, and its user, limits and timeout do not apply to a repair. Immutable.
+ *
+ * @param agent has the program and the settings to use
+ */
+public record RepairUnit(AgentUnit agent, String etcdUnit) {
+  private static final String FOLDER = "/etc/systemd/system/";
+
+  /** Fails with a hint unless the machine's etcd is a systemd unit that this user can change. */
+  public static RepairUnit of(AgentUnit agent, Optional<String> installation)
+      throws IOException, InterruptedException {
+    Installation found = new InstallationFinder(agent.machine()).find(installation);
+    String unit = unitOf(found);
+    if (!Files.isWritable(agent.machine().resolve(FOLDER))) {
+      throw new InvalidConfigException("only root can change " + unit, "run this as root");
+    }
+    if (agent.machine().find(found.dataDirectory() + "/member").isEmpty()) {
+      throw new InvalidConfigException(
+          unit + " has no data in " + found.dataDirectory(),
+          "start it first; a unit that sees other paths than this machine does cannot be repaired");
+    }
+    return new RepairUnit(agent, unit);
+  }
+
+  /** Returns the unit that runs etcd. Fails with a hint for any other setup. */
+  public static String unitOf(Installation found) {
+    if (found.kind() == Installation.Kind.SYSTEMD
+        && found.member() instanceof SystemdService service) {
+      return service.unit();
+    }
+    throw new InvalidConfigException(
+        "automatic repair supports etcd as a systemd unit or in a StatefulSet, and this member's setup is "
+            + found.kind(),
+        "recover this member by hand when it fails");
+  }
+
+  public String name() {
+    return "lodestone-repair-" + etcdUnit.replace('@', '-');
+  }
+
+  /**
+   * Does not restart etcd. Runs the check once, which tests the unit and records the data's volume.
+   */
+  public void install(String cluster) throws IOException, InterruptedException {
+    write(name(), unitText(cluster));
+    systemctl("daemon-reload");
+    systemctl("start", "--", name());
+    boolean always =
+        systemctl("show", "--value", "--property=Restart", "--", etcdUnit).equals("always");
+    write(etcdUnit + ".d/lodestone-repair.conf", dropInText(always ? "always" : "on-failure"));
+    systemctl("daemon-reload");
+  }
+
+  private String unitText(String cluster) {
+    return String.join(
+        "\n",
+        "[Unit]",
+        "Description=Lodestone check and repair of the data of " + etcdUnit,
+        "ConditionFileIsExecutable=" + agent.launcher().toString().replace("%", "%%"),
+        "StartLimitIntervalSec=0",
+        "",
+        "[Service]",
+        "Type=oneshot",
+        "Environment=" + AgentUnit.quoted("JAVA_HOME=" + System.getProperty("java.home")),
+        "EnvironmentFile=-" + agent.environmentFile().toString().replace("%", "%%"),
+        "ExecStart="
+            + AgentUnit.argument(agent.launcher())
+            + " recover --if-needed --installation "
+            + AgentUnit.quoted(etcdUnit)
+            + " --config "
+            + AgentUnit.argument(agent.settings())
+            + " --cluster "
+            + AgentUnit.quoted(cluster),
+        "NoNewPrivileges=true",
+        "");
+  }
+
+  private String dropInText(String restart) {
+    return String.join(
+        "\n",
+        "# Delete this file, and run 'systemctl daemon-reload', to turn automatic repair off.",
+        "[Unit]",
+        "StartLimitIntervalSec=0",
+        "",
+        "[Service]",
+        "# Exit code 5 means that the unit is not installed, as on a machine that was just replaced.",
+        "ExecStartPre=+/bin/sh -c 'systemctl start " + name() + " || [ $$? = 5 ]'",
+        "# A rejoined member is ready only when it has the leader's data.",
+        "TimeoutStartSec=30min",
+        "Restart=" + restart,
+        "RestartSec=5",
+        "");
+  }
+
+  private void write(String name, String text) throws IOException {
+    Path file = agent.machine().resolve(FOLDER + name);
+    FileOwners.createOpenDirectories(DurableFiles.parent(file));
+    DurableFiles.replace(file, text);
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+  }
+
+  @CanIgnoreReturnValue
+  private String systemctl(String... arguments) throws IOException, InterruptedException {
+    Machine.Outcome outcome = agent.machine().run("systemctl", arguments);
+    outcome.requireSuccess();
+    return outcome.output().strip();
+  }
+}

@@ -1,0 +1,123 @@
+package io.lodestone.restore.recover;
+
+import io.lodestone.api.FailureText;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.Lineage;
+import io.lodestone.repository.MemberList;
+import io.lodestone.repository.OptionalWrites;
+import io.lodestone.repository.RecoveryTarget;
+import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.repair.RepairNote;
+import io.lodestone.restore.repair.Volumes;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The backup, as an automatic repair sees it. It is opened and read at most once. Confined to one
+ * thread.
+ */
+final class RepairBackup implements AutoCloseable {
+  /** The newest point, with the members that its cluster had last. */
+  record Newest(RecoverySource.Offer offer, List<MemberList.Entry> members) {
+    RecoveryPlan.Point point() {
+      return offer.point();
+    }
+
+    Lineage lineage() {
+      return RepositoryRecoverySource.lineageOf(point());
+    }
+  }
+
+  private final StartupRepair.Access access;
+  private final Machine machine;
+  private final RecoveryListener listener;
+  private Optional<RepositoryRecoverySource> opened = Optional.empty();
+  private Optional<Newest> newest = Optional.empty();
+  private Optional<LodestoneException> failure = Optional.empty();
+  private boolean read;
+
+  RepairBackup(StartupRepair.Access access, Machine machine, RecoveryListener listener) {
+    this.access = access;
+    this.machine = machine;
+    this.listener = listener;
+  }
+
+  RepositoryRecoverySource source() throws IOException {
+    if (opened.isEmpty()) {
+      if (!(access.backup() instanceof RepositoryRecoverySource repository)) {
+        throw new LodestoneException(
+            "no repository is configured", "name the repository of this cluster's backups");
+      }
+      repository.reportTo(listener);
+      opened = Optional.of(repository);
+    }
+    return opened.get();
+  }
+
+  /** Empty if the repository has no backup of this cluster. Fails if it cannot be read. */
+  Optional<Newest> newest() throws InterruptedException {
+    Optional<Newest> found = newestIfReadable();
+    if (failure.isPresent()) {
+      throw failure.get();
+    }
+    return found;
+  }
+
+  Optional<Newest> newestIfReadable() throws InterruptedException {
+    if (!read) {
+      read = true;
+      try {
+        newest = readNewest();
+      } catch (IOException | UncheckedIOException | LodestoneException e) {
+        failure =
+            Optional.of(
+                new LodestoneException(
+                    "the backup cannot be used: " + FailureText.of(e),
+                    e instanceof LodestoneException known
+                        ? known.hint()
+                        : "make the repository readable, and start etcd again",
+                    e));
+      }
+    }
+    return newest;
+  }
+
+  private Optional<Newest> readNewest() throws IOException, InterruptedException {
+    Optional<Path> folder = source().folder();
+    if (folder.isPresent()) {
+      new Volumes(machine)
+          .requireMounted(folder.get().toAbsolutePath().toString(), Optional.empty());
+      if (!Files.isDirectory(folder.get()) || !Files.isReadable(folder.get())) {
+        throw new LodestoneException(
+            folder.get() + " is not a readable folder", "mount it; for a new cluster, create it");
+      }
+    }
+    if (!source().hasBackup()) {
+      return Optional.empty();
+    }
+    RecoverySource.Offer offer = source().offer(RecoveryTarget.NEWEST);
+    return Optional.of(new Newest(offer, source().members(offer.point()).members()));
+  }
+
+  /** Stores the note that {@code status} shows. A failure is a warning. */
+  void record(RepairNote note) {
+    OptionalWrites.tryWrite(
+        "the repair",
+        listener::warning,
+        () ->
+            source()
+                .repository()
+                .source(source().resolver().current())
+                .notes()
+                .append(RepairNote.SERIES, note));
+  }
+
+  @Override
+  public void close() {
+    opened.ifPresent(RepositoryRecoverySource::close);
+  }
+}

@@ -1,0 +1,215 @@
+package io.lodestone.restore.recover;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.concurrent.Scheduler;
+import io.lodestone.etcdfile.member.DataCondition;
+import io.lodestone.repository.MemberList;
+import io.lodestone.restore.machine.FileOwners;
+import io.lodestone.restore.machine.Installation;
+import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.RepairUnit;
+import io.lodestone.restore.repair.RepairDecision;
+import io.lodestone.restore.repair.RepairJournal;
+import io.lodestone.restore.repair.RepairNote;
+import io.lodestone.restore.repair.Volumes;
+import io.lodestone.revisions.files.InPlaceDirectory;
+import io.lodestone.revisions.files.ScratchDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A member's directories with its {@link RepairJournal}. A machine keeps the journal apart from the
+ * data, so that it outlives them. A container has only the data's volume. Confined to one thread.
+ */
+final class RepairSite {
+  private static final String ASIDE = DataSwap.PREFIX + "auto-";
+
+  private final Machine machine;
+  private final Installation installation;
+  private final Scheduler time;
+  private RepairJournal journal = RepairJournal.EMPTY;
+
+  RepairSite(Machine machine, Installation installation, Scheduler time) {
+    this.machine = machine;
+    this.installation = installation;
+    this.time = time;
+  }
+
+  boolean isContainer() {
+    return installation.kind() == Installation.Kind.CONTAINER;
+  }
+
+  DataPlace place() {
+    return DataPlace.inUse(machine, installation);
+  }
+
+  Path emptyMarker() {
+    return place().data().resolve(RepairDecision.EMPTY_MARKER);
+  }
+
+  Instant now() {
+    return time.now();
+  }
+
+  private Path journalFile() {
+    return isContainer()
+        ? place().data().resolve(DataSwap.PREFIX + "journal.json")
+        : machine.resolve(
+            StateDirectory.PATH + "/repair-" + RepairUnit.unitOf(installation) + ".json");
+  }
+
+  void load() throws IOException {
+    journal = RepairJournal.read(journalFile());
+  }
+
+  RepairJournal journal() {
+    return journal;
+  }
+
+  void save(RepairJournal next) throws IOException {
+    next.write(journalFile());
+    journal = next;
+  }
+
+  /**
+   * Records a start on these data. A rejoined member has no database yet, so the known members
+   * stay.
+   */
+  void recordStart(DataCondition data) throws IOException {
+    List<MemberList.Entry> members = membersOf(data);
+    recordStart(
+        Optional.of(
+            new RepairJournal.Seen(
+                now(), data.clusterId(), data.appliedIndex(), data.revision(), members)));
+  }
+
+  private void recordStart(Optional<RepairJournal.Seen> seen) throws IOException {
+    Map<String, String> volumes = new HashMap<>();
+    for (String directory : directories()) {
+      volumes.put(directory, new Volumes(machine).mountPointOf(directory));
+    }
+    save(journal.started(volumes, seen));
+  }
+
+  /** Records that a running member has data, which cannot be read safely. */
+  void recordRunning() throws IOException {
+    if (journal.seen().isEmpty()) {
+      recordStart(Optional.of(new RepairJournal.Seen(now(), 0, 0, 0, List.of())));
+    }
+  }
+
+  /** Leaves a container's volume empty, as a restore into it expects. */
+  void recordEmptyStart() throws IOException {
+    if (!isContainer()) {
+      recordStart(Optional.empty());
+    }
+  }
+
+  /** Returns the members in the data, or else those at the last start. */
+  List<MemberList.Entry> membersOf(DataCondition data) {
+    return data.members().isEmpty()
+        ? journal.seen().map(RepairJournal.Seen::members).orElse(List.of())
+        : data.members().stream().map(MemberList.Entry::of).toList();
+  }
+
+  private List<String> directories() {
+    String member = Path.of(installation.dataDirectory(), "member").normalize().toString();
+    return List.of(member + "/snap", installation.walDirectory().orElse(member + "/wal"));
+  }
+
+  /** Fails with a hint if the member's data may be intact somewhere else. */
+  void requireVolumes() throws IOException {
+    Map<String, String> recorded = journal.mountPoints();
+    if (journal.seen().isPresent()
+        && !recorded.isEmpty()
+        && !recorded.keySet().containsAll(directories())) {
+      throw new LodestoneException(
+          "at the last start, the member's data were in " + String.join(" and ", recorded.keySet()),
+          "correct etcd's settings, or move the data");
+    }
+    Volumes volumes = new Volumes(machine);
+    for (String directory : directories()) {
+      volumes.requireMounted(directory, Optional.ofNullable(recorded.get(directory)));
+    }
+    if (isContainer()) {
+      volumes.requireOnlyPlaceOnVolume(installation.dataDirectory());
+    }
+  }
+
+  /** Fails with a hint if a swap that is not ours, such as the operator's, has moved the data. */
+  void requireNoOtherSwap() throws IOException {
+    for (String aside : asides(DataSwap.PREFIX)) {
+      // The folders of earlier releases record no progress.
+      if (!aside.startsWith(ASIDE)
+          && swap(aside).progress() != DataReplacement.Progress.NONE
+          && swap(aside).isHalfDone()) {
+        throw new LodestoneException(
+            "an unfinished recovery has moved the data to " + aside,
+            "finish or undo that recovery");
+      }
+    }
+  }
+
+  long keptCopies() throws IOException {
+    long copies = 0;
+    for (String aside : asides(ASIDE)) {
+      copies += swap(aside).hasMovedData() ? 1 : 0;
+    }
+    return copies;
+  }
+
+  private List<String> asides(String prefix) throws IOException {
+    return Files.notExists(place().data())
+        ? List.of()
+        : InPlaceDirectory.content(place().data()).stream()
+            .filter(Files::isDirectory)
+            .map(folder -> folder.getFileName().toString())
+            .filter(name -> name.startsWith(prefix))
+            .toList();
+  }
+
+  /** Makes a directory on the data's volume, the only large one that a container has. */
+  ScratchDirectory createScratch() throws IOException {
+    FileOwners.createDataDirectory(place().data(), installation.user());
+    return ScratchDirectory.create(place().data(), DataSwap.PREFIX + "scratch");
+  }
+
+  /**
+   * Records an attempt before it changes anything, and returns its swap.
+   *
+   * @param outcome what will have been done and lost, as a sentence
+   */
+  DataReplacement begin(DataCondition data, long clusterId, String outcome) throws IOException {
+    FileOwners.createDataDirectory(place().data(), installation.user());
+    String aside = DataSwap.unusedAside(ASIDE, machine, installation, now());
+    String text =
+        "member "
+            + installation.name().orElseThrow()
+            + " on "
+            + machine.hostName()
+            + " was repaired, because "
+            + data.detail()
+            + ". "
+            + outcome
+            + (data.state() == DataCondition.State.MISSING
+                ? ""
+                : ". Its old data are in " + Path.of(installation.dataDirectory(), aside, "old"));
+    save(journal.attempting(aside, clusterId, new RepairNote(now(), text)));
+    return swap(aside);
+  }
+
+  /** Returns the swap of the attempt that has not been reported. */
+  Optional<DataReplacement> attemptedSwap() {
+    return journal.attempt().map(attempt -> swap(attempt.aside()));
+  }
+
+  private DataReplacement swap(String aside) {
+    return DataReplacement.of(machine, installation, aside, Optional.empty());
+  }
+}

@@ -1,0 +1,42 @@
+package io.lodestone.restore.recover;
+
+import io.lodestone.etcdfile.member.DataCondition;
+import io.lodestone.etcdfile.member.MemberSpec;
+import io.lodestone.etcdfile.salvage.SalvageReport;
+import io.lodestone.repository.MemberList;
+import io.lodestone.restore.machine.Installation;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** The settings and files of a member that is about to start. A simulation stands in for them. */
+interface StartingMember {
+  /**
+   * A snapshot of what damaged files still have.
+   *
+   * @param writtenAt when its sources were last written
+   */
+  record Salvaged(SalvageReport report, Instant writtenAt, List<MemberList.Entry> members) {}
+
+  Installation installation();
+
+  /** Returns the members in its {@code initial-cluster}. */
+  List<MemberSpec> initialCluster();
+
+  /** Whether etcd, started without data, would join that cluster as that member. */
+  boolean wouldJoin(long clusterId, long memberId);
+
+  boolean forcesNewCluster();
+
+  /** See {@link io.lodestone.etcdfile.member.MemberDataCheck#since}. */
+  DataCondition check(long lastAppliedIndex) throws IOException;
+
+  /** Fails with a hint unless its volumes have room for new data beside the old ones. */
+  void requireRoom() throws IOException;
+
+  /** Merges its files with the backup into a snapshot file. Empty if nothing is readable. */
+  Optional<Salvaged> salvage(Optional<PointData> backup, Path file)
+      throws IOException, InterruptedException;
+}

@@ -1,0 +1,124 @@
+package io.lodestone.restore.recover;
+
+import io.lodestone.api.LodestoneException;
+import io.lodestone.repository.MemberList;
+import io.lodestone.restore.machine.HostMap;
+import io.lodestone.restore.remedy.RecoveryRemedy;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Replaces a lost member in its cluster before etcd starts. Nobody is left to promote a learner
+ * then, so the successor is a voter at once. That risks no quorum: it takes the place of a voter
+ * that was down, and all others run. Its new id keeps Raft from counting on the lost log. Used
+ * once.
+ */
+record StartupRejoin(RepairFindings found, RecoveryListener listener) {
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  void run() throws IOException, InterruptedException {
+    RemainingCluster cluster = findCluster();
+    try (Membership members = found.member().membership(cluster.id(), cluster.voters(), TIMEOUT)) {
+      if (members.hasCorruptAlarm()) {
+        throw refusal("the cluster has a CORRUPT alarm, or a migration has fenced it");
+      }
+      members.requireEqualVoters();
+      // The comparison can take minutes.
+      if (!findCluster().own().equals(cluster.own())) {
+        throw refusal("the cluster's members have just changed");
+      }
+      found.requireStopped();
+      replace(cluster, members);
+    }
+  }
+
+  private RemainingCluster findCluster() throws IOException, InterruptedException {
+    RemainingCluster cluster =
+        RemainingCluster.find(
+            found.installation(),
+            found.member().peers(),
+            List.of(),
+            found.otherMembers(),
+            HostMap.NONE);
+    long id = RejoinRun.parseId(cluster.id());
+    if (found.clusterId() != 0 && found.clusterId() != id) {
+      throw refusal(
+          "the member belonged to cluster "
+              + Long.toHexString(found.clusterId())
+              + ", but the others belong to "
+              + cluster.id());
+    }
+    if (cluster.revision() < found.revision()) {
+      throw RepairFindings.doubt(
+          "the member had revision "
+              + found.revision()
+              + ", but the others have only "
+              + cluster.revision());
+    }
+    boolean removedByAttempt = found.site().journal().attemptedClusterIds().contains(id);
+    if (!cluster
+        .own()
+        .map(own -> RemainingCluster.isAt(found.installation(), own) && !own.learner())
+        .orElse(removedByAttempt)) {
+      throw refusal("cluster " + cluster.id() + " has no voter at this member's address");
+    }
+    if (cluster.voters().size() < 2) {
+      throw refusal("the cluster has only one other voter");
+    }
+    return cluster;
+  }
+
+  private void replace(RemainingCluster cluster, Membership members)
+      throws IOException, InterruptedException {
+    RepairSite site = found.site();
+    DataReplacement swap =
+        site.begin(
+            found.data(),
+            RejoinRun.parseId(cluster.id()),
+            "It has rejoined cluster " + cluster.id() + ", and no write was lost");
+    Optional<String> oldId = cluster.own().map(MemberList.Entry::id);
+    AtomicLong newId = new AtomicLong();
+    // The staging folders exist before the cluster is changed, which shows that the volumes take
+    // writes.
+    swap.stage(
+        found.installation().user(),
+        staged -> {
+          if (oldId.isPresent()) {
+            listener.rejoinStep(Rejoin.Step.REMOVE);
+            members.remove(RejoinRun.parseId(oldId.get()));
+          }
+          newId.set(members.addVoter());
+          members.writeEmptyLog(staged, newId.get());
+        });
+    listener.rejoinStep(Rejoin.Step.REPLACE);
+    swap.install();
+    if (found.state().isPresent()) {
+      // An undo must know that the last recovery's member is gone.
+      found
+          .state()
+          .get()
+          .write(
+              new RejoinJournal(
+                  RejoinJournal.VERSION,
+                  found.installation(),
+                  cluster.id(),
+                  cluster.voters(),
+                  oldId,
+                  Optional.of(Long.toHexString(newId.get())),
+                  site.journal().attempt().orElseThrow().aside(),
+                  Optional.empty(),
+                  RejoinJournal.Stage.DONE,
+                  Optional.empty(),
+                  site.now()));
+    }
+  }
+
+  private static LodestoneException refusal(String reason) {
+    return new LodestoneException(
+            reason, "if the member belongs in that cluster, rejoin it by hand")
+        .remediedBy(RecoveryRemedy.REJOIN);
+  }
+}

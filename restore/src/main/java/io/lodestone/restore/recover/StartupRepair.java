@@ -1,0 +1,241 @@
+package io.lodestone.restore.recover;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.lodestone.api.FailureText;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.etcdfile.member.DataCondition;
+import io.lodestone.repository.OptionalWrites;
+import io.lodestone.restore.machine.Installation;
+import io.lodestone.restore.machine.InstallationFinder;
+import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.RepairUnit;
+import io.lodestone.restore.remedy.RecoveryRemedy;
+import io.lodestone.restore.repair.RepairDecision;
+import io.lodestone.restore.repair.RepairJournal;
+import io.lodestone.restore.repair.RepairNote;
+import io.lodestone.revisions.files.DurableFiles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Checks a member's data before etcd starts, and repairs them if the {@link RepairDecision} says
+ * so. etcd may start when {@link #run} returns, and must not if it fails.
+ *
+ * <pre>{@code
+ * StartupRepair.ofUnit(Machine.local(), Optional.empty())
+ *     .run(() -> RecoverySource.repository("s3://backups/prod", keyset, Optional.empty()), listener);
+ * }</pre>
+ *
+ * <p>A repair that was interrupted is never continued, since the next start may be days later. That
+ * start puts the old data back, and decides again. Used once.
+ */
+public final class StartupRepair {
+  private final Machine machine;
+  private final StartingMember starting;
+  private final Environment environment;
+  private final RepairSite site;
+
+  /**
+   * Supplies what only a repair needs, so that sound data depend on no key, password or network.
+   */
+  public interface Access {
+    /** Returns the repository. The repair closes it. */
+    RecoverySource backup() throws IOException;
+
+    /** Returns the login for changing the cluster's members. */
+    default MemberLogin login() {
+      return MemberLogin.NONE;
+    }
+  }
+
+  /**
+   * What was done.
+   *
+   * @param detail what was found, and for a repair also what was lost
+   */
+  public record Result(RepairDecision action, String detail) {}
+
+  StartupRepair(Machine machine, StartingMember starting, Environment environment) {
+    this.machine = machine;
+    this.starting = starting;
+    this.environment = environment;
+    this.site = new RepairSite(machine, starting.installation(), environment.scheduler());
+  }
+
+  /**
+   * For etcd as a systemd unit. Runs as root.
+   *
+   * @param unit its name, if the machine has several members
+   */
+  public static StartupRepair ofUnit(Machine machine, Optional<String> unit)
+      throws IOException, InterruptedException {
+    InstallationFinder finder = new InstallationFinder(machine);
+    Installation found = finder.find(unit);
+    String unused = RepairUnit.unitOf(found);
+    return of(new StartingEtcd(machine, finder, found));
+  }
+
+  /**
+   * For an init container with the user, the volumes and the {@code ETCD_*} variables of etcd's.
+   */
+  public static StartupRepair ofContainer(Machine machine, Map<String, String> variables)
+      throws IOException, InterruptedException {
+    InstallationFinder finder = new InstallationFinder(machine);
+    return of(new StartingEtcd(machine, finder, finder.inContainer(variables)));
+  }
+
+  private static StartupRepair of(StartingEtcd etcd) {
+    return new StartupRepair(etcd.machine(), etcd, new SystemEnvironment(Optional.empty()));
+  }
+
+  /** Fails with a hint if a person has to decide. Old data are never deleted. */
+  @CanIgnoreReturnValue
+  public Result run(Access access, RecoveryListener listener)
+      throws IOException, InterruptedException {
+    boolean hasJournal = tryJournal(site::load, listener);
+    if (DataLocks.isInUse(site.place().wal())) {
+      if (hasJournal) {
+        tryJournal(site::recordRunning, listener);
+      }
+      return new Result(
+          RepairDecision.START, "the member is running, so its data were not checked");
+    }
+    try (RepairBackup backup = new RepairBackup(access, machine, listener)) {
+      // A recovery by hand holds the machine's lock while it starts etcd, so this path takes none.
+      DataCondition data = starting.check(lastAppliedIndex());
+      if (!data.needsRepair() && !isSwapInterrupted()) {
+        if (hasJournal) {
+          tryJournal(() -> recordStart(data, backup, listener), listener);
+        }
+        return new Result(RepairDecision.START, data.detail());
+      }
+      listener.planning(data.detail());
+      if (site.isContainer()) {
+        return repair(Optional.empty(), access, backup, listener);
+      }
+      try (StateDirectory state =
+          StateDirectory.open(machine, environment.scheduler(), Duration.ZERO)) {
+        if (StateDirectory.isChanging(machine)) {
+          throw new LodestoneException(
+                  "a recovery is in progress on " + machine.hostName(),
+                  "rerun the command that started it")
+              .remediedBy(RecoveryRemedy.UNDO);
+        }
+        return repair(Optional.of(state), access, backup, listener);
+      }
+    }
+  }
+
+  /** Returns 0 for a full check. An init container does not run again if etcd then fails. */
+  private long lastAppliedIndex() {
+    return site.isContainer() || site.journal().attempt().isPresent()
+        ? 0
+        : site.journal().seen().map(RepairJournal.Seen::appliedIndex).orElse(0L);
+  }
+
+  private boolean isSwapInterrupted() throws IOException {
+    Optional<DataReplacement> swap = site.attemptedSwap();
+    return swap.isPresent() && swap.get().isHalfDone() && swap.get().hasEmptyPlace();
+  }
+
+  /** A full disk or a damaged journal must not keep etcd from starting on sound data. */
+  @CanIgnoreReturnValue
+  private static boolean tryJournal(OptionalWrites.Write use, RecoveryListener listener) {
+    try {
+      use.run();
+      return true;
+    } catch (IOException | UncheckedIOException | LodestoneException e) {
+      listener.warning("cannot use the journal of starts: " + FailureText.of(e));
+      return false;
+    }
+  }
+
+  private void recordStart(DataCondition data, RepairBackup backup, RecoveryListener listener)
+      throws IOException {
+    endAttempt(backup, listener);
+    site.recordStart(data);
+    Files.deleteIfExists(site.emptyMarker());
+  }
+
+  /** Reports the last attempt if its data are installed, and takes it back if not. */
+  private void endAttempt(RepairBackup backup, RecoveryListener listener) throws IOException {
+    Optional<DataReplacement> swap = site.attemptedSwap();
+    if (swap.isEmpty()) {
+      return;
+    }
+    if (swap.get().progress() != DataReplacement.Progress.INSTALLED) {
+      site.requireVolumes();
+      swap.get().abandon();
+      return;
+    }
+    swap.get().confirmInstalled();
+    RepairNote note = site.journal().attempt().orElseThrow().note();
+    listener.repaired(note);
+    backup.record(note);
+    site.save(site.journal().repaired());
+  }
+
+  private Result repair(
+      Optional<StateDirectory> state, Access access, RepairBackup backup, RecoveryListener listener)
+      throws IOException, InterruptedException {
+    site.load();
+    endAttempt(backup, listener);
+    Path temporary =
+        state
+            .map(StateDirectory::path)
+            .orElseGet(() -> Path.of(System.getProperty("java.io.tmpdir")));
+    try (LocalMember member = environment.memberOn(machine, temporary)) {
+      RecoveryHost.Survey unused =
+          member.find(
+              new RecoveryHost.Setup(Optional.empty(), List.of(), access.login()),
+              Optional.of(starting.installation()),
+              Optional.empty());
+      RepairFindings found =
+          new RepairFindings(machine, site, starting, member, backup, state, starting.check(0));
+      return carryOut(RepairDecision.of(found), found, listener);
+    }
+  }
+
+  private Result carryOut(RepairDecision decision, RepairFindings found, RecoveryListener listener)
+      throws IOException, InterruptedException {
+    switch (decision) {
+      case START -> site.recordStart(found.data());
+      case FIRST_START -> site.recordEmptyStart();
+      case START_EMPTY -> {
+        site.save(site.journal().emptied(site.now()));
+        site.recordEmptyStart();
+        Files.delete(site.emptyMarker());
+        DurableFiles.syncDirectory(site.place().data());
+      }
+      case REJOIN, RESTORE -> {
+        replaceData(decision, found, listener);
+        RepairNote note = site.journal().attempt().orElseThrow().note();
+        recordStart(starting.check(0), found.backup(), listener);
+        return new Result(decision, note.text());
+      }
+    }
+    return new Result(decision, found.data().detail());
+  }
+
+  private void replaceData(RepairDecision decision, RepairFindings found, RecoveryListener listener)
+      throws IOException, InterruptedException {
+    starting.requireRoom();
+    try {
+      if (decision == RepairDecision.REJOIN) {
+        new StartupRejoin(found, listener).run();
+      } else {
+        new StartupRestore(found, listener).run();
+      }
+    } catch (IOException | UncheckedIOException | LodestoneException e) {
+      // Staged data must not keep a disk full.
+      tryJournal(() -> endAttempt(found.backup(), listener), listener);
+      throw e;
+    }
+  }
+}

@@ -1,0 +1,136 @@
+package io.lodestone.restore.recover;
+
+import static io.lodestone.restore.repair.RepairDecision.FIRST_START;
+import static io.lodestone.restore.repair.RepairDecision.REJOIN;
+import static io.lodestone.restore.repair.RepairDecision.START;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.common.base.Verify;
+import io.grpc.StatusRuntimeException;
+import io.lodestone.api.etcdserverpb.ClusterGrpc;
+import io.lodestone.api.etcdserverpb.MemberRemoveRequest;
+import io.lodestone.revisions.files.DurableFiles;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The repair before the start of one of three members, on stock etcd. */
+@Tag("slow")
+final class StartupRejoinTest {
+  @TempDir Path folder;
+  private RepairedCluster cluster;
+
+  private void prepare(String version) throws Exception {
+    cluster = new RepairedCluster(version, folder, folder.resolve("backup"), 3);
+    cluster.put(0, "early", 40);
+    cluster.backUp();
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  private void awaitQuorumWithoutFirst() throws Exception {
+    cluster.etcd.awaitReady(1);
+    cluster.etcd.awaitReady(2);
+  }
+
+  private void assertFirstVotes(long keys) throws Exception {
+    cluster.etcd.member(2).kill();
+    cluster.etcd.awaitReady(0);
+    assertThat(cluster.read(0).getCount()).isEqualTo(keys);
+    assertThat(cluster.notes).singleElement().asString().contains("no write was lost");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"3.4", "3.5"})
+  void rejoinsAsVoterWithoutRepository(String version) throws Exception {
+    prepare(version);
+    DurableFiles.deleteTree(cluster.repository);
+    cluster.wipe(0);
+    awaitQuorumWithoutFirst();
+    cluster.put(1, "late", 20);
+    assertThat(cluster.repair(0).action()).isEqualTo(REJOIN);
+    assertThat(cluster.start(0).action()).isEqualTo(START);
+    assertFirstVotes(60);
+  }
+
+  @Test
+  void rejoinsCorruptMemberAfterInterruption() throws Exception {
+    prepare("3.5.16");
+    cluster.stop(0);
+    RepairedCluster.zero(cluster.database(0), 0, 8192);
+    awaitQuorumWithoutFirst();
+    cluster.atStep = step -> Verify.verify(!step.equals("REPLACE"), "killed");
+    assertThatThrownBy(() -> cluster.repair(0)).hasMessage("killed");
+    cluster.atStep = step -> {};
+    assertThat(cluster.start(0).action()).isEqualTo(REJOIN);
+    assertThat(cluster.copies(0)).hasSize(1);
+    assertFirstVotes(40);
+  }
+
+  @Test
+  void rejoinsAgainIfEverythingIsLostBeforeFirstStart() throws Exception {
+    prepare("3.5");
+    cluster.wipe(0);
+    awaitQuorumWithoutFirst();
+    cluster.repair(0);
+    cluster.wipe(0);
+    DurableFiles.deleteTree(cluster.machine(0).resolve(StateDirectory.PATH));
+    assertThat(cluster.start(0).action()).isEqualTo(REJOIN);
+    assertThat(cluster.read(0).getCount()).isEqualTo(40);
+  }
+
+  @Test
+  void leavesRemovedMemberOut() throws Exception {
+    prepare("3.5");
+    MemberRemoveRequest removal =
+        MemberRemoveRequest.newBuilder().setID(cluster.read(0).getHeader().getMemberId()).build();
+    cluster.wipe(0);
+    awaitQuorumWithoutFirst();
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .ignoreException(StatusRuntimeException.class)
+        .until(
+            () ->
+                ClusterGrpc.newBlockingStub(cluster.etcd.channel(1))
+                    .memberRemove(removal)
+                    .hasHeader());
+    awaitQuorumWithoutFirst();
+    assertThatThrownBy(() -> cluster.repair(0))
+        .hasMessageContaining("no voter at this member's address");
+  }
+
+  @Test
+  void refusesThreeEmptyMembersUnlessClusterIsNew() throws Exception {
+    prepare("3.5");
+    for (int member = 0; member < 3; member++) {
+      cluster.wipe(member);
+    }
+    for (int member : List.of(0, 1, 2)) {
+      assertThatThrownBy(() -> cluster.repair(member)).hasMessageContaining("has other members");
+      assertThat(cluster.data(member)).doesNotExist();
+    }
+
+    DurableFiles.deleteTree(cluster.repository);
+    Files.createDirectory(cluster.repository);
+    assertThat(cluster.repair(0).action()).isEqualTo(FIRST_START);
+    cluster.etcd.member(0).start();
+    assertThat(cluster.start(1).action()).isEqualTo(FIRST_START);
+    cluster.etcd.awaitReady(0);
+    cluster.put(0, "new", 1);
+    cluster.backUp();
+    assertThat(cluster.start(2).action()).as("a founder that is late").isEqualTo(FIRST_START);
+    assertThat(cluster.read(2).getCount()).isOne();
+  }
+}

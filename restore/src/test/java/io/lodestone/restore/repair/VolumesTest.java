@@ -1,0 +1,60 @@
+package io.lodestone.restore.repair;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lodestone.restore.machine.Machine;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class VolumesTest {
+  @TempDir Path root;
+  private Volumes volumes;
+
+  @BeforeEach
+  void mount() throws IOException {
+    volumes = new Volumes(new Machine(root, "host", Optional.empty()));
+    write(
+        "proc/self/mountinfo",
+        "1 0 8:1 / / rw - ext4 /dev/a rw\n2 1 8:2 / /my\\040data rw - ext4 /dev/b rw\n");
+  }
+
+  private void write(String path, String text) throws IOException {
+    Files.createDirectories(root.resolve(path).getParent());
+    Files.writeString(root.resolve(path), text);
+  }
+
+  @Test
+  void refusesVolumeThatIsRecordedOrListedButNotMounted() throws IOException {
+    write(
+        "etc/fstab",
+        "#/dev/c /srv ext4\n/dev/a / ext4\n/dev/s none swap\n/dev/b /my\\040data/ ext4\n /dev/d\t/mnt  ext4\n");
+    volumes.requireMounted("/my data/etcd", Optional.of("/my data"));
+    volumes.requireMounted("/srv/etcd", Optional.empty());
+    volumes.requireMounted("/mnt2/etcd", Optional.empty());
+
+    assertThatThrownBy(() -> volumes.requireMounted("/srv/etcd", Optional.of("/srv")))
+        .hasMessageContaining("was on the volume at /srv");
+    assertThatThrownBy(() -> volumes.requireMounted("/mnt/etcd", Optional.empty()))
+        .hasMessageContaining("/mnt is in /etc/fstab");
+  }
+
+  @Test
+  void refusesContainerThatLooksInWrongPlace() throws IOException {
+    write("my data/etcd/member/snap/db", "");
+    write("my data/etcd/lodestone-recover-auto-1/old/member/snap/db", "");
+    volumes.requireOnlyPlaceOnVolume("/my data/etcd");
+
+    assertThatThrownBy(() -> volumes.requireOnlyPlaceOnVolume("/data/etcd"))
+        .hasMessageContaining("not on a volume");
+    for (String wrong : List.of("/my data", "/my data/default.etcd", "/my data/etcd/member")) {
+      assertThatThrownBy(() -> volumes.requireOnlyPlaceOnVolume(wrong))
+          .hasMessageContaining("has a member's data");
+    }
+  }
+}
