@@ -3,6 +3,7 @@ package io.lodestone.cli;
 import io.lodestone.api.BuildInfo;
 import io.lodestone.api.DnsCacheSettings;
 import io.lodestone.api.LodestoneException;
+import io.lodestone.backup.config.NamedCluster;
 import io.lodestone.backup.config.SettingsLocation;
 import io.lodestone.cli.backup.BackupAgentCommand;
 import io.lodestone.cli.ctl.CtlCommand;
@@ -161,6 +162,11 @@ public final class Lodestone implements Program {
   @Override
   public Optional<ObjectStoreCredentials> credentialsFor(String address) {
     return defaults.credentialsFor(address);
+  }
+
+  @Override
+  public Optional<NamedCluster> usedSettings() {
+    return defaults.cluster();
   }
 
   @Override

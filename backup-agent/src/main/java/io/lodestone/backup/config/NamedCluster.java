@@ -145,6 +145,13 @@ public final class NamedCluster {
     return checked(new ClusterSettingsReader(secrets).repository(group)).orElseThrow();
   }
 
+  /** Reads who is told about the cluster. */
+  public NotifySettings notifications() {
+    return checked(
+        new AlarmSettingsReader(secrets)
+            .notifications(group, ClusterSettingsReader.flushPolicy(group)));
+  }
+
   /** The stock etcd for drills. */
   public Optional<Path> etcdBinary() {
     return checked(group.value("etcd-binary", FilePaths::parse));

@@ -49,6 +49,13 @@ final class Outbox implements AutoCloseable {
     thread.execute(() -> deliver(notification));
   }
 
+  /** Delivers on the caller's thread, and gives up after so many attempts. */
+  void sendNow(Notification notification, int attempts) throws InterruptedException {
+    for (int attempt = 1; !trySend(notification) && attempt < attempts; attempt++) {
+      TimeUnit.MILLISECONDS.sleep(firstPause.toMillis());
+    }
+  }
+
   private void deliver(Notification notification) {
     Backoff backoff = Backoff.doubling(firstPause, LONGEST_PAUSE);
     try {

@@ -214,6 +214,7 @@ public record BackupStatus(
         .forEach(text -> warnings.add(remark(text, CertificateExpiry.HINT)));
     MemberWarnings members = MemberWarnings.read(repository.source(lineage).notes());
     warnings.addAll(members.warnings());
+    warnings.addAll(RepairWarnings.read(repository, lineage, earlier, now));
     warnings.addAll(KeptFileWarnings.of(repository.fileSets(), members.voters()));
     List<Mark> marks = repository.marks(lineage);
     Map<Long, String> deleted =

@@ -1,5 +1,6 @@
 package io.lodestone.cli.process;
 
+import io.lodestone.backup.config.NamedCluster;
 import io.lodestone.backup.config.SettingsLocation;
 import io.lodestone.repository.ConfiguredCluster;
 import io.lodestone.repository.objects.ObjectStoreCredentials;
@@ -21,6 +22,9 @@ public interface Program {
 
   /** Returns where the settings of this machine's clusters are looked for. */
   SettingsLocation settingsLocation();
+
+  /** Returns the settings that the command has used. */
+  Optional<NamedCluster> usedSettings();
 
   /**
    * Returns the credentials of the settings that the command has used, if they are for this

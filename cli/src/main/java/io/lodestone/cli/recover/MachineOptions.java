@@ -132,7 +132,11 @@ final class MachineOptions {
     return commands;
   }
 
-  private MemberLogin login() {
+  Optional<String> installation() {
+    return installation;
+  }
+
+  MemberLogin login() {
     if (certificate.isPresent() != key.isPresent()) {
       throw new InvalidConfigException(
           "--cert and --key must be used together", "pass both or neither");

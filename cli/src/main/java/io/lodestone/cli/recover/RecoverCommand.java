@@ -143,6 +143,13 @@ public final class RecoverCommand implements Callable<Integer> {
   private boolean rejoin;
 
   @Option(
+      names = "--if-needed",
+      description =
+          "run before etcd starts: repair missing or corrupt data if that is safe, and fail if etcd must not start."
+              + " In an init container, add --installation container")
+  private boolean ifNeeded;
+
+  @Option(
       names = "--via",
       split = ",",
       preprocessor = CommaList.class,
@@ -179,6 +186,10 @@ public final class RecoverCommand implements Callable<Integer> {
     PrintWriter err = command.commandLine().getErr();
     if (rehearsal.isRequested()) {
       return rehearse(err);
+    }
+    if (ifNeeded) {
+      output.print(new RepairBeforeStart(command, machines, this::namedSource).run());
+      return ExitCodes.DONE;
     }
     Questions questions =
         new Questions(
@@ -226,6 +237,20 @@ public final class RecoverCommand implements Callable<Integer> {
       "--from-snapshot-file",
       "--from-survivor"
     };
+    if (ifNeeded) {
+      String reason = "cannot be used with --if-needed, which decides by itself";
+      refuse(reason, ofFullRecovery);
+      refuse(
+          reason,
+          "--rejoin",
+          "--rehearse",
+          "--dry-run",
+          "--map",
+          "--replace-files",
+          "--no-agent",
+          "--quorum-timeout",
+          "--repository-as-of");
+    }
     if (rehearsal.isRequested()) {
       refuse(
           "cannot be used with --rehearse, which tests a repository's newest point",

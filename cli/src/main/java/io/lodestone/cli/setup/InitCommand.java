@@ -15,6 +15,7 @@ import io.lodestone.backup.setup.AgentDelivery;
 import io.lodestone.backup.setup.AgentService;
 import io.lodestone.backup.setup.BackupSetup;
 import io.lodestone.backup.setup.LocalCluster;
+import io.lodestone.backup.setup.RepairService;
 import io.lodestone.cli.option.ClusterOptions;
 import io.lodestone.cli.option.CommaList;
 import io.lodestone.cli.option.Converters;
@@ -32,6 +33,7 @@ import io.lodestone.repository.objects.ObjectStoreCredentials;
 import io.lodestone.repository.objects.ObjectStores;
 import io.lodestone.restore.machine.AgentUnit;
 import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.machine.RepairUnit;
 import io.lodestone.settings.InvalidConfigException;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -148,6 +150,12 @@ public final class InitCommand implements Callable<Integer> {
   private boolean service;
 
   @Option(
+      names = "--auto-repair",
+      description =
+          "run 'recover --if-needed' before each start of etcd's systemd unit; also works with existing settings")
+  private boolean autoRepair;
+
+  @Option(
       names = {"-y", "--yes"},
       description = "do not ask questions")
   private boolean yes;
@@ -181,6 +189,7 @@ public final class InitCommand implements Callable<Integer> {
     if (serve) {
       AgentDelivery.receive(
           Machine.local(), installation, System.in, command.commandLine().getOut());
+      installRepair(config.isPresent() ? repairUnit(config.get()) : Optional.empty());
       return ExitCodes.DONE;
     }
     if (plain && keyset.isPresent()) {
@@ -189,8 +198,11 @@ public final class InitCommand implements Callable<Integer> {
     SettingsLocation location = Program.of(command).settingsLocation();
     Path file = config.orElseGet(location::forNewSettings).toAbsolutePath();
     service |= !hosts.isEmpty();
-    if (!hosts.isEmpty() && hasSettingsForRepository(file, location)) {
+    Optional<RepairUnit> repair = repairUnit(file);
+    if ((!hosts.isEmpty() || (autoRepair && !service))
+        && hasSettingsForRepository(file, location)) {
       say("using " + file + " as it is; options that describe the backup are ignored");
+      installRepair(repair);
       startOnHosts(file, location);
       output.print(new Report().fact("settings", file).fact("hosts", hosts));
       return ExitCodes.DONE;
@@ -214,6 +226,7 @@ public final class InitCommand implements Callable<Integer> {
       if (unit.isPresent()) {
         new AgentService(unit.get()).start(result, location.environment(), this::say);
       }
+      installRepair(repair);
       startOnHosts(file, location);
     } catch (LodestoneException e) {
       remindOfKeyset(result);
@@ -221,6 +234,24 @@ public final class InitCommand implements Callable<Integer> {
     }
     print(file, result, location.find().map(Path::toAbsolutePath).equals(Optional.of(file)));
     return ExitCodes.DONE;
+  }
+
+  private Optional<RepairUnit> repairUnit(Path file) throws IOException, InterruptedException {
+    return autoRepair
+        ? Optional.of(RepairUnit.of(AgentUnit.of(Machine.local(), file), installation))
+        : Optional.empty();
+  }
+
+  private void installRepair(Optional<RepairUnit> repair) throws IOException, InterruptedException {
+    if (repair.isPresent()) {
+      Map<String, String> environment = Program.of(command).settingsLocation().environment();
+      RepairService.install(repair.get(), name, environment);
+      say(
+          "installed "
+              + repair.get().name()
+              + ", which runs before each start of "
+              + repair.get().etcdUnit());
+    }
   }
 
   private boolean hasSettingsForRepository(Path file, SettingsLocation location) {
@@ -239,6 +270,12 @@ public final class InitCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     String arguments =
         "init --serve"
+            + (autoRepair
+                ? " --auto-repair --cluster="
+                    + ShellWords.quote(name)
+                    + " --config="
+                    + ShellWords.quote(file.toString())
+                : "")
             + installation.map(unit -> " --installation=" + ShellWords.quote(unit)).orElse("");
     for (Map.Entry<String, List<String>> host :
         remote.prepare(command, hosts, arguments).entrySet()) {

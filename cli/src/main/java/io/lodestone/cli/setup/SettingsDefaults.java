@@ -93,6 +93,11 @@ public final class SettingsDefaults {
     return backedUpIn(address).map(NamedCluster::identity);
   }
 
+  /** The cluster whose settings have completed the line. */
+  public Optional<NamedCluster> cluster() {
+    return cluster;
+  }
+
   private Optional<NamedCluster> backedUpIn(String address) {
     return cluster.filter(named -> named.repositoryAddress().strip().equals(address.strip()));
   }
@@ -140,7 +145,7 @@ public final class SettingsDefaults {
       return fromSettings(command, given, err);
     } catch (LodestoneException e) {
       // These need no backup, so unusable settings must not stop them.
-      if (Stream.of("--undo", "--rejoin", SURVIVOR).noneMatch(given::containsKey)
+      if (Stream.of("--undo", "--rejoin", "--if-needed", SURVIVOR).noneMatch(given::containsKey)
           && !isPlainInspection(command, given)) {
         throw e;
       }

@@ -1,0 +1,111 @@
+package io.lodestone.cli.recover;
+
+import io.lodestone.api.KeyText;
+import io.lodestone.api.LodestoneException;
+import io.lodestone.backup.config.NamedCluster;
+import io.lodestone.backup.notify.Notification;
+import io.lodestone.backup.notify.Receivers;
+import io.lodestone.cli.output.Report;
+import io.lodestone.cli.process.Program;
+import io.lodestone.repository.format.ThisHost;
+import io.lodestone.restore.machine.Installation;
+import io.lodestone.restore.machine.Machine;
+import io.lodestone.restore.recover.MemberLogin;
+import io.lodestone.restore.recover.RecoveryListener;
+import io.lodestone.restore.recover.RecoverySource;
+import io.lodestone.restore.recover.Rejoin;
+import io.lodestone.restore.recover.StartupRepair;
+import io.lodestone.restore.repair.RepairNote;
+import java.io.IOException;
+import java.util.Locale;
+import java.util.Optional;
+import picocli.CommandLine.Model.CommandSpec;
+
+/**
+ * Implements {@code recover --if-needed}. Takes the login and the receivers from the agent's
+ * settings.
+ */
+record RepairBeforeStart(
+    CommandSpec command, MachineOptions machines, StartupRepair.Access repository)
+    implements StartupRepair.Access, RecoveryListener {
+
+  Report run() throws IOException, InterruptedException {
+    StartupRepair repair =
+        machines.installation().equals(Optional.of(Installation.Kind.CONTAINER.toString()))
+            ? StartupRepair.ofContainer(
+                Machine.local(), Program.of(command).settingsLocation().environment())
+            : StartupRepair.ofUnit(Machine.local(), machines.installation());
+    StartupRepair.Result result = repair.run(this, this);
+    return new Report()
+        .fact("action", result.action().name().toLowerCase(Locale.ROOT).replace('_', '-'))
+        .fact("detail", result.detail());
+  }
+
+  @Override
+  public RecoverySource backup() throws IOException {
+    return repository.backup();
+  }
+
+  @Override
+  public MemberLogin login() {
+    MemberLogin given = machines.login();
+    return Program.of(command)
+        .usedSettings()
+        .filter(any -> given.equals(MemberLogin.NONE))
+        .map(
+            cluster ->
+                new MemberLogin(
+                    cluster.source("user"),
+                    cluster.password().orElse(""),
+                    cluster.source("cert"),
+                    cluster.source("key")))
+        .orElse(given);
+  }
+
+  @Override
+  public void repaired(RepairNote note) {
+    Program.of(command).usedSettings().ifPresent(cluster -> send(cluster, note));
+  }
+
+  private void send(NamedCluster cluster, RepairNote note) {
+    try {
+      new Receivers(cluster.notifications())
+          .sendNow(
+              new Notification(
+                  Notification.Event.NOTICE,
+                  "repair",
+                  cluster.name(),
+                  ThisHost.name(),
+                  note.at(),
+                  note.text(),
+                  Optional.empty()));
+    } catch (LodestoneException e) {
+      warning("cannot send the notification: " + e.getMessage());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Override
+  public void step(RecoveryListener.Step step, String host) {
+    planning(step == RecoveryListener.Step.RESTORE ? "restoring" : "swapping in the data");
+  }
+
+  @Override
+  public void rejoinStep(Rejoin.Step step) {
+    planning(
+        step == Rejoin.Step.REMOVE
+            ? "replacing the member in its cluster"
+            : "setting the old data aside");
+  }
+
+  @Override
+  public void warning(String text) {
+    planning("warning: " + text);
+  }
+
+  @Override
+  public void planning(String activity) {
+    command.commandLine().getErr().println(KeyText.visible(activity));
+  }
+}
