@@ -187,7 +187,9 @@ final class LockRenewal {
   private List<String> mutableObjects() throws IOException {
     List<String> names = new ArrayList<>(List.of(RepositoryRoot.NAME, log.names().origin()));
     names.addAll(OwnerRecords.objectNames(log.names()));
-    Stream.of("members", "snapshot", "verify").map(log.names()::check).forEach(names::add);
+    Stream.of("members", "snapshot", "source", "verify")
+        .map(log.names()::check)
+        .forEach(names::add);
     names.addAll(lastNotes(log.names().restores()));
     return names;
   }
