@@ -151,7 +151,7 @@ final class ArchitectureTest {
         .whereLayer("compare")
         .mayOnlyAccessLayers("api", "concurrent", "revisions", "etcdfile", "client")
         .whereLayer("ports")
-        .mayOnlyAccessLayers("api", "metrics", "settings", "tls", "revisions")
+        .mayOnlyAccessLayers("api", "concurrent", "metrics", "settings", "tls", "revisions")
         .whereLayer("ports")
         .mayOnlyBeAccessedByLayers("server", "proxy", "replica", "migrate", "operator", "cli")
         .whereLayer("server")
