@@ -246,6 +246,21 @@ final class LockRenewalTest {
     }
   }
 
+  @Test
+  void readsAndRenewsStoredMismatchWithSource() throws Exception {
+    plain.overwrite(
+        NAMES.check("source"),
+        ByteString.copyFromUtf8(
+            "{\"mismatch\":{\"revision\":7,\"baseSeq\":2,\"stateAt\":\"1970-01-01T00:00:00Z\"}}"));
+    addBase();
+
+    repository.renewLocks(LINEAGE);
+
+    assertThat(written).contains(NAMES.check("source"));
+    assertThat(repository.sourceMismatches(LINEAGE).open())
+        .contains(new SourceMismatches.Mismatch(7, 2, Instant.EPOCH));
+  }
+
   private void addBase() throws Exception {
     Histories.write(plain, history.nextStretch(), 100);
   }
