@@ -72,6 +72,20 @@ groups:
         annotations:
           summary: "The kept files and notes of {{ $labels.cluster }} lose their object lock before its newest base"
           description: "'lodestone status' gives the reason."
+      - alert: EtcdBackupMembersNotCompared
+        expr: max by (cluster) (lodestone_agent_backup_finding{kind="member_scan_unfinished"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The members of {{ $labels.cluster }} are not compared, so a diverged one would go unnoticed"
+          description: "'lodestone status' gives the reason."
+      - alert: EtcdBackupMemberExcluded
+        expr: max by (cluster) (lodestone_agent_backup_finding{kind="member_excluded"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A member of {{ $labels.cluster }} differs from the majority"
+          description: "'lodestone status' names it. Replace its data."
       - alert: EtcdBackupRestarted
         expr: max by (cluster) (lodestone_agent_backup_finding{kind="restarted"}) > 0
         labels: {severity: warning}

@@ -48,12 +48,22 @@ tests:
       - {series: 'lodestone_agent_backup_finding{cluster="prod",kind="source_fenced"}', values: '0x10 1x50'}
       - {series: 'lodestone_agent_backup_finding{cluster="prod",kind="lineage_ambiguous"}', values: '0x10 1x50'}
       - {series: 'lodestone_agent_backup_finding{cluster="prod",kind="restarted"}', values: '0x10 1x50'}
+      - {series: 'lodestone_agent_backup_finding{cluster="prod",kind="member_scan_unfinished"}', values: '0x10 1x50'}
+      - {series: 'lodestone_agent_backup_finding{cluster="prod",kind="member_excluded"}', values: '0x10 1x50'}
       - {series: 'lodestone_agent_backup_finding{cluster="prod",kind="lock_renewal_failed"}', values: '0x10 1x50'}
       - {series: 'lodestone_agent_checked_timestamp_seconds{cluster="prod"}', values: '0+60x10 600x50'}
     alert_rule_test:
       - {eval_time: 9m, alertname: EtcdBackupNotRestorable}
       - {eval_time: 9m, alertname: EtcdDataLost}
       - {eval_time: 9m, alertname: EtcdBackupNotChecked}
+      - {eval_time: 9m, alertname: EtcdBackupMembersNotCompared}
+      - eval_time: 20m
+        alertname: EtcdBackupMembersNotCompared
+        exp_alerts: [{exp_labels: {severity: warning, cluster: prod}}]
+      - {eval_time: 9m, alertname: EtcdBackupMemberExcluded}
+      - eval_time: 20m
+        alertname: EtcdBackupMemberExcluded
+        exp_alerts: [{exp_labels: {severity: warning, cluster: prod}}]
       - eval_time: 20m
         alertname: EtcdBackupNotRestorable
         exp_alerts: [{exp_labels: {severity: critical, cluster: prod, kind: history_damaged}}]

@@ -5,11 +5,13 @@ import io.lodestone.api.FailureText;
 import io.lodestone.api.LodestoneException;
 import io.lodestone.client.Endpoint;
 import io.lodestone.client.EtcdConnection;
+import io.lodestone.client.UnavailableException;
 import io.lodestone.compare.ScanPace;
 import io.lodestone.concurrent.PeriodicTasks;
 import io.lodestone.concurrent.Threads;
 import io.lodestone.repository.Lineage;
 import io.lodestone.repository.MemberChecks;
+import io.lodestone.repository.MemberHealth;
 import io.lodestone.repository.OptionalWrites;
 import io.lodestone.repository.Repository;
 import io.lodestone.repository.divergence.DivergedMember;
@@ -17,6 +19,7 @@ import io.lodestone.repository.divergence.MemberFindings;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -68,6 +71,9 @@ final class MemberGuard implements AutoCloseable {
 
   /** From the last survey of the members; empty if they could not or need not be scanned. */
   private volatile Optional<Duration> scanTimeLimit = Optional.empty();
+
+  /** From the last survey of the members. */
+  private volatile boolean singleVoter;
 
   private Optional<EtcdConnection> trusted = Optional.empty();
 
@@ -179,12 +185,15 @@ final class MemberGuard implements AutoCloseable {
     if (policy.isEmpty() || (policy.get().interval().isEmpty() && !hasFindings())) {
       return;
     }
+    boolean enabled = policy.get().interval().isPresent();
+    boolean hasLeader = false;
     try {
       Lineage compared = lineage;
-      long baseSeq = repository.memberChecks(compared).newestBaseSeq();
       MemberSurvey survey = MemberSurvey.of(cluster);
-      boolean putOff =
-          scan.isEmpty() && policy.get().interval().isPresent() && !survey.isHashable(policy.get());
+      singleVoter = survey.ids().size() < 2;
+      hasLeader = !survey.withLeader().isEmpty();
+      long baseSeq = repository.memberChecks(compared).newestBaseSeq();
+      boolean putOff = scan.isEmpty() && enabled && !survey.isHashable(policy.get());
       scanTimeLimit = survey.scanTimeLimit(policy.get());
       if (!putOff) {
         warnOfUnreachable(survey);
@@ -194,8 +203,8 @@ final class MemberGuard implements AutoCloseable {
       synchronized (lock) {
         if (compared.equals(lineage)) {
           update(known -> vote.applyTo(known, baseSeq, clock.instant()));
-          if (!vote.agreeing().isEmpty()) {
-            scans.clear();
+          if (enabled && !putOff && hasLeader) {
+            recordCoverage(vote);
           }
         }
         scanDue = putOff || !compared.equals(lineage);
@@ -209,8 +218,33 @@ final class MemberGuard implements AutoCloseable {
         LOG.atWarn()
             .addKeyValue("reason", FailureText.reason(e))
             .log("cannot compare the members now");
-        scans.fail(FailureText.reason(e));
+        // A cluster that is down stops the backup, which has its own alarm.
+        boolean clusterDown = !hasLeader && e instanceof UnavailableException;
+        if (scans.hasDeadline() || (enabled && !singleVoter && !clusterDown)) {
+          scans.fail(FailureText.reason(e));
+        }
       }
+    }
+  }
+
+  /** A member that is reported as diverged, down or corrupt needs no second warning. */
+  private void recordCoverage(MemberVote vote) throws IOException {
+    if (vote.agreeing().isEmpty()) {
+      scans.fail("fewer than two members answer directly, or they have no quorum");
+      return;
+    }
+    List<String> missing = new ArrayList<>(vote.leftOut());
+    findings.excluded().forEach(member -> missing.remove(member.id()));
+    if (!missing.isEmpty()) {
+      MemberHealth.read(repository.source(lineage).notes())
+          .troubled()
+          .forEach(member -> missing.remove(member.id()));
+    }
+    if (missing.isEmpty()) {
+      scans.clear();
+    } else {
+      scans.endIncomplete(
+          "these members do not answer, or have no leader: " + String.join(", ", missing));
     }
   }
 

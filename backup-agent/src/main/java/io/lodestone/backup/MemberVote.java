@@ -108,6 +108,18 @@ record MemberVote(Set<Long> voters, List<Voter> agreeing, List<Voter> differing,
     return Optional.of(new MemberScan.Outcome(agreeing, revision));
   }
 
+  /** The ids of the voters that were not compared, in hex. */
+  List<String> leftOut() {
+    return voters.stream()
+        .filter(
+            id ->
+                Stream.concat(agreeing.stream(), differing.stream())
+                    .noneMatch(one -> one.id() == id))
+        .map(Long::toHexString)
+        .sorted()
+        .toList();
+  }
+
   private boolean hasMajority() {
     return agreeing.size() > voters.size() / 2;
   }

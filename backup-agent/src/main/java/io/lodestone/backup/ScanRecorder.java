@@ -5,7 +5,6 @@ import io.lodestone.repository.OptionalWrites;
 import io.lodestone.repository.divergence.PendingScan;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
@@ -29,16 +28,24 @@ final class ScanRecorder {
     this.clock = clock;
   }
 
-  /** Keeps an earlier deadline, so that a backup that dies in each scan is noticed too. */
   synchronized void begin(Duration timeLimit) {
-    if (pending.isEmpty()) {
-      Instant now = clock.instant();
-      store(new PendingScan(now, now.plus(timeLimit), Optional.empty()));
+    if (!hasDeadline()) {
+      store(pendingOrNew().dueBy(clock.instant().plus(timeLimit)));
     }
   }
 
+  /** Records an attempt that has failed. A scan keeps its deadline. */
   synchronized void fail(String reason) {
-    pending.map(scan -> scan.failed(reason)).ifPresent(this::store);
+    if (hasDeadline()) {
+      store(pendingOrNew().failed(reason));
+    } else {
+      endIncomplete(reason);
+    }
+  }
+
+  /** Records an attempt that has left members out. */
+  synchronized void endIncomplete(String reason) {
+    store(pendingOrNew().failed(reason).incompleteAt(clock.instant()));
   }
 
   synchronized void abandon() {
@@ -68,7 +75,16 @@ final class ScanRecorder {
 
   /** Whether a scan lacks a result, and its deadline has not passed. */
   synchronized boolean canStillFinish() {
-    return pending.filter(scan -> !scan.isOverdue(clock.instant())).isPresent();
+    return pending.flatMap(PendingScan::deadline).filter(clock.instant()::isBefore).isPresent();
+  }
+
+  synchronized boolean hasDeadline() {
+    return pending.flatMap(PendingScan::deadline).isPresent();
+  }
+
+  private PendingScan pendingOrNew() {
+    return pending.orElseGet(
+        () -> new PendingScan(clock.instant(), Optional.empty(), Optional.empty()));
   }
 
   private void store(PendingScan scan) {

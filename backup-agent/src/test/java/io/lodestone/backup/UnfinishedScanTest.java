@@ -33,6 +33,7 @@ final class UnfinishedScanTest {
   private static final SourceHashPolicy SCAN = SourceHashPolicy.DEFAULT.upTo(0);
   private static final Clock NOW = Clock.systemUTC();
   private static final Clock LATER = Clock.offset(NOW, Duration.ofMinutes(20));
+  private static final Clock TOMORROW = Clock.offset(NOW, Duration.ofDays(1));
 
   @TempDir Path folder;
   private EtcdCluster etcd;
@@ -109,6 +110,60 @@ final class UnfinishedScanTest {
         .singleElement()
         .asString()
         .contains("2020-01-01T00:00:00Z has failed: no leader");
+  }
+
+  @Test
+  void warnsOfMemberThatStaysUncomparedUnlessItIsReportedDown() throws Exception {
+    etcd.member(2).kill();
+    etcd.awaitReady(0);
+    etcd.awaitReady(1);
+    compareHashes(NOW);
+    compareHashes(LATER);
+    assertThat(findings(TOMORROW)).as("after a reboot").isEmpty();
+
+    compareHashes(TOMORROW);
+    assertThat(findings(TOMORROW)).singleElement().asString().contains("do not answer");
+
+    try (MemberHealthRecorder health =
+        new MemberHealthRecorder(cluster, repository, NOW, () -> lineage)) {
+      health.poll();
+      health.poll();
+      health.poll();
+    }
+    compareHashes(TOMORROW);
+    assertThat(findings(TOMORROW)).isEmpty();
+  }
+
+  @Test
+  void warnsOfRepeatedRefusalsButNotOfStoppedCluster() throws Exception {
+    etcd.etcdctl("user", "add", "root:secret");
+    etcd.etcdctl("user", "grant-role", "root", "root");
+    etcd.etcdctl("auth", "enable");
+    compareHashes(NOW);
+    assertThat(findings(TOMORROW)).isEmpty();
+    compareHashes(TOMORROW);
+    assertThat(findings(TOMORROW)).singleElement().asString().contains("user name");
+
+    etcd.etcdctl("--user=root:secret", "auth", "disable");
+    compareHashes(TOMORROW);
+    assertThat(findings(TOMORROW)).isEmpty();
+
+    for (int i = 0; i < 3; i++) {
+      etcd.member(i).kill();
+    }
+    compareHashes(NOW);
+    compareHashes(TOMORROW);
+    assertThat(findings(TOMORROW)).isEmpty();
+  }
+
+  /** Does what a one-shot backup of small members does. */
+  private void compareHashes(Clock clock) throws Exception {
+    try (MemberGuard guard =
+        new MemberGuard(
+            cluster, repository, lineage, Optional.of(SourceHashPolicy.DEFAULT), clock, () -> {})) {
+      guard.compareIfQuick();
+      guard.requireScanned();
+    }
   }
 
   /**

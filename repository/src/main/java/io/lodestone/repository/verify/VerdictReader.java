@@ -280,7 +280,8 @@ public final class VerdictReader {
         "the backup may have a diverged member's data, since the comparison of the members that began at "
             + scan.since().truncatedTo(ChronoUnit.SECONDS)
             + scan.failure().map(reason -> " has failed: " + reason).orElse(" has not finished"),
-        "check that the members answer. A running agent then compares them again; otherwise repeat the backup");
+        "check that each member answers at one of the endpoints or at its advertised URL. A running agent compares them"
+            + " again within its hash-interval; otherwise repeat the backup. If they cannot be reached directly, set hash-interval to never");
   }
 
   private void judgeDivergence(Divergence.Stage stage, String text) {
